@@ -46,22 +46,36 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// Returns true if a configuration was built on the default base configuration, which sends no notifications. Checking the top-level
     /// receiver is not enough. Many real configurations have a <c>null</c> top-level receiver and send notifications through child routes.
     /// </summary>
-    public static bool UsesDefaultBase(ConfigurationFiles files) =>
-        ConfigParser.Parse(files.Text) is ConfigMapping root
-        && root["global"] is null
-        && root["route"] is ConfigMapping route
-        && route["receiver"] is ConfigScalar { Text: NullReceiverName }
-        && ListNames(route["routes"], "receiver").All(IsMerged)
-        && ListNames(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
+    public static bool UsesDefaultBase(ConfigurationFiles files)
+    {
+        if (ConfigParser.Parse(files.Text) is not ConfigMapping root)
+        {
+            return false;
+        }
+
+        if (root["global"] is null && root["route"] is ConfigMapping route)
+        {
+            return route["receiver"] is ConfigScalar { Text: NullReceiverName } && HasOnlyMergedReceivers(root, route);
+        }
+
+        return false;
+    }
 
     public string RenderMergedText(AlertmanagerManifest manifest, IReadOnlyCollection<ConfigRendering> merged) =>
         merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(manifest).Merge(Root, merged));
 
-    private static IEnumerable<string> ListNames(ConfigNode? list, string key) =>
-        (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");
+    private static bool HasOnlyMergedReceivers(ConfigMapping root, ConfigMapping route)
+    {
+        var routedReceiverNames = ListFieldValues(route["routes"], "receiver");
+        var definedReceiverNames = ListFieldValues(root["receivers"], "name").Where(name => name != NullReceiverName);
+        return routedReceiverNames.All(IsMergedReceiverName) && definedReceiverNames.All(IsMergedReceiverName);
+    }
+
+    private static IEnumerable<string> ListFieldValues(ConfigNode? list, string key) =>
+        (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(mapping => (mapping[key] as ConfigScalar)?.Text ?? "");
 
     /// <summary>Returns true if a receiver name comes from an AlertmanagerConfig. Such names start with <c>NAMESPACE/NAME/</c>.</summary>
-    private static bool IsMerged(string name) => name.Count(letter => letter == '/') >= 2;
+    private static bool IsMergedReceiverName(string name) => name.Count(letter => letter == '/') >= 2;
 
     /// <summary>Reads the base configuration from the entries of a Secret. The entries are null if the Secret is missing.</summary>
     /// <param name="secret">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
@@ -69,27 +83,28 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
     public static BaseConfiguration FromSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
     {
-        var text = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
-        if (string.IsNullOrWhiteSpace(text))
+        var yaml = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
+        if (string.IsNullOrWhiteSpace(yaml))
         {
-            var missing = entries is null
+            var missingMessage = entries is null
                 ? $"Secret {secret} is missing"
                 : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secret} is missing or empty";
             if (isNamed)
             {
-                throw new InvalidDataException($"spec.configSecret: {missing}");
+                throw new InvalidDataException($"spec.configSecret: {missingMessage}");
             }
 
             return FromText(DefaultConfiguration, ImmutableDictionary<string, string>.Empty) with
             {
-                Missing = missing,
+                Missing = missingMessage,
                 HasSecret = entries is not null,
             };
         }
 
         try
         {
-            return FromText(text, entries!.Where(entry => entry.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary());
+            var otherFiles = entries!.Where(file => file.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary();
+            return FromText(yaml, otherFiles);
         }
         catch (InvalidDataException exception)
         {
@@ -111,29 +126,30 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
 
         var root = new ConfigMapping();
-        var global = new ReceiverRendering(entries, version);
+        var globalRenderer = new ReceiverRendering(entries, version);
         if (baseSpec["global"].Exists)
         {
-            root.Add("global", GlobalSection.Render(baseSpec["global"], global));
+            root.Add("global", GlobalSection.Render(baseSpec["global"], globalRenderer));
         }
 
         root.Add("route", config.Route ?? new ConfigMapping());
         root.Add("receivers", new ConfigSequence(config.Receivers));
-        AddSection("mute_time_intervals", config.Intervals);
-        AddSection("inhibit_rules", config.Inhibitions);
-        AddSection("templates", baseSpec["templates"].Items.Select(template => (ConfigNode)entries.AddFile(template)));
-        return new(root, ConfigWriter.Write(root), config.Files.Concat(entries.Files).DistinctBy(file => file.Key).ToImmutableDictionary())
-        {
-            Notes = [.. config.Notes, .. global.Notes],
-        };
+        AddSectionIfNotEmpty(root, "mute_time_intervals", config.Intervals);
+        AddSectionIfNotEmpty(root, "inhibit_rules", config.Inhibitions);
+        var templatePaths = baseSpec["templates"].Items.Select(template => (ConfigNode)entries.AddFile(template));
+        AddSectionIfNotEmpty(root, "templates", templatePaths);
 
-        void AddSection(string key, IEnumerable<ConfigNode> items)
+        var yaml = ConfigWriter.Write(root);
+        var contentsByFileName = config.Files.Concat(entries.Files).DistinctBy(file => file.Key).ToImmutableDictionary();
+        return new(root, yaml, contentsByFileName) { Notes = [.. config.Notes, .. globalRenderer.Notes] };
+    }
+
+    private static void AddSectionIfNotEmpty(ConfigMapping root, string key, IEnumerable<ConfigNode> items)
+    {
+        var sequence = new ConfigSequence(items);
+        if (sequence.Count > 0)
         {
-            var sequence = new ConfigSequence(items);
-            if (sequence.Count > 0)
-            {
-                root.Add(key, sequence);
-            }
+            root.Add(key, sequence);
         }
     }
 

@@ -29,40 +29,52 @@ internal static class ClusterTls
             return null;
         }
 
-        var entries = new NamedEntries(Folder);
-        var text = new ConfigMapping
+        var mountedEntries = new NamedEntries(Folder);
+        var tlsConfig = new ConfigMapping
         {
-            { "tls_server_config", ServerTls.Render(tls["server"], "clusterTLS.server", entries, "server_tls/") },
-            { "tls_client_config", RenderClient(tls["client"], version, entries) },
+            { "tls_server_config", ServerTls.Render(tls["server"], "clusterTLS.server", mountedEntries, "server_tls/") },
+            { "tls_client_config", RenderClient(tls["client"], version, mountedEntries) },
         };
-        return new("gitops-operator.dev/cluster-tls-config", Folder, "cluster-tls-config.yaml", ConfigWriter.Write(text), entries.All);
+        return new(
+            "gitops-operator.dev/cluster-tls-config",
+            Folder,
+            "cluster-tls-config.yaml",
+            ConfigWriter.Write(tlsConfig),
+            mountedEntries.All
+        );
     }
 
-    private static ConfigMapping RenderClient(SpecNode tls, AlertmanagerVersion version, NamedEntries entries)
+    private static ConfigMapping RenderClient(SpecNode tls, AlertmanagerVersion version, NamedEntries mountedEntries)
     {
-        var rendered = new ConfigMapping();
-        AddFile("cert_file", "cert", MountedEntry.Certificate);
-        AddFile("key_file", "keySecret", MountedEntry.PrivateKey);
-        AddFile("ca_file", "ca", MountedEntry.Authority);
-        rendered.CopyNonEmpty("server_name", tls["serverName"]);
-        rendered.Copy("insecure_skip_verify", tls["insecureSkipVerify"]);
-        foreach (var (key, field) in ((string, string)[])[("min_version", "minVersion"), ("max_version", "maxVersion")])
+        var clientConfig = new ConfigMapping();
+        (string Key, string Field, string Role)[] fileSettings =
+        [
+            ("cert_file", "cert", MountedEntry.Certificate),
+            ("key_file", "keySecret", MountedEntry.PrivateKey),
+            ("ca_file", "ca", MountedEntry.Authority),
+        ];
+        foreach (var (key, field, role) in fileSettings)
         {
-            var isSupported = VersionGates.FindMinVersion("TlsConfig", field) is not { } minVersion || version >= minVersion;
-            if (isSupported)
+            var filePath = mountedEntries.RegisterFile(tls, "clusterTLS.client", field, role, "client_tls/");
+            if (filePath is not null)
             {
-                rendered.CopyNonEmpty(key, tls[field]);
+                clientConfig.Add(key, filePath);
             }
         }
 
-        return rendered;
+        clientConfig.CopyNonEmpty("server_name", tls["serverName"]);
+        clientConfig.Copy("insecure_skip_verify", tls["insecureSkipVerify"]);
 
-        void AddFile(string key, string field, string role)
+        (string Key, string Field)[] versionSettings = [("min_version", "minVersion"), ("max_version", "maxVersion")];
+        foreach (var (key, field) in versionSettings)
         {
-            if (entries.RegisterFile(tls, "clusterTLS.client", field, role, "client_tls/") is { } path)
+            var firstSupportingVersion = VersionGates.FindMinVersion("TlsConfig", field);
+            if (firstSupportingVersion is null || version >= firstSupportingVersion.Value)
             {
-                rendered.Add(key, path);
+                clientConfig.CopyNonEmpty(key, tls[field]);
             }
         }
+
+        return clientConfig;
     }
 }

@@ -41,26 +41,46 @@ internal sealed partial record ConfigRendering(
         var entries = new ReferencedEntries(contents, config.Key.Namespace, files);
         var renderer = new ReceiverRendering(entries, version);
         var spec = config.Spec;
-        var receivers = spec["route"].Exists
-            ? spec["receivers"]
-                .Items.Select(receiver => (Specified: receiver, Rendered: RenderReceiver(config, renderer, receiver)))
-                .ToArray()
-            : [];
-        var unsupported = receivers
-            .Where(receiver => SpecifiesIntegrations(receiver.Specified) && HasNoIntegrations(receiver.Rendered))
-            .Select(receiver => receiver.Specified["name"].Text)
-            .OfType<string>()
-            .ToHashSet(StringComparer.Ordinal);
-        var route = spec["route"].Exists ? RenderRoute(config, renderer, spec["route"], unsupported) : null;
-        var intervals = spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items);
-        var unsupportedNotes = unsupported.Select(name =>
+
+        var receivers = new List<ConfigMapping>();
+        var unsupportedReceiverNames = new HashSet<string>(StringComparer.Ordinal);
+        ConfigMapping? route = null;
+        if (spec["route"].Exists)
+        {
+            foreach (var receiverSpec in spec["receivers"].Items)
+            {
+                var receiver = RenderReceiver(config, renderer, receiverSpec);
+                receivers.Add(receiver);
+                var hasLostAllIntegrations = SpecifiesIntegrations(receiverSpec) && HasNoIntegrations(receiver);
+                if (hasLostAllIntegrations && receiverSpec["name"].Text is { } receiverName)
+                {
+                    unsupportedReceiverNames.Add(receiverName);
+                }
+            }
+
+            route = RenderRoute(config, renderer, spec["route"], unsupportedReceiverNames);
+        }
+
+        var intervalSpecs = spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items);
+        ImmutableArray<ConfigMapping> intervals = route is null
+            ? []
+            : [.. intervalSpecs.Select(interval => RenderInterval(config, interval))];
+        var unsupportedNotes = unsupportedReceiverNames.Select(name =>
             $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
         );
+
+        string? error = null;
+        if (spec["route"]["receiver"].Text is { } rootReceiverName && unsupportedReceiverNames.Contains(rootReceiverName))
+        {
+            error =
+                $"receiver {rootReceiverName} cannot send notifications: Alertmanager {version} does not support any of its integrations";
+        }
+
         return new(
             config,
             route,
-            [.. receivers.Select(receiver => receiver.Rendered)],
-            route is null ? [] : [.. intervals.Select(item => RenderInterval(config, item))],
+            [.. receivers],
+            intervals,
             [.. spec["inhibitRules"].Items.Select(RenderInhibition)],
             entries.Files,
             entries.References,
@@ -68,10 +88,7 @@ internal sealed partial record ConfigRendering(
             [.. renderer.Notes, .. unsupportedNotes]
         )
         {
-            Error =
-                spec["route"]["receiver"].Text is { } rootReceiver && unsupported.Contains(rootReceiver)
-                    ? $"receiver {rootReceiver} cannot send notifications: Alertmanager {version} does not support any of its integrations"
-                    : null,
+            Error = error,
         };
     }
 
@@ -84,8 +101,11 @@ internal sealed partial record ConfigRendering(
     /// Formats a matcher in Alertmanager's syntax. Label names with special characters are quoted. Quoted label names require Alertmanager
     /// 0.27 or later.
     /// </summary>
-    public static string FormatMatcher(string name, string operation, string value) =>
-        $"{(LabelRegex().IsMatch(name) ? name : Quote(name))}{operation}{Quote(value)}";
+    public static string FormatMatcher(string name, string operation, string value)
+    {
+        var label = LabelRegex().IsMatch(name) ? name : Quote(name);
+        return $"{label}{operation}{Quote(value)}";
+    }
 
     private static ConfigMapping RenderReceiver(AlertmanagerConfigManifest config, ReceiverRendering renderer, SpecNode receiver)
     {
@@ -98,35 +118,63 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    /// <param name="unsupported">
+    /// <param name="unsupportedReceiverNames">
     /// The receivers without a supported integration. Alerts for such a receiver are sent to the parent route's receiver instead.
     /// </param>
     /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
     private static ConfigMapping? RenderRoute(
         AlertmanagerConfigManifest config,
         ReceiverRendering renderer,
-        SpecNode route,
-        HashSet<string> unsupported
+        SpecNode routeSpec,
+        HashSet<string> unsupportedReceiverNames
     )
     {
-        var isUnsupported = unsupported.Contains(route["receiver"].Text ?? "");
-        var routes = route["routes"]
-            .Items.Select(child => RenderRoute(config, renderer, child, unsupported))
+        var hasUnsupportedReceiver = unsupportedReceiverNames.Contains(routeSpec["receiver"].Text ?? "");
+        var childRoutes = routeSpec["routes"]
+            .Items.Select(child => RenderRoute(config, renderer, child, unsupportedReceiverNames))
             .OfType<ConfigMapping>()
             .ToArray();
-        if (isUnsupported && routes.Length == 0)
+        if (hasUnsupportedReceiver && childRoutes.Length == 0)
         {
             return null;
         }
 
-        var rendered = new ConfigMapping();
-        if (!isUnsupported && route["receiver"].NonEmptyText is { } receiver)
+        var route = new ConfigMapping();
+        if (!hasUnsupportedReceiver && routeSpec["receiver"].NonEmptyText is { } receiverName)
         {
-            rendered.Add("receiver", QualifyName(config, receiver));
+            route.Add("receiver", QualifyName(config, receiverName));
         }
 
-        AddTexts(rendered, "group_by", route["groupBy"].Texts);
-        (string, string)[] durationFields =
+        AddGroupingSettings(route, routeSpec);
+        AddListIfNotEmpty(route, "matchers", routeSpec["matchers"].Items.Select(FormatMatcher));
+        if (routeSpec["continue"].Boolean == true)
+        {
+            route.Add("continue", true);
+        }
+
+        AddListIfNotEmpty(route, "mute_time_intervals", routeSpec["muteTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
+        if (routeSpec["activeTimeIntervals"].Count > 0)
+        {
+            var isSupported = renderer.CheckFieldSupport("Route", "activeTimeIntervals");
+            if (isSupported)
+            {
+                var intervalNames = routeSpec["activeTimeIntervals"].Texts.Select(name => QualifyName(config, name));
+                AddListIfNotEmpty(route, "active_time_intervals", intervalNames);
+            }
+        }
+
+        if (childRoutes.Length > 0)
+        {
+            route.Add("routes", new ConfigSequence(childRoutes));
+        }
+
+        return route;
+    }
+
+    private static void AddGroupingSettings(ConfigMapping route, SpecNode routeSpec)
+    {
+        AddListIfNotEmpty(route, "group_by", routeSpec["groupBy"].Texts);
+        (string Field, string Key)[] durationFields =
         [
             ("groupWait", "group_wait"),
             ("groupInterval", "group_interval"),
@@ -134,38 +182,19 @@ internal sealed partial record ConfigRendering(
         ];
         foreach (var (field, key) in durationFields)
         {
-            if (route[field].NonEmptyText is { } duration)
+            if (routeSpec[field].NonEmptyText is { } duration)
             {
-                rendered.Add(key, duration);
+                route.Add(key, duration);
             }
         }
-
-        AddTexts(rendered, "matchers", route["matchers"].Items.Select(FormatMatcher));
-        if (route["continue"].Boolean == true)
-        {
-            rendered.Add("continue", true);
-        }
-
-        AddTexts(rendered, "mute_time_intervals", route["muteTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
-        if (route["activeTimeIntervals"].Count > 0 && renderer.CheckFieldSupport("Route", "activeTimeIntervals"))
-        {
-            AddTexts(rendered, "active_time_intervals", route["activeTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
-        }
-
-        if (routes.Length > 0)
-        {
-            rendered.Add("routes", new ConfigSequence(routes));
-        }
-
-        return rendered;
     }
 
     private static ConfigMapping RenderInhibition(SpecNode rule)
     {
         var rendered = new ConfigMapping();
-        AddTexts(rendered, "source_matchers", rule["sourceMatch"].Items.Select(FormatMatcher));
-        AddTexts(rendered, "target_matchers", rule["targetMatch"].Items.Select(FormatMatcher));
-        AddTexts(rendered, "equal", rule["equal"].Texts);
+        AddListIfNotEmpty(rendered, "source_matchers", rule["sourceMatch"].Items.Select(FormatMatcher));
+        AddListIfNotEmpty(rendered, "target_matchers", rule["targetMatch"].Items.Select(FormatMatcher));
+        AddListIfNotEmpty(rendered, "equal", rule["equal"].Texts);
         return rendered;
     }
 
@@ -173,10 +202,10 @@ internal sealed partial record ConfigRendering(
         new()
         {
             { "name", QualifyName(config, interval["name"].Text) },
-            { "time_intervals", new ConfigSequence(interval["timeIntervals"].Items.Select(RenderTimes)) },
+            { "time_intervals", new ConfigSequence(interval["timeIntervals"].Items.Select(RenderTimeRanges)) },
         };
 
-    private static ConfigMapping RenderTimes(SpecNode interval)
+    private static ConfigMapping RenderTimeRanges(SpecNode interval)
     {
         var rendered = new ConfigMapping();
         if (interval["times"].Count > 0)
@@ -191,11 +220,11 @@ internal sealed partial record ConfigRendering(
         }
 
 #pragma warning disable CA1308 // Alertmanager expects lowercase values.
-        AddTexts(rendered, "weekdays", interval["weekdays"].Texts.Select(day => day.ToLowerInvariant()));
-        AddTexts(rendered, "months", interval["months"].Texts.Select(month => month.ToLowerInvariant()));
+        AddListIfNotEmpty(rendered, "weekdays", interval["weekdays"].Texts.Select(day => day.ToLowerInvariant()));
+        AddListIfNotEmpty(rendered, "months", interval["months"].Texts.Select(month => month.ToLowerInvariant()));
 #pragma warning restore CA1308
-        AddTexts(rendered, "days_of_month", interval["daysOfMonth"].Items.Select(FormatDayRange));
-        AddTexts(rendered, "years", interval["years"].Texts);
+        AddListIfNotEmpty(rendered, "days_of_month", interval["daysOfMonth"].Items.Select(FormatDayRange));
+        AddListIfNotEmpty(rendered, "years", interval["years"].Texts);
         return rendered;
     }
 
@@ -205,7 +234,7 @@ internal sealed partial record ConfigRendering(
         return string.Create(CultureInfo.InvariantCulture, $"{start}:{range["end"].WholeNumber ?? start}");
     }
 
-    private static void AddTexts(ConfigMapping target, string key, IEnumerable<string> texts)
+    private static void AddListIfNotEmpty(ConfigMapping target, string key, IEnumerable<string> texts)
     {
         var sequence = ConfigSequence.FromTexts(texts);
         if (sequence.Count > 0)
@@ -214,12 +243,12 @@ internal sealed partial record ConfigRendering(
         }
     }
 
-    private static string FormatMatcher(SpecNode matcher) =>
-        FormatMatcher(
-            matcher["name"].Text ?? "",
-            matcher["matchType"].NonEmptyText ?? (matcher["regex"].Boolean == true ? "=~" : "="),
-            matcher["value"].Text ?? ""
-        );
+    private static string FormatMatcher(SpecNode matcher)
+    {
+        var defaultOperator = matcher["regex"].Boolean == true ? "=~" : "=";
+        var matchOperator = matcher["matchType"].NonEmptyText ?? defaultOperator;
+        return FormatMatcher(matcher["name"].Text ?? "", matchOperator, matcher["value"].Text ?? "");
+    }
 
     private static string QualifyName(AlertmanagerConfigManifest config, string? name) => $"{config.Name}/{name}";
 

@@ -67,13 +67,17 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public static string ComputeDigest(string text) => ContentDigest.Compute([text]);
 
-    public ImmutableSortedSet<string> ListReceivers() =>
-        ConfigParser.Parse(Text) is ConfigMapping root && root["receivers"] is ConfigSequence receivers
-            ? receivers
-                .OfType<ConfigMapping>()
-                .Select(receiver => (receiver["name"] as ConfigScalar)?.Text ?? "")
-                .ToImmutableSortedSet(StringComparer.Ordinal)
-            : [];
+    public ImmutableSortedSet<string> ListReceivers()
+    {
+        var root = ConfigParser.Parse(Text) as ConfigMapping;
+        if (root?["receivers"] is not ConfigSequence receivers)
+        {
+            return [];
+        }
+
+        var receiverNames = receivers.OfType<ConfigMapping>().Select(receiver => (receiver["name"] as ConfigScalar)?.Text ?? "");
+        return receiverNames.ToImmutableSortedSet(StringComparer.Ordinal);
+    }
 
     public bool Equals(ConfigurationFiles? other) => other is not null && Text == other.Text;
 
@@ -86,6 +90,9 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 #pragma warning disable CA5351 // Alertmanager uses MD5 for this metric. The hash has no security purpose.
         var hash = MD5.HashData(text);
 #pragma warning restore CA5351
-        return long.Parse(Convert.ToHexString([.. hash.Take(6).Reverse()]), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        const int MetricByteCount = 6;
+        var littleEndianBytes = hash.Take(MetricByteCount);
+        var hexDigits = Convert.ToHexString([.. littleEndianBytes.Reverse()]);
+        return long.Parse(hexDigits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 }

@@ -12,25 +12,38 @@ internal static class GlobalSection
     public static ConfigMapping Render(SpecNode global, ReceiverRendering renderer)
     {
         var section = new ConfigMapping();
-        foreach (var (name, value) in renderer.Render(global, "Global"))
+        foreach (var (name, setting) in renderer.Render(global, "Global"))
         {
-            if (name == "http_config" || value is not ConfigMapping service)
+            if (name != "http_config" && setting is ConfigMapping serviceSettings)
             {
-                section.Add(name.Replace("ops_genie", "opsgenie", StringComparison.Ordinal), value);
-                continue;
+                AddFlattenedSettings(section, name, serviceSettings);
             }
-
-            // Alertmanager spells service names as one word, so rocketChat becomes rocketchat.
-            var prefix = name.Replace("_", "", StringComparison.Ordinal);
-            foreach (var (field, setting) in service)
+            else
             {
-                var isHost = field == "smart_host";
-                var key = isHost ? $"{prefix}_smarthost" : $"{prefix}_{field}";
-                section.Add(key, isHost && setting is ConfigMapping host ? $"{GetText(host, "host")}:{GetText(host, "port")}" : setting);
+                section.Add(name.Replace("ops_genie", "opsgenie", StringComparison.Ordinal), setting);
             }
         }
 
         return section;
+    }
+
+    private static void AddFlattenedSettings(ConfigMapping section, string serviceName, ConfigMapping serviceSettings)
+    {
+        // Alertmanager spells service names as one word, so rocketChat becomes rocketchat.
+        var prefix = serviceName.Replace("_", "", StringComparison.Ordinal);
+        foreach (var (field, setting) in serviceSettings)
+        {
+            var isSmartHost = field == "smart_host";
+            var key = isSmartHost ? $"{prefix}_smarthost" : $"{prefix}_{field}";
+            if (isSmartHost && setting is ConfigMapping address)
+            {
+                section.Add(key, $"{GetText(address, "host")}:{GetText(address, "port")}");
+            }
+            else
+            {
+                section.Add(key, setting);
+            }
+        }
     }
 
     private static string GetText(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";

@@ -24,13 +24,15 @@ internal sealed class MergedConfiguration(AlertmanagerManifest server)
             return @base;
         }
 
-        var routes = sortedConfigs.Where(config => config.Route is not null).Select(config => ScopeRoute(config.Config, config.Route!));
-        var route = @base["route"] as ConfigMapping ?? [];
-        var merged = @base.With("route", route.With("routes", new ConfigSequence([.. routes, .. GetItems(route, "routes")])));
-        merged = Append(merged, "receivers", sortedConfigs.SelectMany(config => config.Receivers));
-        merged = Append(merged, "mute_time_intervals", sortedConfigs.SelectMany(config => config.Intervals));
-        var inhibitions = sortedConfigs.SelectMany(config => config.Inhibitions.Select(rule => ScopeInhibition(config.Config, rule)));
-        return Append(merged, "inhibit_rules", inhibitions);
+        var configsWithRoute = sortedConfigs.Where(config => config.Route is not null);
+        var tenantRoutes = configsWithRoute.Select(config => ScopeRoute(config.Config, config.Route!));
+        var rootRoute = @base["route"] as ConfigMapping ?? [];
+        var childRoutes = new ConfigSequence([.. tenantRoutes, .. GetItems(rootRoute, "routes")]);
+        var merged = @base.With("route", rootRoute.With("routes", childRoutes));
+        merged = WithAppendedItems(merged, "receivers", sortedConfigs.SelectMany(config => config.Receivers));
+        merged = WithAppendedItems(merged, "mute_time_intervals", sortedConfigs.SelectMany(config => config.Intervals));
+        var inhibitions = sortedConfigs.SelectMany(config => config.Inhibitions, (config, rule) => ScopeInhibition(config.Config, rule));
+        return WithAppendedItems(merged, "inhibit_rules", inhibitions);
     }
 
     /// <summary>
@@ -40,22 +42,31 @@ internal sealed class MergedConfiguration(AlertmanagerManifest server)
     public bool MayOwnInhibition(AlertmanagerConfigManifest config, ConfigMapping inhibition) =>
         ScopeInhibition(config, inhibition) == inhibition;
 
-    private ConfigMapping ScopeRoute(AlertmanagerConfigManifest config, ConfigMapping route) =>
-        (server.RestrictsToNamespace(config) ? WithNamespace(route, "matchers", config.Key.Namespace) : route).With("continue", true);
-
-    private ConfigMapping ScopeInhibition(AlertmanagerConfigManifest config, ConfigMapping rule) =>
-        server.RestrictsToNamespace(config)
-            ? WithNamespace(WithNamespace(rule, "source_matchers", config.Key.Namespace), "target_matchers", config.Key.Namespace)
-            : rule;
-
-    private static ConfigMapping WithNamespace(ConfigMapping owner, string key, string @namespace)
+    private ConfigMapping ScopeRoute(AlertmanagerConfigManifest config, ConfigMapping route)
     {
-        var matcher = ConfigRendering.FormatMatcher(NamespaceLabel, "=", @namespace);
-        var hasMatcher = GetItems(owner, key).OfType<ConfigScalar>().Any(item => item.Text == matcher);
-        return hasMatcher ? owner : Append(owner, key, [matcher]);
+        var scopedRoute = server.RestrictsToNamespace(config) ? WithNamespaceMatcher(route, "matchers", config.Key.Namespace) : route;
+        return scopedRoute.With("continue", true);
     }
 
-    private static ConfigMapping Append(ConfigMapping target, string key, IEnumerable<ConfigNode> items)
+    private ConfigMapping ScopeInhibition(AlertmanagerConfigManifest config, ConfigMapping rule)
+    {
+        if (!server.RestrictsToNamespace(config))
+        {
+            return rule;
+        }
+
+        var ruleWithScopedSource = WithNamespaceMatcher(rule, "source_matchers", config.Key.Namespace);
+        return WithNamespaceMatcher(ruleWithScopedSource, "target_matchers", config.Key.Namespace);
+    }
+
+    private static ConfigMapping WithNamespaceMatcher(ConfigMapping routeOrRule, string key, string @namespace)
+    {
+        var matcher = ConfigRendering.FormatMatcher(NamespaceLabel, "=", @namespace);
+        var hasMatcher = GetItems(routeOrRule, key).OfType<ConfigScalar>().Any(existingMatcher => existingMatcher.Text == matcher);
+        return hasMatcher ? routeOrRule : WithAppendedItems(routeOrRule, key, [matcher]);
+    }
+
+    private static ConfigMapping WithAppendedItems(ConfigMapping target, string key, IEnumerable<ConfigNode> items)
     {
         var combinedItems = new ConfigSequence([.. GetItems(target, key), .. items]);
         return combinedItems.Count == 0 ? target : target.With(key, combinedItems);

@@ -17,7 +17,7 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     /// Maps CRD fields to their names in Alertmanager's native format. The key is <c>Type.field</c>, or only the field name if the mapping
     /// applies to every type.
     /// </summary>
-    private static readonly FrozenDictionary<string, string> Names = new Dictionary<string, string>(StringComparer.Ordinal)
+    private static readonly FrozenDictionary<string, string> NativeNamesByField = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["DiscordConfig.apiURL"] = "webhook_url",
         ["PagerDutyLinkConfig.alt"] = "text",
@@ -33,7 +33,9 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>Maps a field to an equivalent field. If a manifest sets both fields, the equivalent field takes precedence.</summary>
-    private static readonly FrozenDictionary<string, string> OverruledBy = new Dictionary<string, string>(StringComparer.Ordinal)
+    private static readonly FrozenDictionary<string, string> OverridingFieldsByField = new Dictionary<string, string>(
+        StringComparer.Ordinal
+    )
     {
         ["proxyUrl"] = "proxyURL",
         ["url"] = "urlSecret",
@@ -56,7 +58,8 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
                 continue;
             }
 
-            if (CheckFieldSupport(type, field.Name) && RenderValue(value, field.Type, type, field.Name) is { } node)
+            var isSupported = CheckFieldSupport(type, field.Name);
+            if (isSupported && RenderValue(value, field.Type, type, field.Name) is { } node)
             {
                 rendered.Add(GetNativeName(type, field.Name), node);
             }
@@ -69,17 +72,23 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     /// Returns Alertmanager's name for a field. Names that are not in the table are converted to snake case, so <c>apiURL</c> becomes
     /// <c>api_url</c>.
     /// </summary>
-    public static string GetNativeName(string type, string field) =>
-        Names.TryGetValue($"{type}.{field}", out var name) || Names.TryGetValue(field, out name)
-            ? name
+    public static string GetNativeName(string type, string field)
+    {
+        if (NativeNamesByField.TryGetValue($"{type}.{field}", out var nativeName) || NativeNamesByField.TryGetValue(field, out nativeName))
+        {
+            return nativeName;
+        }
+
 #pragma warning disable CA1308 // Alertmanager expects lowercase field names.
-            : WordStartRegex().Replace(field, "_").ToLowerInvariant();
+        return WordStartRegex().Replace(field, "_").ToLowerInvariant();
 #pragma warning restore CA1308
+    }
 
     /// <summary>Returns true if the Alertmanager version supports a field. Otherwise, records a warning and returns false.</summary>
     public bool CheckFieldSupport(string type, string field)
     {
-        if (VersionGates.FindMinVersion(type, field) is not { } minVersion || version >= minVersion)
+        var minVersion = VersionGates.FindMinVersion(type, field);
+        if (minVersion is null || version >= minVersion.Value)
         {
             return true;
         }
@@ -88,49 +97,71 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
         return false;
     }
 
-    private ConfigNode? RenderValue(SpecNode value, FieldType type, string owner, string field) =>
+    private ConfigNode? RenderValue(SpecNode value, FieldType type, string ownerTypeName, string field) =>
         type switch
         {
-            FieldType.Structure { Name: "KeySelector" } when owner == "TlsConfig" => entries.AddSecretFile(value),
-            // Secrets created from files often end with a newline, and Alertmanager rejects a URL that contains a newline.
-            FieldType.Structure { Name: "KeySelector" } when IsUrl(owner, field) => entries.ResolveSecret(value).Trim(),
-            FieldType.Structure { Name: "KeySelector" } => entries.ResolveSecret(value),
+            FieldType.Structure { Name: "KeySelector" } => RenderSecretReference(value, ownerTypeName, field),
             FieldType.Structure { Name: "SecretOrConfigMap" } when value.IsBlank => null,
-            FieldType.Structure { Name: "SecretOrConfigMap" } when owner == "TlsConfig" => entries.AddFile(value),
+            FieldType.Structure { Name: "SecretOrConfigMap" } when ownerTypeName == "TlsConfig" => entries.AddFile(value),
             FieldType.Structure { Name: "SecretOrConfigMap" } => entries.ResolveSecretOrConfigMap(value),
-            FieldType.Structure { Name: "Threading" } => new ConfigMapping
-            {
-                { "enabled", true },
-#pragma warning disable CA1308 // Alertmanager expects lowercase values.
-                { "thread_by_date", (value["threadByDate"].Text ?? "").ToLowerInvariant() },
-#pragma warning restore CA1308
-            },
+            FieldType.Structure { Name: "Threading" } => RenderThreading(value),
             FieldType.Structure structure => Render(value, structure.Name),
-            FieldType.ListType { Item: FieldType.Structure { Name: "KeyValue" } } => ConfigMapping.FromTexts(
-                value
-                    .Items.Select(item => KeyValuePair.Create(item["key"].Text ?? "", item["value"].Text ?? ""))
-                    .DistinctBy(entry => entry.Key)
-            ),
-            FieldType.ListType list => new ConfigSequence(
-                value.Items.Select(item => RenderValue(item, list.Item, owner, field)).OfType<ConfigNode>()
-            ),
-            FieldType.MapType map => RenderMap(value, map.Value, owner, field),
-            _ when value.Boolean is { } flag => flag,
-            _ when value.WholeNumber is { } number => number,
-            _ => value.ScalarText is { } text ? (ConfigNode)text : null,
+            FieldType.ListType { Item: FieldType.Structure { Name: "KeyValue" } } => RenderKeyValueList(value),
+            FieldType.ListType list => RenderList(value, list.Item, ownerTypeName, field),
+            FieldType.MapType map => RenderMap(value, map.Value, ownerTypeName, field),
+            _ => RenderScalar(value),
+        };
+
+    private string RenderSecretReference(SpecNode selector, string ownerTypeName, string field)
+    {
+        if (ownerTypeName == "TlsConfig")
+        {
+            return entries.AddSecretFile(selector);
+        }
+
+        // Secrets created from files often end with a newline, and Alertmanager rejects a URL that contains a newline.
+        var secretValue = entries.ResolveSecret(selector);
+        return IsUrl(ownerTypeName, field) ? secretValue.Trim() : secretValue;
+    }
+
+    private static ConfigMapping RenderThreading(SpecNode threading) =>
+        new()
+        {
+            { "enabled", true },
+#pragma warning disable CA1308 // Alertmanager expects lowercase values.
+            { "thread_by_date", (threading["threadByDate"].Text ?? "").ToLowerInvariant() },
+#pragma warning restore CA1308
+        };
+
+    private static ConfigMapping RenderKeyValueList(SpecNode list)
+    {
+        var keyValues = list.Items.Select(keyValue => KeyValuePair.Create(keyValue["key"].Text ?? "", keyValue["value"].Text ?? ""));
+        return ConfigMapping.FromTexts(keyValues.DistinctBy(keyValue => keyValue.Key));
+    }
+
+    private ConfigSequence RenderList(SpecNode list, FieldType itemType, string ownerTypeName, string field) =>
+        new(list.Items.Select(item => RenderValue(item, itemType, ownerTypeName, field)).OfType<ConfigNode>());
+
+    private static ConfigNode? RenderScalar(SpecNode scalar) =>
+        scalar switch
+        {
+            { Boolean: { } flag } => (ConfigNode)flag,
+            { WholeNumber: { } number } => (ConfigNode)number,
+            { ScalarText: { } text } => (ConfigNode)text,
+            _ => null,
         };
 
     private static bool IsOverruled(SpecNode spec, string field) =>
-        OverruledBy.TryGetValue(field, out var overridingField) && !spec[overridingField].IsBlank;
+        OverridingFieldsByField.TryGetValue(field, out var overridingField) && !spec[overridingField].IsBlank;
 
     private static bool IsUrl(string type, string field) => GetNativeName(type, field).EndsWith("url", StringComparison.Ordinal);
 
-    private ConfigMapping RenderMap(SpecNode value, FieldType type, string owner, string field)
+    private ConfigMapping RenderMap(SpecNode value, FieldType type, string ownerTypeName, string field)
     {
         var map = new ConfigMapping();
         foreach (var (key, item) in value.SortedFields)
         {
-            if (RenderValue(item, type, owner, field) is { } node)
+            if (RenderValue(item, type, ownerTypeName, field) is { } node)
             {
                 map.Add(key, node);
             }

@@ -9,49 +9,52 @@ internal static class ResourceDigests
     public static ImmutableSortedDictionary<string, string> GetDigests(ConfigurationFiles files)
     {
         var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
-        var route = root["route"] as ConfigMapping ?? [];
-        var texts = new SortedDictionary<string, List<string>>(StringComparer.Ordinal) { [SuspectResources.ManifestKey] = [] };
-        foreach (var section in GetItems(root, "receivers").Concat(GetItems(root, "mute_time_intervals")))
+        var rootRoute = root["route"] as ConfigMapping ?? [];
+
+        var sections = new List<OwnedSection>();
+        foreach (var namedSection in GetItems(root, "receivers").Concat(GetItems(root, "mute_time_intervals")))
         {
-            AddSection(GetOwner(section["name"]), section);
+            sections.Add(new(GetOwner(namedSection["name"]), namedSection));
         }
 
-        foreach (var section in GetItems(route, "routes"))
+        foreach (var route in GetItems(rootRoute, "routes"))
         {
-            var owners = ListReceivers(section).Select(GetOwner);
-            AddSection(owners.FirstOrDefault(owner => owner != SuspectResources.ManifestKey, SuspectResources.ManifestKey), section);
+            var tenantOwners = ListReceivers(route).Select(GetOwner).Where(owner => owner != SuspectResources.ManifestKey);
+            sections.Add(new(tenantOwners.FirstOrDefault(SuspectResources.ManifestKey), route));
         }
 
-        // Inhibition rules have no names, so their position determines which resource they belong to. The rules of the base configuration
-        // come first, followed by the rules of each AlertmanagerConfig in name order.
-        var inhibitions = new Queue<ConfigMapping>(GetItems(root, "inhibit_rules"));
-        var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
-        var ruleCounts = sources.Select(source => (source.Key, source.Value.Inhibitions));
-        foreach (var (owner, count) in ruleCounts.Prepend((SuspectResources.ManifestKey, CountBaseInhibitions())))
-        {
-            for (var i = 0; i < count && inhibitions.Count > 0; i++)
-            {
-                AddSection(owner, inhibitions.Dequeue());
-            }
-        }
+        sections.AddRange(AssignInhibitionOwners(root, files));
 
-        var baseSections = root.Without("receivers")
+        var baseSettings = root.Without("receivers")
             .Without("mute_time_intervals")
             .Without("inhibit_rules")
-            .With("route", route.Without("routes"));
-        AddSection(SuspectResources.ManifestKey, baseSections);
-        return texts.ToImmutableSortedDictionary(
-            entry => entry.Key,
-            entry => ComputeDigest(string.Concat(entry.Value), files),
+            .With("route", rootRoute.Without("routes"));
+        sections.Add(new(SuspectResources.ManifestKey, baseSettings));
+
+        var textsByOwner = sections.ToLookup(section => section.Owner, section => ConfigWriter.Write(section.Content));
+        return textsByOwner.ToImmutableSortedDictionary(
+            ownerTexts => ownerTexts.Key,
+            ownerTexts => ComputeDigest(string.Concat(ownerTexts), files),
             StringComparer.Ordinal
         );
+    }
 
-        int CountBaseInhibitions() => Math.Max(0, inhibitions.Count - sources.Values.Sum(source => source.Inhibitions));
-
-        void AddSection(string owner, ConfigMapping section)
+    /// <summary>
+    /// Inhibition rules have no names, so their position determines which resource they belong to. The rules of the base configuration
+    /// come first, followed by the rules of each AlertmanagerConfig in name order.
+    /// </summary>
+    private static IEnumerable<OwnedSection> AssignInhibitionOwners(ConfigMapping root, ConfigurationFiles files)
+    {
+        var unassignedRules = new Queue<ConfigMapping>(GetItems(root, "inhibit_rules"));
+        var sourcesByOwner = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
+        var baseRuleCount = Math.Max(0, unassignedRules.Count - sourcesByOwner.Values.Sum(source => source.Inhibitions));
+        var tenantRuleCounts = sourcesByOwner.Select(source => (source.Key, source.Value.Inhibitions));
+        foreach (var (owner, ruleCount) in tenantRuleCounts.Prepend((SuspectResources.ManifestKey, baseRuleCount)))
         {
-            texts.TryAdd(owner, []);
-            texts[owner].Add(ConfigWriter.Write(section));
+            for (var i = 0; i < ruleCount && unassignedRules.Count > 0; i++)
+            {
+                yield return new(owner, unassignedRules.Dequeue());
+            }
         }
     }
 
@@ -59,10 +62,11 @@ internal static class ResourceDigests
     /// Returns the AlertmanagerConfig that owns a receiver or time interval. The owner is derived from the <c>NAMESPACE/NAME</c> prefix of
     /// the given name.
     /// </summary>
-    public static string GetOwner(ConfigNode? name) =>
-        name is ConfigScalar { Text: var text } && text.Split('/') is [var namespaceName, var config, _, ..]
-            ? $"{namespaceName}/{config}"
-            : SuspectResources.ManifestKey;
+    public static string GetOwner(ConfigNode? name)
+    {
+        var nameParts = (name as ConfigScalar)?.Text.Split('/');
+        return nameParts is [var namespaceName, var configName, _, ..] ? $"{namespaceName}/{configName}" : SuspectResources.ManifestKey;
+    }
 
     public static IEnumerable<ConfigNode?> ListReceivers(ConfigMapping route) =>
         GetItems(route, "routes").SelectMany(ListReceivers).Prepend(route["receiver"]);
@@ -71,11 +75,14 @@ internal static class ResourceDigests
         parent[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
     /// <summary>Computes the digest of a configuration section, including the contents of the files that it references.</summary>
-    private static string ComputeDigest(string text, ConfigurationFiles files) =>
-        ContentDigest.Compute([
-            text,
-            .. files
-                .Others.Where(file => text.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal))
-                .SelectMany(file => new[] { file.Key, file.Value }),
-        ]);
+    private static string ComputeDigest(string sectionText, ConfigurationFiles files)
+    {
+        var referencedFiles = files.Others.Where(file =>
+            sectionText.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal)
+        );
+        var fileNamesAndContents = referencedFiles.SelectMany(file => new[] { file.Key, file.Value });
+        return ContentDigest.Compute([sectionText, .. fileNamesAndContents]);
+    }
+
+    private sealed record OwnedSection(string Owner, ConfigMapping Content);
 }

@@ -5,11 +5,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal sealed class SharedFiles
 {
-    private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _fileNamesByContent = new(StringComparer.Ordinal);
 
     public string GetOrAddName(string content, string defaultName)
     {
-        _names.TryAdd(content, defaultName);
-        return _names[content];
+        _fileNamesByContent.TryAdd(content, defaultName);
+        return _fileNamesByContent[content];
     }
 }

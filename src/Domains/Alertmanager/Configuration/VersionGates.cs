@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static class VersionGates
 {
-    private static readonly FrozenDictionary<string, int> FirstMinor = new Dictionary<string, int>(StringComparer.Ordinal)
+    private static readonly FrozenDictionary<string, int> FirstMinorVersionsByField = new Dictionary<string, int>(StringComparer.Ordinal)
     {
         ["DiscordConfig.avatarURL"] = 28,
         ["DiscordConfig.content"] = 28,
@@ -75,5 +75,5 @@ internal static class VersionGates
     /// if the first version is unknown.
     /// </summary>
     public static AlertmanagerVersion? FindMinVersion(string type, string field) =>
-        FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;
+        FirstMinorVersionsByField.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;
 }

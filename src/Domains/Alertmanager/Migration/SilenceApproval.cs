@@ -20,11 +20,18 @@ namespace GitOpsOperator.Domains.Alertmanager.Migration;
 /// </summary>
 public sealed class SilenceApproval : ISilenceApproval
 {
-    public bool LosesSilences(ClusterManifest manifest) =>
-        manifest is AlertmanagerManifest { Spec: var spec }
-        && (spec["replicas"].WholeNumber ?? 1) == 1
-        && spec["forceEnableClusterMode"].Boolean != true
-        && spec["storage"]["volumeClaimTemplate"]["spec"].IsBlank;
+    public bool LosesSilences(ClusterManifest manifest)
+    {
+        if (manifest is not AlertmanagerManifest { Spec: var spec })
+        {
+            return false;
+        }
+
+        var isSingleReplica = (spec["replicas"].WholeNumber ?? 1) == 1;
+        var forcesGossip = spec["forceEnableClusterMode"].Boolean == true;
+        var hasVolume = !spec["storage"]["volumeClaimTemplate"]["spec"].IsBlank;
+        return isSingleReplica && !forcesGossip && !hasVolume;
+    }
 
     public async Task<string?> ComputeDigestAsync(ClusterManifest manifest, IKubernetes client, CancellationToken cancellationToken)
     {

@@ -13,17 +13,17 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// </summary>
 internal sealed class AmtoolRoutes : IAlertRoutes
 {
-    private const string Unused = "unused";
+    private const string UnusedReceiverName = "unused";
 
     private readonly RouteNode _root;
     private readonly AlertmanagerVersion? _version;
     private readonly AmtoolRouting _amtool;
 
     /// <summary>The receivers by alias. amtool separates receivers with commas, which a real name can contain.</summary>
-    private readonly Dictionary<string, AlertReceiver> _receivers;
+    private readonly Dictionary<string, AlertReceiver> _receiversByAlias;
 
     /// <summary>The matchers by the receiver name of their probe route.</summary>
-    private readonly Dictionary<string, RouteMatcher> _probes;
+    private readonly Dictionary<string, RouteMatcher> _matchersByProbeAlias;
     private readonly string _configuration;
 
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
@@ -32,10 +32,10 @@ internal sealed class AmtoolRoutes : IAlertRoutes
         _root = root;
         _version = version;
         _amtool = amtool;
-        _receivers = AssignAliases(root.All.Select(route => route.Receiver), "receiver");
-        _probes = AssignAliases(root.All.SelectMany(route => route.Matchers), "probe");
+        _receiversByAlias = AssignAliases(root.All.Select(route => route.Receiver), "receiver");
+        _matchersByProbeAlias = AssignAliases(root.All.SelectMany(route => route.Matchers), "probe");
         _configuration = WriteConfiguration();
-        Digest = ContentDigest.Compute([_configuration, .. _receivers.Values.Select(receiver => $"{receiver}")]);
+        Digest = ContentDigest.Compute([_configuration, .. _receiversByAlias.Values.Select(receiver => $"{receiver}")]);
     }
 
     public string Digest { get; }
@@ -43,35 +43,43 @@ internal sealed class AmtoolRoutes : IAlertRoutes
     public async Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken)
     {
         // Omit the labels that no route reads, so that similar alerts share a cached result.
-        var arguments =
-            from name in _probes.Values.Select(matcher => matcher.Label).Distinct()
-            where labels.Known.ContainsKey(name)
-            select ConfigRendering.FormatMatcher(name, "=", labels.Known[name]);
+        var routedLabelNames = _matchersByProbeAlias.Values.Select(matcher => matcher.Label).Distinct().Where(labels.Known.ContainsKey);
+        var arguments = routedLabelNames.Select(name => ConfigRendering.FormatMatcher(name, "=", labels.Known[name]));
         var matchedAliases = await _amtool.TestRoutesAsync(_version, _configuration, [.. arguments], cancellationToken);
-        var receivers = matchedAliases.Where(_receivers.ContainsKey).Select(alias => _receivers[alias]).Distinct().ToList();
+        var receivers = matchedAliases.Where(_receiversByAlias.ContainsKey).Select(alias => _receiversByAlias[alias]).Distinct().ToList();
         if (receivers.Count == 0)
         {
             throw new AlertRoutingException("amtool returned no receiver");
         }
 
-        var satisfiedMatchers = matchedAliases.Where(_probes.ContainsKey).Select(alias => _probes[alias]).ToHashSet();
+        var satisfiedMatchers = matchedAliases
+            .Where(_matchersByProbeAlias.ContainsKey)
+            .Select(alias => _matchersByProbeAlias[alias])
+            .ToHashSet();
         return new RouteWalk(labels, satisfiedMatchers).ResolveRoute(_root, receivers);
     }
 
     private static Dictionary<string, T> AssignAliases<T>(IEnumerable<T> items, string prefix) =>
-        items.Distinct().Index().ToDictionary(entry => $"{prefix}{entry.Index}", entry => entry.Item);
+        items.Distinct().Index().ToDictionary(indexed => $"{prefix}{indexed.Index}", indexed => indexed.Item);
 
     private string WriteConfiguration()
     {
-        var aliases = _receivers.ToDictionary(entry => entry.Value, entry => entry.Key);
-        var probes = _probes.Select(probe => WriteRoute(probe.Key, [probe.Value], continues: true, []));
-        var names = _receivers.Keys.Concat(_probes.Keys).Append(Unused);
-        var rootRoute = WriteRoute(Unused, [], continues: false, [Write(_root with { Continues = true }), .. probes]);
-        var receivers = new ConfigSequence(names.Select(name => new ConfigMapping { { "name", name } }));
-        return ConfigWriter.Write(new() { { "route", rootRoute }, { "receivers", receivers } });
+        var aliasesByReceiver = _receiversByAlias.ToDictionary(aliased => aliased.Value, aliased => aliased.Key);
+        var routingTree = WriteRouteTree(_root with { Continues = true }, aliasesByReceiver);
+        var probeRoutes = _matchersByProbeAlias.Select(probe =>
+            WriteRoute(receiver: probe.Key, matchers: [probe.Value], continues: true, routes: [])
+        );
+        var rootRoute = WriteRoute(UnusedReceiverName, matchers: [], continues: false, routes: [routingTree, .. probeRoutes]);
 
-        ConfigMapping Write(RouteNode route) =>
-            WriteRoute(aliases[route.Receiver], route.Matchers, route.Continues, route.Routes.Select(Write));
+        var receiverNames = _receiversByAlias.Keys.Concat(_matchersByProbeAlias.Keys).Append(UnusedReceiverName);
+        var receivers = new ConfigSequence(receiverNames.Select(name => new ConfigMapping { { "name", name } }));
+        return ConfigWriter.Write(new() { { "route", rootRoute }, { "receivers", receivers } });
+    }
+
+    private static ConfigMapping WriteRouteTree(RouteNode route, Dictionary<AlertReceiver, string> aliasesByReceiver)
+    {
+        var childRoutes = route.Routes.Select(child => WriteRouteTree(child, aliasesByReceiver));
+        return WriteRoute(aliasesByReceiver[route.Receiver], route.Matchers, route.Continues, childRoutes);
     }
 
     private static ConfigMapping WriteRoute(

@@ -15,7 +15,7 @@ internal sealed class AmtoolRouting(Func<AlertmanagerVersion?, string?> findProg
 
     private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(10), 192 << 20);
 
-    private readonly ConcurrentDictionary<string, string> _cache = [];
+    private readonly ConcurrentDictionary<string, string> _outputsByCacheKey = [];
     private int _cachedCharacters;
 
     /// <param name="folder">The directory that contains <c>VERSION/amtool</c>.</param>
@@ -38,32 +38,36 @@ internal sealed class AmtoolRouting(Func<AlertmanagerVersion?, string?> findProg
     )
     {
         var program = findProgram(version) ?? throw new AlertRoutingException($"amtool is not installed. {installAdvice}");
-        var key = ContentDigest.Compute([program, configuration, .. labels]);
-        if (!_cache.TryGetValue(key, out var output))
+        var cacheKey = ContentDigest.Compute([program, configuration, .. labels]);
+        if (!_outputsByCacheKey.TryGetValue(cacheKey, out var output))
         {
             // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
-            output =
-                await ConfigurationTool.ReadOutputAsync(
-                    program,
-                    configuration,
-                    ["config", "routes", "test", .. labels, "--config.file"],
-                    Limits,
-                    cancellationToken
-                ) ?? throw new AlertRoutingException("amtool cannot evaluate the routes");
-            Store(key, output);
+            output = await ConfigurationTool.ReadOutputAsync(
+                program,
+                configuration,
+                ["config", "routes", "test", .. labels, "--config.file"],
+                Limits,
+                cancellationToken
+            );
+            if (output is null)
+            {
+                throw new AlertRoutingException("amtool cannot evaluate the routes");
+            }
+            CacheOutput(cacheKey, output);
         }
 
         return output.Trim().Split(',');
     }
 
-    private void Store(string key, string output)
+    private void CacheOutput(string cacheKey, string output)
     {
-        if (Interlocked.Add(ref _cachedCharacters, key.Length + output.Length) > MaxCachedCharacters)
+        var cachedCharacterCount = Interlocked.Add(ref _cachedCharacters, cacheKey.Length + output.Length);
+        if (cachedCharacterCount > MaxCachedCharacters)
         {
-            _cache.Clear();
+            _outputsByCacheKey.Clear();
             Interlocked.Exchange(ref _cachedCharacters, 0);
         }
 
-        _cache[key] = output;
+        _outputsByCacheKey[cacheKey] = output;
     }
 }

@@ -13,60 +13,64 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// <param name="imageFolder">The folder of amtool in the container image.</param>
 internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<RouteChange>
 {
-    private readonly RemoteServerOptions _access = new(
+    private readonly RemoteServerOptions _serverOptions = new(
         "alertmanager",
         "URL of Alertmanager, with any path prefix. Without it, only routes in the folder are known"
     );
-    private readonly Option<string?> _amtool = new("--amtool")
+    private readonly Option<string?> _amtoolOption = new("--amtool")
     {
         Description = "amtool, or a directory with amtool or VERSION/amtool. Defaults to a search of PATH",
         HelpName = "PATH",
     };
     private RemoteServer? _server;
 
-    public IEnumerable<Option> Options => [.. _access.All, _amtool];
+    public IEnumerable<Option> Options => [.. _serverOptions.All, _amtoolOption];
 
     public async Task<RouteChange> ReadAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken)
     {
         new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).Report();
-        var program = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtool), imageFolder);
-        var sources = new RoutingComparison(checkout);
-        await sources.ReportAsync(new(checkout, program), cancellationToken);
+        var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
+        var comparison = new RoutingComparison(checkout);
+        await comparison.ReportAsync(new RoutingValidation(checkout, amtoolPath), cancellationToken);
         if (checkout.IsOffline)
         {
-            return new(null, null, "receivers are unknown, because --validate-only is set");
+            return CreateUnknownRoutes("receivers are unknown, because --validate-only is set");
         }
 
-        _server = _access.Connect(parsed);
-        RouteNode? live;
+        _server = _serverOptions.Connect(parsed);
+        RouteNode? liveRoot = null;
         try
         {
-            live = _server is null
-                ? null
-                : (await _server.QueryAsync("api/v2/status", ParseStatus, checkout.RequestTimeout, cancellationToken))[0];
+            if (_server is not null)
+            {
+                var roots = await _server.QueryAsync("api/v2/status", ParseRootRouteFromStatus, checkout.RequestTimeout, cancellationToken);
+                liveRoot = roots[0];
+            }
         }
         catch (QueryException error)
         {
             checkout.ServerErrors.Add(error.Message);
-            return new(null, null, $"receivers are unknown, because {error.Message}");
+            return CreateUnknownRoutes($"receivers are unknown, because {error.Message}");
         }
 
-        var (before, after) = sources.SelectBase(live);
-        var merger = new RouteMerger(checkout, live);
-        var amtool = new AmtoolRouting(_ => program, RoutingValidation.InstallAdvice);
-        return new(
-            CreateRoutes(before, checkout.Before),
-            CreateRoutes(after, checkout.After),
-            "receivers are unknown without the routes. Set --alertmanager-url"
-        );
-
-        AmtoolRoutes? CreateRoutes(RouteNode? root, CheckoutVersion version) =>
-            merger.Merge(root, version) is { } merged ? new(merged, version: null, amtool) : null;
+        var (baseRootBefore, baseRootAfter) = comparison.SelectBase(liveRoot);
+        var merger = new RouteMerger(checkout, liveRoot);
+        var amtool = new AmtoolRouting(_ => amtoolPath, RoutingValidation.InstallAdvice);
+        var routesBefore = CreateAmtoolRoutes(merger.Merge(baseRootBefore, checkout.Before), amtool);
+        var routesAfter = CreateAmtoolRoutes(merger.Merge(baseRootAfter, checkout.After), amtool);
+        return new(routesBefore, routesAfter, "receivers are unknown without the routes. Set --alertmanager-url");
     }
+
+    private static RouteChange CreateUnknownRoutes(string reason) => new(null, null, reason);
+
+    private static AmtoolRoutes? CreateAmtoolRoutes(RouteNode? root, AmtoolRouting amtool) =>
+        root is null ? null : new(root, version: null, amtool);
 
     public void Dispose() => _server?.Dispose();
 
-    private static RouteNode ParseStatus(ReadOnlyMemory<byte> json) =>
-        RouteNode.ReadRoot(ConfigParser.Parse($"{JsonElement.Parse(json.Span).GetProperty("config").GetProperty("original")}"))
-        ?? throw new JsonException("The configuration has no route");
+    private static RouteNode ParseRootRouteFromStatus(ReadOnlyMemory<byte> json)
+    {
+        var configurationYaml = JsonElement.Parse(json.Span).GetProperty("config").GetProperty("original").ToString();
+        return RouteNode.ReadRoot(ConfigParser.Parse(configurationYaml)) ?? throw new JsonException("The configuration has no route");
+    }
 }

@@ -22,16 +22,20 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
         // If the base configuration disappears, the operator keeps the last known good one instead of publishing the default.
         var rendered = live.Rendered;
         var hasUsableBase = rendered is { Files: not null, MissingBase: null };
-        return ReadRoot(hasUsableBase ? rendered.Files : rendered.Fallback ?? rendered.Files);
+        var fallbackFiles = hasUsableBase ? null : rendered.Fallback;
+        return ParseRootRoute(fallbackFiles ?? rendered.Files);
     }
 
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
     public AlertRouterState Read(AlertmanagerVersion? version, AlertmanagerLive live)
     {
-        return new(Create(ReadProposed(live)), Create(ReadRoot(live.Confirmed)));
-
-        AmtoolRoutes? Create(RouteNode? root) => root is null ? null : new(root, version, amtool);
+        var proposedRoutes = CreateAmtoolRoutes(ReadProposed(live), version);
+        var activeRoutes = CreateAmtoolRoutes(ParseRootRoute(live.Confirmed), version);
+        return new(proposedRoutes, activeRoutes);
     }
+
+    private AmtoolRoutes? CreateAmtoolRoutes(RouteNode? root, AlertmanagerVersion? version) =>
+        root is null ? null : new(root, version, amtool);
 
     /// <summary>Returns true if a Service selects the Alertmanager's pods. Helm charts create their own Services.</summary>
     /// <exception cref="KubernetesCallException">The API server refused to return the Service.</exception>
@@ -71,14 +75,18 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerManifest manifest)
     {
         var statefulSet = view.StatefulSets.Find(manifest.Key.Namespace, AlertmanagerManifest.GetStatefulSetName(manifest.Key));
-        return statefulSet?.Spec?.Template?.Metadata?.Labels
-            ?? manifest
-                .Spec["podMetadata"]["labels"]
-                .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""))
-                .Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", manifest.Key.Name)]);
+        if (statefulSet?.Spec?.Template?.Metadata?.Labels is { } templateLabels)
+        {
+            return templateLabels;
+        }
+
+        var manifestLabels = manifest
+            .Spec["podMetadata"]["labels"]
+            .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""));
+        return manifestLabels.Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", manifest.Key.Name)]);
     }
 
-    private static RouteNode? ReadRoot(ConfigurationFiles? files)
+    private static RouteNode? ParseRootRoute(ConfigurationFiles? files)
     {
         try
         {

@@ -8,16 +8,31 @@ internal sealed class NotificationChanges(NotificationSettings before, Notificat
 {
     private static readonly string[] DescribedSections = ["route", "receivers", "inhibit_rules", "time_intervals", "mute_time_intervals"];
 
-    public IEnumerable<string> Describe() =>
-        [
-            .. MutingFields.SelectMany(field => Describe($"muting ({field}) changes", ListAffectedReceivers(field))),
-            .. Describe("inhibition (inhibit_rules) changes", ListInhibited(before, after).Concat(ListInhibited(after, before))),
-            .. GroupingFields.SelectMany(field => Describe($"grouping ({field}) changes", ListAffectedReceivers(field))),
-            .. Describe("the integrations change", ListEditedReceivers()),
-            .. ListOtherSections().Select(section => $"the section {DisplayText.Quote(section)} changes, which can affect every receiver"),
-        ];
+    public IEnumerable<string> Describe()
+    {
+        var descriptions = new List<string>();
+        foreach (var field in MutingFields)
+        {
+            descriptions.AddRange(DescribeChangeForReceivers($"muting ({field}) changes", ListAffectedReceivers(field)));
+        }
 
-    private static IEnumerable<string> Describe(string change, IEnumerable<string> receivers)
+        var inhibitedReceivers = ListReceiversOfUniqueInhibitions(before, after).Concat(ListReceiversOfUniqueInhibitions(after, before));
+        descriptions.AddRange(DescribeChangeForReceivers("inhibition (inhibit_rules) changes", inhibitedReceivers));
+        foreach (var field in GroupingFields)
+        {
+            descriptions.AddRange(DescribeChangeForReceivers($"grouping ({field}) changes", ListAffectedReceivers(field)));
+        }
+
+        descriptions.AddRange(DescribeChangeForReceivers("the integrations change", ListEditedReceivers()));
+        foreach (var section in ListOtherChangedSections())
+        {
+            descriptions.Add($"the section {DisplayText.Quote(section)} changes, which can affect every receiver");
+        }
+
+        return descriptions;
+    }
+
+    private static IEnumerable<string> DescribeChangeForReceivers(string change, IEnumerable<string> receivers)
     {
         var names = receivers
             .Distinct()
@@ -34,27 +49,36 @@ internal sealed class NotificationChanges(NotificationSettings before, Notificat
     /// <summary>A route with new matchers is compared with the removed routes of its receiver, or else with its parent.</summary>
     private IEnumerable<string?> ListFormerValues(RouteSettings route, string field)
     {
-        var sameMatchers = before.Routes.FindAll(former => former.Id == route.Id);
-        var sameReceiver = before.Routes.FindAll(former => former.Receiver == route.Receiver);
-        IEnumerable<RouteSettings?>[] candidates =
+        var routesWithSameMatchers = before.Routes.FindAll(oldRoute => oldRoute.Id == route.Id);
+        var routesWithSameReceiver = before.Routes.FindAll(oldRoute => oldRoute.Receiver == route.Receiver);
+        var currentRouteIds = after.Routes.Select(currentRoute => currentRoute.Id);
+        var removedRoutesOfReceiver = routesWithSameReceiver.ExceptBy(currentRouteIds, oldRoute => oldRoute.Id);
+        IEnumerable<RouteSettings?>[] candidatesByPreference =
         [
-            sameMatchers.Intersect(sameReceiver),
-            sameMatchers,
-            sameReceiver.ExceptBy(after.Routes.Select(current => current.Id), former => former.Id),
+            routesWithSameMatchers.Intersect(routesWithSameReceiver),
+            routesWithSameMatchers,
+            removedRoutesOfReceiver,
             [route.Parent],
         ];
-        return candidates.First(routes => routes.Any()).Select(former => former?.Values.GetValueOrDefault(field));
+        var predecessors = candidatesByPreference.First(routes => routes.Any());
+        return predecessors.Select(predecessor => predecessor?.Values.GetValueOrDefault(field));
     }
 
-    private static IEnumerable<string> ListInhibited(NotificationSettings version, NotificationSettings other) =>
-        version.Inhibitions.ExceptBy(other.Inhibitions.Select(Normalize), Normalize).SelectMany(version.ListInhibitedReceivers);
+    private static IEnumerable<string> ListReceiversOfUniqueInhibitions(
+        NotificationSettings settings,
+        NotificationSettings comparedSettings
+    )
+    {
+        var uniqueInhibitions = settings.Inhibitions.ExceptBy(comparedSettings.Inhibitions.Select(Normalize), Normalize);
+        return uniqueInhibitions.SelectMany(settings.ListInhibitedReceivers);
+    }
 
     private IEnumerable<string> ListEditedReceivers() =>
         from receiver in after.Receivers
         where before.Receivers.Contains(receiver.Key) && !receiver.SequenceEqual(before.Receivers[receiver.Key])
         select receiver.Key;
 
-    private IEnumerable<string> ListOtherSections() =>
+    private IEnumerable<string> ListOtherChangedSections() =>
         before
             .Configuration.Concat(after.Configuration)
             .Select(section => section.Key)

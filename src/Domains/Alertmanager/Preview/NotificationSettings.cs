@@ -34,62 +34,85 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
     /// <summary>Lists the receivers that the rule's targets can reach. Only equality matchers exclude a route.</summary>
     public IEnumerable<string> ListInhibitedReceivers(ConfigMapping inhibition)
     {
-        var target = new ConfigMapping
+        var targetAsRoute = new ConfigMapping
         {
             { "match", inhibition["target_match"] ?? "" },
             { "matchers", inhibition["target_matchers"] ?? "" },
         };
-        var labels = RouteMatcher
-            .ReadAll(target)
-            .Where(matcher => FindEqualValue(matcher) is not null)
-            .ToLookup(matcher => matcher.Label, FindEqualValue);
-        return RouteNode.ReadRoot(configuration) is { } root ? ListReachable(root, labels) : [];
+        var requiredValuesByLabel = RouteMatcher
+            .ReadAll(targetAsRoute)
+            .Where(matcher => FindRequiredValue(matcher) is not null)
+            .ToLookup(matcher => matcher.Label, FindRequiredValue);
+        return RouteNode.ReadRoot(configuration) is { } root ? ListReachableReceivers(root, requiredValuesByLabel) : [];
     }
 
-    private static List<string> ListReachable(RouteNode route, ILookup<string, string?> labels)
+    private static List<string> ListReachableReceivers(RouteNode route, ILookup<string, string?> valuesByLabel)
     {
         var receivers = new List<string>();
-        foreach (var child in route.Routes.Where(child => !child.Matchers.Any(Contradicts)))
+        foreach (var child in route.Routes)
         {
-            receivers.AddRange(ListReachable(child, labels));
-            if (!child.Continues && child.Matchers.All(Holds))
+            var isExcluded = child.Matchers.Any(matcher => IsContradictedBy(matcher, valuesByLabel));
+            if (isExcluded)
+            {
+                continue;
+            }
+
+            receivers.AddRange(ListReachableReceivers(child, valuesByLabel));
+            var stopsRouting = !child.Continues && child.Matchers.All(matcher => IsSatisfiedBy(matcher, valuesByLabel));
+            if (stopsRouting)
             {
                 return receivers;
             }
         }
 
         return [.. receivers, route.Receiver.Name];
-
-        bool Holds(RouteMatcher matcher) => labels[matcher.Label].Contains(FindEqualValue(matcher));
-
-        bool Contradicts(RouteMatcher matcher) => FindEqualValue(matcher) is not null && labels.Contains(matcher.Label) && !Holds(matcher);
     }
 
-    private static string? FindEqualValue(RouteMatcher matcher) =>
-        matcher.Text.Split('=', 2) is [var name, var value] && !name.Contains('!') && !value.StartsWith('~') ? value.Trim(' ', '"') : null;
+    private static bool IsSatisfiedBy(RouteMatcher matcher, ILookup<string, string?> valuesByLabel) =>
+        valuesByLabel[matcher.Label].Contains(FindRequiredValue(matcher));
+
+    private static bool IsContradictedBy(RouteMatcher matcher, ILookup<string, string?> valuesByLabel) =>
+        FindRequiredValue(matcher) is not null && valuesByLabel.Contains(matcher.Label) && !IsSatisfiedBy(matcher, valuesByLabel);
+
+    private static string? FindRequiredValue(RouteMatcher matcher)
+    {
+        if (matcher.Text.Split('=', count: 2) is not [var label, var value])
+        {
+            return null;
+        }
+
+        var isNegated = label.Contains('!');
+        var isRegex = value.StartsWith('~');
+        return isNegated || isRegex ? null : value.Trim(' ', '"');
+    }
 
     /// <summary>A route inherits its receiver and its grouping, but not its time intervals.</summary>
     private IEnumerable<RouteSettings> ListRoutes(ConfigMapping route, RouteSettings? parent)
     {
-        var grouping = GroupingFields.Where(name => route[name] is not null).ToDictionary(name => name, name => Normalize(route[name]));
-        var muting = MutingFields
+        var groupingValuesByField = GroupingFields
+            .Where(name => route[name] is not null)
+            .ToDictionary(name => name, name => Normalize(route[name]));
+        var mutingValuesByField = MutingFields
             .Where(name => route[name] is ConfigSequence { Count: > 0 })
-            .ToDictionary(name => name, name => ResolveIntervals((ConfigSequence)route[name]!));
+            .ToDictionary(name => name, name => JoinIntervalDefinitions((ConfigSequence)route[name]!));
+        var inheritedValues = (parent?.Values ?? []).RemoveRange(MutingFields);
+        var routeId = $"{parent?.Id}/{string.Join(',', RouteMatcher.ReadAll(route))}";
+        var receiverName = (route["receiver"] as ConfigScalar)?.Text ?? parent?.Receiver ?? "";
         var settings = new RouteSettings(
-            $"{parent?.Id}/{string.Join(',', RouteMatcher.ReadAll(route))}",
-            (route["receiver"] as ConfigScalar)?.Text ?? parent?.Receiver ?? "",
-            (parent?.Values ?? []).RemoveRange(MutingFields).SetItems(grouping).SetItems(muting),
+            routeId,
+            receiverName,
+            inheritedValues.SetItems(groupingValuesByField).SetItems(mutingValuesByField),
             parent
         );
         return ListItems(route, "routes").SelectMany(child => ListRoutes(child, settings)).Prepend(settings);
     }
 
-    private string ResolveIntervals(ConfigSequence names)
+    private string JoinIntervalDefinitions(ConfigSequence names)
     {
-        var definitions = ListItems(configuration, "time_intervals")
+        var definitionsByName = ListItems(configuration, "time_intervals")
             .Concat(ListItems(configuration, "mute_time_intervals"))
             .ToLookup(GetName, Normalize);
-        return string.Join(',', names.OfType<ConfigScalar>().SelectMany(name => definitions[name.Text].Prepend(name.Text)));
+        return string.Join(',', names.OfType<ConfigScalar>().SelectMany(name => definitionsByName[name.Text].Prepend(name.Text)));
     }
 
     private static string NormalizeEntry(KeyValuePair<string, ConfigNode> entry) => $"{entry.Key}:{Normalize(entry.Value)}";

@@ -23,13 +23,13 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
         receivers: [{name: (base configuration), webhook_configs: [{}]}]
         """;
 
-    private readonly Option<string> _amtool = new("--amtool")
+    private readonly Option<string> _amtoolOption = new("--amtool")
     {
         Description = "Directory of amtool binaries (VERSION/amtool) for routing alerts when PATH is specified",
         DefaultValueFactory = _ => defaultAmtool,
     };
 
-    private readonly Option<string?> _baseFile = new("--base-config")
+    private readonly Option<string?> _baseFileOption = new("--base-config")
     {
         Description = "File with the alertmanager.yaml of the base configuration's Secret, for routing alerts when PATH is specified",
     };
@@ -37,24 +37,26 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
     /// <summary>The content of the base configuration's file. It is cached because the file may be a pipe.</summary>
     private string? _baseText;
 
-    public ImmutableArray<Option> Options => [_amtool, _baseFile];
+    public ImmutableArray<Option> Options => [_amtoolOption, _baseFileOption];
 
     public Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken)
     {
         var alertmanager = (AlertmanagerManifest)manifest;
         var root = MergeRoutes(alertmanager, parsed);
         List<string> lines = [.. alertmanager.Configs.Select(config => DescribeSelection(alertmanager, config))];
-        if (root is null)
+        if (root is null && alertmanager.BaseConfig is { } baseName)
+        {
+            lines.Add($"! rejected: spec.alertmanagerConfiguration: cannot find AlertmanagerConfig {baseName}, or it has no route");
+        }
+        else if (root is null)
+        {
+            lines.Add("! rejected: the base configuration has no route");
+        }
+        else if (alertmanager.BaseConfig is null && parsed.GetValue(_baseFileOption) is null)
         {
             lines.Add(
-                alertmanager.BaseConfig is { } name
-                    ? $"! rejected: spec.alertmanagerConfiguration: cannot find AlertmanagerConfig {name}, or it has no route"
-                    : "! rejected: the base configuration has no route"
+                $"! the base configuration is stored in a Secret, so its routes are unknown. To include them, set {_baseFileOption.Name}"
             );
-        }
-        else if (alertmanager.BaseConfig is null && parsed.GetValue(_baseFile) is null)
-        {
-            lines.Add($"! the base configuration is stored in a Secret, so its routes are unknown. To include them, set {_baseFile.Name}");
         }
 
         lines.AddRange(RouteText.Write(root, alertmanager));
@@ -64,40 +66,45 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
     public IAlertRoutes? ReadRoutes(ClusterManifest manifest, ParseResult parsed)
     {
         var alertmanager = (AlertmanagerManifest)manifest;
-        var folder = parsed.GetRequiredValue(_amtool);
+        var folder = parsed.GetRequiredValue(_amtoolOption);
         using var amtool = new AmtoolCheck(folder);
-        return MergeRoutes(alertmanager, parsed) is { } root
-            ? new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new(folder, _amtool.Name))
-            : null;
+        var root = MergeRoutes(alertmanager, parsed);
+        if (root is null)
+        {
+            return null;
+        }
+
+        return new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new AmtoolRouting(folder, _amtoolOption.Name));
     }
 
     private RouteNode? MergeRoutes(AlertmanagerManifest manifest, ParseResult parsed)
     {
-        var @base = manifest.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFile)) : RenderBaseConfig(manifest);
+        var @base = manifest.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFileOption)) : RenderBaseConfig(manifest);
         if (RouteNode.ReadRoot(@base) is null)
         {
             return null;
         }
 
-        var selected = manifest
+        var selectedRenderings = manifest
             .Configs.Where(config => EvaluateSelection(manifest, config).IsSelected)
-            .Select(config => Render(manifest, config));
-        return RouteNode.ReadRoot(MergedConfiguration.Create(manifest).Merge(@base!, selected));
+            .Select(config => RenderWithoutSecrets(manifest, config));
+        return RouteNode.ReadRoot(MergedConfiguration.Create(manifest).Merge(@base!, selectedRenderings));
     }
 
     private ConfigMapping? ReadBaseFile(string? path)
     {
         try
         {
-            return ConfigParser.Parse(path is null ? UnknownBase : ReadBaseTextOnce(path)) as ConfigMapping;
+            var yaml = path is null ? UnknownBase : ReadBaseTextOnce(path);
+            return ConfigParser.Parse(yaml) as ConfigMapping;
         }
         catch (InvalidDataException exception)
         {
-            throw new CommandException($"{_baseFile.Name}: {path} {exception.Message}");
+            throw new CommandException($"{_baseFileOption.Name}: {path} {exception.Message}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandException($"{_baseFile.Name}: cannot read {path}: {error.Message}");
+            throw new CommandException($"{_baseFileOption.Name}: cannot read {path}: {error.Message}");
         }
     }
 
@@ -106,18 +113,18 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
     private static ConfigMapping? RenderBaseConfig(AlertmanagerManifest manifest)
     {
         var baseConfig = manifest.Configs.FirstOrDefault(config => config.Name == manifest.BaseConfig);
-        var rendering = baseConfig is null ? null : Render(manifest, baseConfig);
+        var rendering = baseConfig is null ? null : RenderWithoutSecrets(manifest, baseConfig);
         return rendering?.Route is null
             ? null
             : new() { { "route", rendering.Route }, { "receivers", new ConfigSequence(rendering.Receivers) } };
     }
 
-    private static ConfigRendering Render(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
+    private static ConfigRendering RenderWithoutSecrets(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
         ConfigRendering.Render(
             config,
             manifest.Version,
             ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
-            new()
+            new SharedFiles()
         );
 
     private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>

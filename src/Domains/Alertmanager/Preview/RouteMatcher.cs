@@ -11,28 +11,40 @@ internal sealed partial record RouteMatcher(string Label, string Text)
     /// <summary>Lists the matchers of a route, including those in the deprecated fields <c>match</c> and <c>match_re</c>.</summary>
     public static IEnumerable<RouteMatcher> ReadAll(ConfigMapping route) =>
         [
-            .. ReadDeprecated(route["match"], "="),
-            .. ReadDeprecated(route["match_re"], "=~"),
-            .. (route["matchers"] as ConfigSequence ?? []).OfType<ConfigScalar>().SelectMany(item => Split(item.Text)),
+            .. ReadDeprecatedMatchers(route["match"], "="),
+            .. ReadDeprecatedMatchers(route["match_re"], "=~"),
+            .. (route["matchers"] as ConfigSequence ?? []).OfType<ConfigScalar>().SelectMany(item => ParseMatcherList(item.Text)),
         ];
 
-    private static IEnumerable<RouteMatcher> ReadDeprecated(ConfigNode? matchers, string operation) =>
-        from matcher in matchers as ConfigMapping ?? []
-        select new RouteMatcher(
-            matcher.Key,
-            ConfigRendering.FormatMatcher(matcher.Key, operation, (matcher.Value as ConfigScalar)?.Text ?? "")
-        );
+    private static IEnumerable<RouteMatcher> ReadDeprecatedMatchers(ConfigNode? valuesByLabel, string operation)
+    {
+        foreach (var (label, valueNode) in valuesByLabel as ConfigMapping ?? [])
+        {
+            var labelValue = (valueNode as ConfigScalar)?.Text ?? "";
+            yield return new(label, ConfigRendering.FormatMatcher(label, operation, labelValue));
+        }
+    }
 
     /// <summary>One list item can hold several matchers, as in <c>{team="a", severity="critical"}</c>.</summary>
-    private static IEnumerable<RouteMatcher> Split(string item)
+    private static IEnumerable<RouteMatcher> ParseMatcherList(string matcherList)
     {
-        var list = item.Trim();
-        list = list.StartsWith('{') ? list[1..] : list;
-        list = list.EndsWith('}') ? list[..^1] : list;
-        return from match in UpToCommaRegex().Matches(list)
-            let text = match.Value.Trim()
-            where text.Length > 0
-            select new RouteMatcher(LabelNameRegex().Match(text).Value.Trim('"'), text);
+        var withoutBraces = matcherList.Trim();
+        if (withoutBraces.StartsWith('{'))
+        {
+            withoutBraces = withoutBraces[1..];
+        }
+
+        if (withoutBraces.EndsWith('}'))
+        {
+            withoutBraces = withoutBraces[..^1];
+        }
+
+        var matcherTexts = UpToCommaRegex().Matches(withoutBraces).Select(match => match.Value.Trim());
+        foreach (var matcherText in matcherTexts.Where(text => text.Length > 0))
+        {
+            var labelName = LabelNameRegex().Match(matcherText).Value.Trim('"');
+            yield return new(labelName, matcherText);
+        }
     }
 
     [GeneratedRegex("""(?:"(?:[^"\\]|\\.)*"|\\.|[^,])+""", RegexOptions.NonBacktracking | RegexOptions.Singleline)]

@@ -13,13 +13,8 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
 {
     public RouteNode? Merge(RouteNode? root, CheckoutVersion version)
     {
-        var before = RenderAll(checkout.Before);
-        var after = RenderAll(checkout.After);
-        var names = before
-            .Keys.Union(after.Keys)
-            .Where(name => live is null || before.GetValueOrDefault(name) != after.GetValueOrDefault(name))
-            .ToHashSet();
-        if (root is null && names.Count == 0)
+        var configNames = ListConfigNamesToMerge();
+        if (root is null && configNames.Count == 0)
         {
             return null;
         }
@@ -30,34 +25,54 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
             root = RouteNode.ReadRoot(ConfigParser.Parse(RouteExplainer.UnknownBase))!;
         }
 
-        var liveMerged = (live?.Routes ?? []).Where(IsMerged).ToList();
-        var merged = liveMerged.FindAll(route => !names.Contains(FindResource(route)!));
-        foreach (var (name, text) in RenderAll(version).Where(config => names.Contains(config.Key)))
+        var liveConfigRoutes = (live?.Routes ?? []).Where(IsMergedConfigRoute).ToList();
+        var configRoutes = liveConfigRoutes.FindAll(route => !configNames.Contains(FindConfigName(route)!));
+        foreach (var (configName, yaml) in RenderYamlByConfigName(version).Where(config => configNames.Contains(config.Key)))
         {
-            var route = RouteNode.ReadRoot(ConfigParser.Parse(text))!;
-            if (name == FindResource(root) || ListServers(version).Any(server => server.BaseConfig == name))
+            var route = RouteNode.ReadRoot(ConfigParser.Parse(yaml))!;
+            var isBaseConfig = configName == FindConfigName(root) || ListServers(version).Any(server => server.BaseConfig == configName);
+            if (isBaseConfig)
             {
                 root = route;
             }
             else
             {
-                merged.Add(Restrict(route, name, version, liveMerged.Find(candidate => FindResource(candidate) == name)));
+                var liveRoute = liveConfigRoutes.Find(candidate => FindConfigName(candidate) == configName);
+                configRoutes.Add(ScopeRouteAndNoteAssumption(route, configName, version, liveRoute));
             }
         }
 
-        return root with
-        {
-            Routes = [.. merged, .. root.Routes.Except(liveMerged)],
-        };
+        var baseRoutes = root.Routes.Except(liveConfigRoutes);
+        return root with { Routes = [.. configRoutes, .. baseRoutes] };
     }
 
-    private RouteNode Restrict(RouteNode route, string name, CheckoutVersion version, RouteNode? liveRoute)
+    /// <summary>Lists the changed AlertmanagerConfigs, or all of them if the server's routes are unknown.</summary>
+    private HashSet<string> ListConfigNamesToMerge()
+    {
+        var oldYamlByName = RenderYamlByConfigName(checkout.Before);
+        var newYamlByName = RenderYamlByConfigName(checkout.After);
+        var allNames = oldYamlByName.Keys.Union(newYamlByName.Keys);
+        if (live is null)
+        {
+            return [.. allNames];
+        }
+
+        return [.. allNames.Where(name => oldYamlByName.GetValueOrDefault(name) != newYamlByName.GetValueOrDefault(name))];
+    }
+
+    private RouteNode ScopeRouteAndNoteAssumption(RouteNode route, string name, CheckoutVersion version, RouteNode? liveRoute)
     {
         var namespaceName = name.Split('/')[0];
-        var matcher = new RouteMatcher("namespace", ConfigRendering.FormatMatcher("namespace", "=", namespaceName));
-        var isRestricted = ListServers(version) is [var server]
-            ? server.RestrictsToNamespace(namespaceName)
-            : liveRoute?.Matchers.Contains(matcher) ?? true;
+        var namespaceMatcher = new RouteMatcher("namespace", ConfigRendering.FormatMatcher("namespace", "=", namespaceName));
+        bool isRestricted;
+        if (ListServers(version) is [var onlyServer])
+        {
+            isRestricted = onlyServer.RestrictsToNamespace(namespaceName);
+        }
+        else
+        {
+            isRestricted = liveRoute is null || liveRoute.Matchers.Contains(namespaceMatcher);
+        }
         if (liveRoute is null)
         {
             var scope = isRestricted ? "the alerts of its namespace" : "all alerts";
@@ -67,26 +82,32 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
         return route with
         {
             Continues = true,
-            Matchers = isRestricted ? route.Matchers.Add(matcher) : route.Matchers,
+            Matchers = isRestricted ? route.Matchers.Add(namespaceMatcher) : route.Matchers,
         };
     }
 
-    private bool IsMerged(RouteNode route) => route.Continues && FindResource(route) is { } name && name != FindResource(live!);
+    private bool IsMergedConfigRoute(RouteNode route) =>
+        route.Continues && FindConfigName(route) is { } name && name != FindConfigName(live!);
 
-    private static string? FindResource(RouteNode route) =>
+    private static string? FindConfigName(RouteNode route) =>
         route.Receiver.Name.Split('/') is [var namespaceName, var name, _, ..] ? $"{namespaceName}/{name}" : null;
 
     private static List<AlertmanagerManifest> ListServers(CheckoutVersion version) =>
         [.. version.Manifests.Manifests.OfType<AlertmanagerManifest>()];
 
-    private static Dictionary<string, string> RenderAll(CheckoutVersion version) =>
-        version
-            .Manifests.Resources.OfType<AlertmanagerConfigManifest>()
-            .Select(RoutingFiles.Render)
-            .Where(rendering => rendering.Route is not null)
-            .ToDictionary(
-                rendering => rendering.Config.Name,
-                rendering =>
-                    ConfigWriter.Write(new() { { "route", rendering.Route! }, { "receivers", new ConfigSequence(rendering.Receivers) } })
-            );
+    private static Dictionary<string, string> RenderYamlByConfigName(CheckoutVersion version)
+    {
+        var yamlByConfigName = new Dictionary<string, string>();
+        foreach (var config in version.Manifests.Resources.OfType<AlertmanagerConfigManifest>())
+        {
+            var rendering = RoutingFiles.Render(config);
+            if (rendering.Route is { } route)
+            {
+                var configuration = new ConfigMapping { { "route", route }, { "receivers", new ConfigSequence(rendering.Receivers) } };
+                yamlByConfigName.Add(config.Name, ConfigWriter.Write(configuration));
+            }
+        }
+
+        return yamlByConfigName;
+    }
 }

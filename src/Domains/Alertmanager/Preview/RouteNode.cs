@@ -20,26 +20,29 @@ internal sealed record RouteNode(
     /// <summary>Returns the root route of a configuration, or null if the configuration has no route.</summary>
     public static RouteNode? ReadRoot(ConfigNode? configuration)
     {
-        if (configuration is not ConfigMapping root || root["route"] is not ConfigMapping route)
+        if (configuration is ConfigMapping root && root["route"] is ConfigMapping route)
         {
-            return null;
+            var receiversWithIntegrations = GetItems(root, "receivers")
+                .Where(HasIntegrations)
+                .Select(receiver => GetText(receiver, "name"));
+            return ReadRouteTree(route, inheritedReceiverName: "", [.. receiversWithIntegrations]);
         }
 
-        var withIntegrations = GetItems(root, "receivers")
-            .Where(receiver => receiver.Any(field => field.Value is ConfigSequence { Count: > 0 }))
-            .Select(receiver => GetText(receiver, "name"))
-            .ToHashSet();
-        return Read(route, inherited: "", withIntegrations);
+        return null;
     }
 
-    private static RouteNode Read(ConfigMapping route, string inherited, HashSet<string> withIntegrations)
+    private static bool HasIntegrations(ConfigMapping receiver) => receiver.Any(field => field.Value is ConfigSequence { Count: > 0 });
+
+    private static RouteNode ReadRouteTree(ConfigMapping route, string inheritedReceiverName, HashSet<string> receiversWithIntegrations)
     {
-        var receiver = GetText(route, "receiver") is { Length: > 0 } ownReceiver ? ownReceiver : inherited;
+        var ownReceiverName = GetText(route, "receiver");
+        var receiverName = ownReceiverName.Length > 0 ? ownReceiverName : inheritedReceiverName;
+        var childRoutes = GetItems(route, "routes").Select(child => ReadRouteTree(child, receiverName, receiversWithIntegrations));
         return new(
-            new(receiver, withIntegrations.Contains(receiver)),
-            [.. RouteMatcher.ReadAll(route)],
-            TrueValues.Contains(GetText(route, "continue")),
-            [.. GetItems(route, "routes").Select(child => Read(child, receiver, withIntegrations))]
+            Receiver: new(receiverName, receiversWithIntegrations.Contains(receiverName)),
+            Matchers: [.. RouteMatcher.ReadAll(route)],
+            Continues: TrueValues.Contains(GetText(route, "continue")),
+            Routes: [.. childRoutes]
         );
     }
 

@@ -16,8 +16,11 @@ internal static class RouteText
         }
 
         var addedMatchers = root.Routes.Select(route => FindAddedMatcher(route, manifest)).ToList();
-        List<string> lines = ["", "Routes:", $"  all alerts -> {Describe(root)}"];
-        lines.AddRange(root.Routes.Zip(addedMatchers).SelectMany(entry => Write(entry.First, entry.Second, "    ")));
+        List<string> lines = ["", "Routes:", $"  all alerts -> {DescribeReceiver(root)}"];
+        foreach (var (route, addedMatcher) in root.Routes.Zip(addedMatchers))
+        {
+            lines.AddRange(WriteSubtree(route, addedMatcher, indent: "    "));
+        }
         if (addedMatchers.Exists(matcher => matcher is not null))
         {
             lines.Add(
@@ -29,25 +32,36 @@ internal static class RouteText
         return lines.Select(MarkdownText.ToPrintable);
     }
 
-    private static IEnumerable<string> Write(RouteNode route, RouteMatcher? addedMatcher, string indent)
+    private static IEnumerable<string> WriteSubtree(RouteNode route, RouteMatcher? addedMatcher, string indent)
     {
-        var matchers = route.Matchers.Select(matcher => matcher == addedMatcher ? matcher.Text + AddedMark : matcher.Text);
-        var line = $"{indent}{string.Join(", ", matchers.DefaultIfEmpty("all alerts"))} -> {Describe(route)}";
-        return route.Routes.SelectMany(child => Write(child, addedMatcher: null, $"{indent}  ")).Prepend(line);
+        var matcherTexts = route.Matchers.Select(matcher => matcher == addedMatcher ? matcher.Text + AddedMark : matcher.Text);
+        var condition = string.Join(", ", matcherTexts.DefaultIfEmpty("all alerts"));
+        var childLines = route.Routes.SelectMany(child => WriteSubtree(child, addedMatcher: null, $"{indent}  "));
+        return childLines.Prepend($"{indent}{condition} -> {DescribeReceiver(route)}");
     }
 
-    private static string Describe(RouteNode route) =>
-        $"{route.Receiver.Name}{(route.Receiver.HasIntegrations ? "" : " (no integrations)")}{(route.Continues ? ", continue" : "")}";
+    private static string DescribeReceiver(RouteNode route)
+    {
+        var integrationSuffix = route.Receiver.HasIntegrations ? "" : " (no integrations)";
+        var continueSuffix = route.Continues ? ", continue" : "";
+        return $"{route.Receiver.Name}{integrationSuffix}{continueSuffix}";
+    }
 
     /// <summary>Finds the namespace matcher of a merged route, whose receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.</summary>
     private static RouteMatcher? FindAddedMatcher(RouteNode route, AlertmanagerManifest manifest)
     {
-        if (route.Receiver.Name.Split('/') is not [var namespaceName, var name, _, ..] || $"{namespaceName}/{name}" == manifest.BaseConfig)
+        if (route.Receiver.Name.Split('/') is not [var namespaceName, var configName, _, ..])
         {
             return null;
         }
 
-        var text = ConfigRendering.FormatMatcher("namespace", "=", namespaceName);
-        return manifest.RestrictsToNamespace(namespaceName) ? route.Matchers.FirstOrDefault(matcher => matcher.Text == text) : null;
+        var isBaseConfig = $"{namespaceName}/{configName}" == manifest.BaseConfig;
+        if (isBaseConfig || !manifest.RestrictsToNamespace(namespaceName))
+        {
+            return null;
+        }
+
+        var namespaceMatcherText = ConfigRendering.FormatMatcher("namespace", "=", namespaceName);
+        return route.Matchers.FirstOrDefault(matcher => matcher.Text == namespaceMatcherText);
     }
 }

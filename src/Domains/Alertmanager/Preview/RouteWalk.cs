@@ -10,14 +10,14 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> satisfiedMatchers)
 {
     private readonly List<AlertReceiver> _possibleReceivers = [];
-    private readonly List<string> _dependsOn = [];
+    private readonly List<string> _decidingLabels = [];
     private readonly List<string> _missingLabels = [];
     private readonly List<string> _conditions = [];
 
     /// <param name="receivers">The receivers that amtool returns if all unknown labels are absent.</param>
     public AlertRoute ResolveRoute(RouteNode root, IReadOnlyCollection<AlertReceiver> receivers)
     {
-        var certainReceivers = Visit(root, condition: "");
+        var certainReceivers = WalkAndListCertainReceivers(root, condition: "");
         var conditionalReceivers = _possibleReceivers.Except(certainReceivers).ToList();
         var route = new AlertRoute([.. receivers]) { MissingLabels = [.. _missingLabels.Distinct()] };
         if (conditionalReceivers.Count == 0 || _possibleReceivers.Distinct().Count() == 1)
@@ -29,45 +29,44 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         {
             Receivers = [.. receivers.Intersect(certainReceivers)],
             Conditional = [.. conditionalReceivers],
-            DependsOn = [.. _dependsOn.Distinct()],
+            DependsOn = [.. _decidingLabels.Distinct()],
             Conditions = ContentDigest.Compute(_conditions.Order(StringComparer.Ordinal)),
         };
     }
 
     /// <summary>Visits a route that can match, and returns the receivers that are certain if it does.</summary>
     /// <param name="condition">Identifies the assumptions about unknown labels under which the route matches.</param>
-    private List<AlertReceiver> Visit(RouteNode route, string condition)
+    private List<AlertReceiver> WalkAndListCertainReceivers(RouteNode route, string condition)
     {
         List<AlertReceiver> certainReceivers = [];
         var hasCertainChild = false;
         var hasPossibleChild = false;
-        var mayHaveStopped = false;
+        var mayStopAtEarlierSibling = false;
         foreach (var child in route.Routes.Where(MatchOrRecordMissingLabels))
         {
             var unknownMatchers = child.Matchers.Where(matcher => labels.IsUnknown(matcher.Label)).ToList();
             var assumption = string.Join(',', unknownMatchers.Select(matcher => matcher.Text).Order(StringComparer.Ordinal));
-            _dependsOn.AddRange(unknownMatchers.Select(matcher => matcher.Label));
-            var isCertain = unknownMatchers.Count == 0;
-            var childReceivers = Visit(child, isCertain ? condition : ContentDigest.Compute([condition, "if", assumption]));
+            _decidingLabels.AddRange(unknownMatchers.Select(matcher => matcher.Label));
+            var certainlyMatches = unknownMatchers.Count == 0;
+            var childCondition = certainlyMatches ? condition : ContentDigest.Compute([condition, "if", assumption]);
+            var childReceivers = WalkAndListCertainReceivers(child, childCondition);
             hasPossibleChild = true;
-            hasCertainChild |= isCertain;
-            if (isCertain && !mayHaveStopped)
+            hasCertainChild |= certainlyMatches;
+            if (certainlyMatches && !mayStopAtEarlierSibling)
             {
                 certainReceivers.AddRange(childReceivers);
             }
 
-            if (child.Continues)
-            {
-                continue;
-            }
-
-            if (isCertain)
+            if (certainlyMatches && !child.Continues)
             {
                 break;
             }
 
-            mayHaveStopped = true;
-            condition = ContentDigest.Compute([condition, "unless", assumption]);
+            if (!child.Continues)
+            {
+                mayStopAtEarlierSibling = true;
+                condition = ContentDigest.Compute([condition, "unless", assumption]);
+            }
         }
 
         // A route's own receiver gets an alert only if no child route matches.
@@ -86,7 +85,8 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         var failingMatchers = route
             .Matchers.Where(matcher => !labels.IsUnknown(matcher.Label) && !satisfiedMatchers.Contains(matcher))
             .ToList();
-        if (!failingMatchers.Exists(matcher => labels.Known.ContainsKey(matcher.Label)))
+        var failsOnPresentLabel = failingMatchers.Exists(matcher => labels.Known.ContainsKey(matcher.Label));
+        if (!failsOnPresentLabel)
         {
             _missingLabels.AddRange(failingMatchers.Select(matcher => matcher.Label));
         }

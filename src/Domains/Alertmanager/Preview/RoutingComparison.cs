@@ -9,25 +9,28 @@ internal sealed class RoutingComparison
 {
     private readonly CheckoutComparison _checkout;
     private readonly List<Finding> _syntaxErrors = [];
-    private readonly List<SourcePair> _pairs;
+    private readonly List<SourcePair> _sourcePairs;
 
     public RoutingComparison(CheckoutComparison checkout)
     {
         _checkout = checkout;
-        var before = RoutingFiles.ReadAll(checkout.Before, []);
-        var after = RoutingFiles.ReadAll(checkout.After, _syntaxErrors);
-        _pairs = [.. before.Keys.Union(after.Keys).Select(id => new SourcePair(before.GetValueOrDefault(id), after.GetValueOrDefault(id)))];
+        var oldSourcesById = RoutingFiles.ReadAll(checkout.Before, errors: []);
+        var newSourcesById = RoutingFiles.ReadAll(checkout.After, _syntaxErrors);
+        var allIds = oldSourcesById.Keys.Union(newSourcesById.Keys);
+        _sourcePairs = [.. allIds.Select(id => new SourcePair(oldSourcesById.GetValueOrDefault(id), newSourcesById.GetValueOrDefault(id)))];
     }
 
     public async Task ReportAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
         _checkout.Findings.AddRange(_syntaxErrors.Where(error => _checkout.IsChanged(error.Location.Path)));
-        foreach (var pair in _pairs.Where(pair => pair.IsChanged))
+        foreach (var source in _sourcePairs.Where(source => source.IsChanged))
         {
             _checkout.ChangesRoutes = true;
-            foreach (var change in new NotificationChanges(new(pair.Before?.Settings ?? []), new(pair.After?.Settings ?? [])).Describe())
+            var oldSettings = new NotificationSettings(source.Before?.Settings ?? []);
+            var newSettings = new NotificationSettings(source.After?.Settings ?? []);
+            foreach (var change in new NotificationChanges(oldSettings, newSettings).Describe())
             {
-                _checkout.AddNotPreviewed(pair.Latest.Location.Path, change);
+                _checkout.AddNotPreviewed(source.Latest.Location.Path, change);
             }
         }
 
@@ -37,41 +40,59 @@ internal sealed class RoutingComparison
         }
 
         // Quotes alone can make a value invalid, so any edit is validated.
-        foreach (var pair in _pairs.Where(pair => pair.After is not null && pair.After.Text != pair.Before?.Text))
+        foreach (var source in _sourcePairs.Where(source => source.After is not null && source.After.Text != source.Before?.Text))
         {
-            await validation.ValidateAsync(pair.After!, pair.Before, cancellationToken);
+            await validation.ValidateAsync(source.After!, source.Before, cancellationToken);
         }
     }
 
     /// <summary>Prefers a changed file to the server's routes, and the server's routes to an unchanged file.</summary>
-    public (RouteNode? Before, RouteNode? After) SelectBase(RouteNode? live)
+    public BaseRoutes SelectBase(RouteNode? liveRoot)
     {
-        var bases = _pairs.FindAll(pair => pair.Latest.IsBase);
-        var changed = bases.FindAll(pair => pair.IsChanged);
-        var selected = changed.FindAll(pair => pair.After is not null) is [var only] ? only : null;
-        foreach (var pair in changed.Where(pair => pair != selected))
+        var baseSources = _sourcePairs.FindAll(source => source.Latest.IsBase);
+        var changedSources = baseSources.FindAll(source => source.IsChanged);
+        var editedSources = changedSources.FindAll(source => source.After is not null);
+        var selectedSource = editedSources.Count == 1 ? editedSources[0] : null;
+        foreach (var skippedSource in changedSources.Where(source => source != selectedSource))
         {
-            var reason = pair.After is null
+            var reason = skippedSource.After is null
                 ? "the routing configuration is removed"
                 : "several routing configurations change. Preview each environment's folder separately";
-            _checkout.AddNotPreviewed(pair.Latest.Location.Path, reason);
+            _checkout.AddNotPreviewed(skippedSource.Latest.Location.Path, reason);
         }
 
-        if (selected is not null)
+        if (selectedSource is not null)
         {
-            _checkout.Notes.Add($"the receivers follow from the changed file {selected.Latest.Location.Path}");
-            return (RouteNode.ReadRoot(selected.Before?.Settings) ?? live, RouteNode.ReadRoot(selected.Latest.Settings));
+            _checkout.Notes.Add($"the receivers follow from the changed file {selectedSource.Latest.Location.Path}");
+            var oldRoot = RouteNode.ReadRoot(selectedSource.Before?.Settings) ?? liveRoot;
+            return new(oldRoot, RouteNode.ReadRoot(selectedSource.Latest.Settings));
         }
 
-        var routes = live ?? (bases is [var unchanged] ? RouteNode.ReadRoot(unchanged.After?.Settings) : null);
-        return (routes, routes);
+        if (liveRoot is null && baseSources is [var onlySource])
+        {
+            var fileRoot = RouteNode.ReadRoot(onlySource.After?.Settings);
+            return new(Before: fileRoot, After: fileRoot);
+        }
+
+        return new(Before: liveRoot, After: liveRoot);
     }
 
-    private bool IsTemplateFile(string path) =>
-        _checkout.ListVersions(path).Any(file => file.Text.Contains("define \"", StringComparison.Ordinal))
-        && _pairs
-            .SelectMany(pair => (pair.Latest.Settings["templates"] as ConfigSequence ?? []).OfType<ConfigScalar>())
-            .Any(pattern => FileSystemName.MatchesSimpleExpression(Path.GetFileName(pattern.Text), Path.GetFileName(path)));
+    private bool IsTemplateFile(string path)
+    {
+        var definesTemplates = _checkout.ListVersions(path).Any(file => file.Text.Contains("define \"", StringComparison.Ordinal));
+        if (!definesTemplates)
+        {
+            return false;
+        }
+
+        var fileName = Path.GetFileName(path);
+        var templateGlobs = _sourcePairs
+            .SelectMany(source => source.Latest.Settings["templates"] as ConfigSequence ?? [])
+            .OfType<ConfigScalar>();
+        return templateGlobs.Any(glob => FileSystemName.MatchesSimpleExpression(Path.GetFileName(glob.Text), fileName));
+    }
+
+    internal sealed record BaseRoutes(RouteNode? Before, RouteNode? After);
 
     private sealed record SourcePair(RoutingSource? Before, RoutingSource? After)
     {

@@ -29,16 +29,20 @@ internal static partial class RoutingFiles
     /// <param name="errors">Receives the syntax errors.</param>
     public static Dictionary<string, RoutingSource> ReadAll(CheckoutVersion version, List<Finding> errors)
     {
-        var inFiles =
-            from file in AlertingText.ListYamlFiles(version)
-            where AlertingText.HasRoutes(file.Text) || ConfigurationKeyRegex().IsMatch(file.Text)
-            from entry in ReadFile(file, errors).Index()
-            select entry.Item with
+        var sources = new List<RoutingSource>();
+        var candidateFiles = AlertingText
+            .ListYamlFiles(version)
+            .Where(file => AlertingText.HasRoutes(file.Text) || ConfigurationKeyRegex().IsMatch(file.Text));
+        foreach (var file in candidateFiles)
+        {
+            foreach (var (index, source) in ReadFile(file, errors).Index())
             {
-                Id = $"{file.Path} {entry.Index}",
-            };
-        var manifests = version.Manifests.Resources.OfType<AlertmanagerConfigManifest>().Select(ReadManifest);
-        return inFiles.Concat(manifests).ToDictionary(source => source.Id);
+                sources.Add(source with { Id = $"{file.Path} {index}" });
+            }
+        }
+
+        sources.AddRange(version.Manifests.Resources.OfType<AlertmanagerConfigManifest>().Select(ReadManifest));
+        return sources.ToDictionary(source => source.Id);
     }
 
     public static ConfigRendering Render(AlertmanagerConfigManifest config) =>
@@ -46,7 +50,7 @@ internal static partial class RoutingFiles
             config,
             AlertmanagerVersion.Default,
             ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
-            new()
+            new SharedFiles()
         );
 
     private static IEnumerable<RoutingSource> ReadFile(CheckoutFile file, List<Finding> errors)
@@ -56,32 +60,49 @@ internal static partial class RoutingFiles
             return ReadConfiguration(file, errors);
         }
 
-        var roots = file.Roots.Where(root => root.FindText("kind") is null or "Secret" or "ConfigMap" or "HelmRelease" or "Application");
-        return file.SyntaxErrors.Any() ? [] : roots.SelectMany(CheckoutFile.ListNodes).SelectMany(ReadNested);
+        if (file.SyntaxErrors.Any())
+        {
+            return [];
+        }
 
-        IEnumerable<RoutingSource> ReadNested(YamlNode node) =>
-            node switch
-            {
-                YamlScalar scalar when file.FindEmbedded(scalar) is { } embedded && IsConfiguration(embedded) => ReadConfiguration(
-                    embedded,
-                    errors
-                ),
-                YamlMapping values when HasRoute(values) => [ReadValues(values)],
-                _ => [],
-            };
+        var documents = file.Roots.Where(root =>
+            root.FindText("kind") is null or "Secret" or "ConfigMap" or "HelmRelease" or "Application"
+        );
+        return documents.SelectMany(CheckoutFile.ListNodes).SelectMany(node => ReadNestedSources(file, node, errors));
     }
 
-    private static RoutingSource ReadValues(YamlMapping values)
+    private static List<RoutingSource> ReadNestedSources(CheckoutFile file, YamlNode node, List<Finding> errors)
+    {
+        if (node is YamlMapping values && HasRoute(values))
+        {
+            return [ReadPartialConfiguration(values)];
+        }
+
+        var embeddedFile = node is YamlScalar scalar ? file.FindEmbedded(scalar) : null;
+        return embeddedFile is not null && IsConfiguration(embeddedFile) ? ReadConfiguration(embeddedFile, errors) : [];
+    }
+
+    private static RoutingSource ReadPartialConfiguration(YamlMapping values)
     {
         var settings = (ConfigMapping)ConfigParser.Convert(values);
-        return new("", values.Location, settings) { Text = ConfigWriter.Write(settings), IsPartial = true };
+        return new(Id: "", values.Location, settings) { Text = ConfigWriter.Write(settings), IsPartial = true };
     }
 
-    private static bool IsConfiguration(CheckoutFile file) =>
-        AlertingText.HasRoutes(file.Text) && (RootKeyRegex().IsMatch(file.Text) || file.Roots.Any(HasRoute));
+    private static bool IsConfiguration(CheckoutFile file)
+    {
+        if (!AlertingText.HasRoutes(file.Text))
+        {
+            return false;
+        }
 
-    private static bool HasRoute(YamlNode node) =>
-        (node.FindField("route").FindField("receiver") ?? node.FindField("route").FindField("routes")) is not null;
+        return RootKeyRegex().IsMatch(file.Text) || file.Roots.Any(HasRoute);
+    }
+
+    private static bool HasRoute(YamlNode node)
+    {
+        var route = node.FindField("route");
+        return route.FindField("receiver") is not null || route.FindField("routes") is not null;
+    }
 
     private static List<RoutingSource> ReadConfiguration(CheckoutFile file, List<Finding> errors)
     {
@@ -91,55 +112,62 @@ internal static partial class RoutingFiles
         }
 
         errors.AddRange(file.SyntaxErrors);
-        if (file.SyntaxErrors.Any() || file.Roots.FirstOrDefault() is not YamlMapping root)
+        if (file.SyntaxErrors.Any())
         {
             return [];
         }
 
-        var templates = new FindingList();
-        TemplateValidator.CheckReceivers(templates, root["receivers"], "receivers");
-        errors.AddRange(templates.ListFindings(null, limit: 20).Select(finding => finding with { Severity = FindingSeverity.Error }));
+        if (file.Roots.FirstOrDefault() is not YamlMapping root)
+        {
+            return [];
+        }
+
+        errors.AddRange(FindTemplateErrors(root));
         file.ComparedNodes.Add(root);
-        return
-        [
-            new("", new(file.Path, file.LineOffset + 1, 1), (ConfigMapping)ConfigParser.Convert(root)) { Text = file.Text, IsBase = true },
-        ];
+        var fileStart = new SourceLocation(file.Path, Line: file.LineOffset + 1, Column: 1);
+        var settings = (ConfigMapping)ConfigParser.Convert(root);
+        return [new(Id: "", fileStart, settings) { Text = file.Text, IsBase = true }];
+    }
+
+    private static IEnumerable<Finding> FindTemplateErrors(YamlMapping root)
+    {
+        var warnings = new FindingList();
+        TemplateValidator.CheckReceivers(warnings, root["receivers"], "receivers");
+        return warnings.ListFindings(null, limit: 20).Select(warning => warning with { Severity = FindingSeverity.Error });
     }
 
     /// <summary>The integrations need Secrets, so amtool gets only the receivers' names, and the comparison uses their specs.</summary>
     private static RoutingSource ReadManifest(AlertmanagerConfigManifest config)
     {
-        const string Parent = "parent";
+        const string ParentReceiverName = "parent";
         var rendering = Render(config);
-        var specs = config
+        var receiverSpecsByName = config
             .Spec["receivers"]
             .Items.DistinctBy(spec => spec["name"].Text)
             .ToDictionary(spec => $"{config.Name}/{spec["name"].Text}");
+        var receiversWithSpecs = new ConfigSequence();
+        foreach (var (receiverName, receiverSpec) in receiverSpecsByName)
+        {
+            receiversWithSpecs.Add(CreateEmptyReceiver(receiverName).With("spec", ConfigParser.Parse($"{receiverSpec}")!));
+        }
+
+        var route = rendering.Route ?? [];
         var settings = new ConfigMapping
         {
-            { "route", rendering.Route ?? [] },
+            { "route", route },
             { "inhibit_rules", new ConfigSequence(rendering.Inhibitions) },
             { "time_intervals", new ConfigSequence(rendering.Intervals) },
-            {
-                "receivers",
-                new ConfigSequence(specs.Select(spec => CreateReceiver(spec.Key).With("spec", ConfigParser.Parse($"{spec.Value}")!)))
-            },
+            { "receivers", receiversWithSpecs },
         };
-        var parentRoute = new ConfigMapping
-        {
-            { "receiver", Parent },
-            {
-                "routes",
-                new ConfigSequence { settings["route"]! }
-            },
-        };
-        var checkable = settings
-            .With("route", parentRoute)
-            .With("receivers", new ConfigSequence(specs.Keys.Append(Parent).Select(CreateReceiver)));
-        return new(config.Name, config.Location, settings) { Text = ConfigWriter.Write(checkable) };
 
-        static ConfigMapping CreateReceiver(string name) => new() { { "name", name } };
+        var childRoutes = new ConfigSequence { route };
+        var parentRoute = new ConfigMapping { { "receiver", ParentReceiverName }, { "routes", childRoutes } };
+        var emptyReceivers = new ConfigSequence(receiverSpecsByName.Keys.Append(ParentReceiverName).Select(CreateEmptyReceiver));
+        var settingsForAmtool = settings.With("route", parentRoute).With("receivers", emptyReceivers);
+        return new(config.Name, config.Location, settings) { Text = ConfigWriter.Write(settingsForAmtool) };
     }
+
+    private static ConfigMapping CreateEmptyReceiver(string name) => new() { { "name", name } };
 
     [GeneratedRegex(@"alertmanager\.ya?ml")]
     private static partial Regex ConfigurationKeyRegex();

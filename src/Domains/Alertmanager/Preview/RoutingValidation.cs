@@ -16,70 +16,77 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 
     public async Task ValidateAsync(RoutingSource source, RoutingSource? former, CancellationToken cancellationToken)
     {
-        var text = source.Text;
         if (amtool is null)
         {
             checkout.MissingTools.Add($"the routing configuration was not validated, because amtool is not installed. {InstallAdvice}");
             return;
         }
 
-        var (isDone, error) = await RunAsync(text, cancellationToken);
+        var (hasFinished, error) = await RunCheckConfigAsync(source.Text, cancellationToken);
         if (error is null)
         {
             return;
         }
 
         // The base is deployed, so its error comes from a placeholder, a chart's defaults, or a field that this amtool does not know.
-        var baseError = former is null ? null : (await RunAsync(former.Text, cancellationToken)).Error;
-        if (source.IsPartial && (former is null || baseError is not null || AlertingText.IsTemplate(text)))
+        string? baseError = null;
+        if (former is not null)
+        {
+            (_, baseError) = await RunCheckConfigAsync(former.Text, cancellationToken);
+        }
+
+        var hasValidBase = former is not null && baseError is null;
+        var mayLackChartDefaults = !hasValidBase || AlertingText.IsTemplate(source.Text);
+        if (source.IsPartial && mayLackChartDefaults)
         {
             checkout.AddNotPreviewed(source.Location.Path, "amtool cannot validate these values without their chart or role");
             return;
         }
 
-        var message = SensitiveConfigValues.MaskIn(RemovePositions(error), text);
-        if (!isDone || RemovePositions(baseError ?? "") == RemovePositions(error))
+        var message = SensitiveConfigValues.MaskIn(RemovePositions(error), source.Text);
+        var baseHasSameError = RemovePositions(baseError ?? "") == RemovePositions(error);
+        if (!hasFinished || baseHasSameError)
         {
-            var cause = isDone ? "amtool also rejects the base" : "amtool did not finish";
+            var cause = hasFinished ? "amtool also rejects the base" : "amtool did not finish";
             checkout.AddNotPreviewed(source.Location.Path, $"the change was not validated, because {cause}: {message}");
             return;
         }
 
-        var location = source.IsBase ? source.Location with { Line = source.Location.Line + FindLineIndex(error, text) } : source.Location;
+        var lineOffset = source.IsBase ? FindErrorLineIndex(error, source.Text) : 0;
+        var location = source.Location with { Line = source.Location.Line + lineOffset };
         var rule = AlertmanagerValidationRules.RefusedByAlertmanager;
         checkout.Findings.Add(new(FindingSeverity.Error, location, "", $"amtool validation failed: {message}", rule.Id));
     }
 
-    private Task<(bool IsDone, string? Error)> RunAsync(string text, CancellationToken cancellationToken)
+    private Task<(bool IsDone, string? Error)> RunCheckConfigAsync(string yaml, CancellationToken cancellationToken)
     {
-        var completed = PlaceholderRegex().Replace(text, match => match.Groups["prefix"].Value + CreateValue(match.Groups["key"].Value));
-        return ConfigurationTool.ValidateAsync(
-            amtool!,
-            [CheckableText.Create(completed) ?? completed],
-            ["check-config"],
-            AmtoolCheck.Limits,
-            cancellationToken
-        );
+        var yamlWithSampleValues = PlaceholderRegex().Replace(yaml, SubstituteSampleValue);
+        var checkableYaml = CheckableText.Create(yamlWithSampleValues) ?? yamlWithSampleValues;
+        return ConfigurationTool.ValidateAsync(amtool!, [checkableYaml], ["check-config"], AmtoolCheck.Limits, cancellationToken);
+    }
 
-        static string CreateValue(string key) =>
-            key switch
-            {
-                "url" => "'https://placeholder.invalid/'",
-                "smarthost" => "'placeholder.invalid:25'",
-                _ => "1",
-            };
+    private static string SubstituteSampleValue(Match placeholder)
+    {
+        var sampleValue = placeholder.Groups["key"].Value switch
+        {
+            "url" => "'https://placeholder.invalid/'",
+            "smarthost" => "'placeholder.invalid:25'",
+            _ => "1",
+        };
+        return placeholder.Groups["prefix"].Value + sampleValue;
     }
 
     /// <summary>Only YAML errors have a line number. Other errors quote the invalid value.</summary>
-    private static int FindLineIndex(string error, string text)
+    private static int FindErrorLineIndex(string error, string yaml)
     {
         if (LineRegex().Match(error) is { Success: true } position)
         {
             return int.Parse(position.Groups[1].Value, CultureInfo.InvariantCulture) - 1;
         }
 
-        var quoted = error.Split('"').ElementAtOrDefault(1) ?? "";
-        return Math.Max(0, Array.FindIndex(text.Split('\n'), line => line.Contains(quoted, StringComparison.Ordinal)));
+        var firstQuotedValue = error.Split('"').ElementAtOrDefault(1) ?? "";
+        var lineIndex = Array.FindIndex(yaml.Split('\n'), line => line.Contains(firstQuotedValue, StringComparison.Ordinal));
+        return Math.Max(0, lineIndex);
     }
 
     private static string RemovePositions(string error) => NoiseRegex().Replace(LineRegex().Replace(error, ""), "").Trim();

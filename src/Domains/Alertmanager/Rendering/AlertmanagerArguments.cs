@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 internal static class AlertmanagerArguments
 {
     /// <summary>The spec fields that map directly to a flag.</summary>
-    private static readonly (string Field, string Flag)[] Flags =
+    private static readonly (string Field, string Flag)[] GossipFlags =
     [
         ("clusterAdvertiseAddress", "cluster.advertise-address"),
         ("clusterGossipInterval", "cluster.gossip-interval"),
@@ -32,13 +32,13 @@ internal static class AlertmanagerArguments
         var version = desired.Version;
         yield return $"--config.file={ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}";
         yield return $"--storage.path={AlertmanagerNames.DataFolder}";
-        yield return $"--data.retention={ReadSetting(desired, "retention") ?? "120h"}";
+        yield return $"--data.retention={ReadUnlessRejectedZero(desired, "retention") ?? "120h"}";
 
         // Unlike prometheus-operator, keep gossip enabled for a single replica. A second replica can then copy the silences before the
         // first replica restarts.
         yield return $"--cluster.listen-address=[$(POD_IP)]:{AlertmanagerNames.ClusterPort}";
-        yield return ServingContainer.ListenFlag
-            + (desired.ListensLocally ? AlertmanagerServer.Local.Address : $":{AlertmanagerNames.WebPort}");
+        var webAddress = desired.ListensLocally ? AlertmanagerServer.Local.Address : $":{AlertmanagerNames.WebPort}";
+        yield return ServingContainer.ListenFlag + webAddress;
         if (spec["externalUrl"].NonEmptyText is { } url)
         {
             yield return $"--web.external-url={url}";
@@ -58,7 +58,8 @@ internal static class AlertmanagerArguments
         if (spec["web"]["timeout"].WholeNumber is { } timeout)
         {
             // The field is in seconds, but the flag takes a duration. A duration of 0 needs no unit.
-            yield return string.Create(CultureInfo.InvariantCulture, $"--web.timeout={timeout}{(timeout == 0 ? "" : "s")}");
+            var unit = timeout == 0 ? "" : "s";
+            yield return string.Create(CultureInfo.InvariantCulture, $"--web.timeout={timeout}{unit}");
         }
     }
 
@@ -96,9 +97,9 @@ internal static class AlertmanagerArguments
     private static IEnumerable<string> RenderGossipFlags(AlertmanagerDesired desired)
     {
         var spec = desired.Spec;
-        foreach (var (field, flag) in Flags)
+        foreach (var (field, flag) in GossipFlags)
         {
-            if (ReadSetting(desired, field) is { } value)
+            if (ReadUnlessRejectedZero(desired, field) is { } value)
             {
                 yield return $"--{flag}={value}";
             }
@@ -107,7 +108,8 @@ internal static class AlertmanagerArguments
         if (desired.Version.Minor >= 26)
         {
             // Pod IP addresses are reused. Without the cluster label, a replica of another Alertmanager could be mistaken for a peer.
-            yield return $"--cluster.label={spec["clusterLabel"].Text ?? $"{desired.Cluster.Namespace}/{desired.Cluster.Name}"}";
+            var clusterLabel = spec["clusterLabel"].Text ?? $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
+            yield return $"--cluster.label={clusterLabel}";
         }
 
         var names = desired.Names;
@@ -126,22 +128,23 @@ internal static class AlertmanagerArguments
 
     private static IEnumerable<string> RenderFileAndAdditionalFlags(SpecNode spec, AlertmanagerVersion version)
     {
-        if (AlertmanagerServer.RenderWebConfig(spec) is { } web)
+        if (AlertmanagerServer.RenderWebConfig(spec) is { } webConfigFile)
         {
-            yield return $"--web.config.file={web.Path}";
+            yield return $"--web.config.file={webConfigFile.Path}";
         }
 
-        if (ClusterTls.Render(spec, version) is { } gossip)
+        if (ClusterTls.Render(spec, version) is { } clusterTlsFile)
         {
-            yield return ClusterTls.Flag + gossip.Path;
+            yield return ClusterTls.Flag + clusterTlsFile.Path;
         }
 
         foreach (var argument in spec["additionalArgs"].Items)
         {
-            yield return argument["value"].NonEmptyText is { } value ? $"--{argument["name"].Text}={value}" : $"--{argument["name"].Text}";
+            var flag = $"--{argument["name"].Text}";
+            yield return argument["value"].NonEmptyText is { } value ? $"{flag}={value}" : flag;
         }
     }
 
-    private static string? ReadSetting(AlertmanagerDesired desired, string field) =>
+    private static string? ReadUnlessRejectedZero(AlertmanagerDesired desired, string field) =>
         desired.Spec[field].NonEmptyText is { } value && !FlagFieldValidator.IsRefusedZero(desired.Version, value) ? value : null;
 }

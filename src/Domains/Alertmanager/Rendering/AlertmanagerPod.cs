@@ -18,13 +18,13 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
 
     public ServerPod Render()
     {
-        var files = ListStartupFiles().ToList();
-        var alertmanager = RenderContainer(files.Select(entry => entry.File.RenderMount(entry.Volume)));
+        var startupFiles = ListStartupFiles().ToList();
+        var alertmanager = RenderContainer(startupFiles.Select(startupFile => startupFile.File.RenderMount(startupFile.Volume)));
         var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 120);
         V1Container[] containers = desired.ListensLocally ? [alertmanager, RenderReloader(alertmanager)] : [alertmanager];
         pod.Containers = [.. ContainerPatches.Apply(containers, desired.Spec["containers"])];
         pod.Containers[0].Resources ??= new();
-        RequestMemory(pod.Containers[0].Resources);
+        AddDefaultMemoryRequest(pod.Containers[0].Resources);
         pod.Volumes =
         [
             new()
@@ -32,27 +32,27 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
                 Name = ConfigurationVolume,
                 Secret = new V1SecretVolumeSource { SecretName = desired.Names.GetSecretName(0) },
             },
-            .. files.Select(entry => entry.File.RenderVolume(entry.Volume)),
+            .. startupFiles.Select(startupFile => startupFile.File.RenderVolume(startupFile.Volume)),
             .. _server.DataVolumes,
             .. PodFields.RenderVolumes(desired.Spec),
         ];
-        return new(pod, desired.Version.ToString(), files.Select(entry => entry.File));
+        return new(pod, desired.Version.ToString(), startupFiles.Select(startupFile => startupFile.File));
     }
 
-    private IEnumerable<(string Volume, PodFile File)> ListStartupFiles()
+    private IEnumerable<StartupFile> ListStartupFiles()
     {
-        if (AlertmanagerServer.RenderWebConfig(desired.Spec) is { } web)
+        if (AlertmanagerServer.RenderWebConfig(desired.Spec) is { } webConfigFile)
         {
-            yield return (WebConfiguration.VolumeName, web);
+            yield return new(WebConfiguration.VolumeName, webConfigFile);
         }
 
-        if (ClusterTls.Render(desired.Spec, desired.Version) is { } gossip)
+        if (ClusterTls.Render(desired.Spec, desired.Version) is { } clusterTlsFile)
         {
-            yield return (ClusterTls.VolumeName, gossip);
+            yield return new(ClusterTls.VolumeName, clusterTlsFile);
         }
     }
 
-    private V1Container RenderContainer(IEnumerable<V1VolumeMount> startupFiles)
+    private V1Container RenderContainer(IEnumerable<V1VolumeMount> startupFileMounts)
     {
         var container = _server.Create($"{AlertmanagerManifest.DefaultImageRepository}:v{desired.Version}");
 
@@ -69,7 +69,7 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
         container.VolumeMounts =
         [
             ConfigurationMount,
-            .. startupFiles,
+            .. startupFileMounts,
             _server.RenderDataMount(AlertmanagerNames.DataFolder),
             .. PodFields.RenderMounts(desired.Spec, "/etc/alertmanager"),
         ];
@@ -77,7 +77,7 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
     }
 
     /// <summary>Applies prometheus-operator's default. Without a request, the pod is among the first that the kubelet evicts.</summary>
-    private static void RequestMemory(V1ResourceRequirements resources)
+    private static void AddDefaultMemoryRequest(V1ResourceRequirements resources)
     {
         var request = new ResourceQuantity("200Mi");
         var exceedsLimit =
@@ -96,4 +96,6 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
             [$"{ConfigurationFiles.Folder}/*"],
             [ConfigurationMount]
         );
+
+    private sealed record StartupFile(string Volume, PodFile File);
 }

@@ -59,11 +59,12 @@ public static class AlertmanagerRendering
     public static V1Secret RenderConfirmedSecret(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var manifest = StoredManifest.Create(AlertmanagerKind.Instance.Name, desired.Manifest, desired.Spec, desired.Commit);
+        var approvalText = live.Approval == ApprovalLive.None ? null : live.Approval.Serialize();
         return ServerObjects.RenderStateSecret(
             desired,
             live,
             ConfirmedConfiguration.CreateSecretData(live.Confirmed, live.Rejected, manifest.Write(), live.Suspects),
-            (ApprovalLive.Annotation, live.Approval == ApprovalLive.None ? null : live.Approval.Serialize()),
+            (ApprovalLive.Annotation, approvalText),
             (AlertmanagerNames.KeptVersionAnnotation, live.KeptVersion?.ToString())
         );
     }

@@ -9,7 +9,7 @@ internal static class AdditionalArgsValidator
     public static readonly ProgramFlags Flags = new("Alertmanager", typeof(AdditionalArgsValidator), "alertmanager-flags.txt");
 
     /// <summary>The first version that supports <c>--cluster.label</c>. The operator omits the flag for older versions.</summary>
-    private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
+    private static readonly AlertmanagerVersion FirstVersionWithClusterLabel = new(0, 26, 0);
 
     private static readonly Dictionary<string, ManagedFlag> ManagedFlags = new(StringComparer.Ordinal)
     {
@@ -22,7 +22,7 @@ internal static class AdditionalArgsValidator
         ["web.route-prefix"] = ManagedFlag.SetAlways("routePrefix"),
         ["cluster.advertise-address"] = ManagedFlag.SetIfPresent("clusterAdvertiseAddress"),
         ["cluster.gossip-interval"] = ManagedFlag.SetIfPresent("clusterGossipInterval"),
-        ["cluster.label"] = new("clusterLabel", spec => FindVersion(spec) is not { } version || version >= FirstWithLabel),
+        ["cluster.label"] = new("clusterLabel", spec => FindVersion(spec) is not { } version || version >= FirstVersionWithClusterLabel),
         ["cluster.peer-timeout"] = ManagedFlag.SetIfPresent("clusterPeerTimeout"),
         ["cluster.pushpull-interval"] = ManagedFlag.SetIfPresent("clusterPushpullInterval"),
         ["cluster.tls-config"] = new("clusterTLS", spec => !spec["clusterTLS"].IsBlank),
@@ -37,7 +37,7 @@ internal static class AdditionalArgsValidator
         ["web.timeout"] = ManagedFlag.SetIfPresent("web", "timeout"),
     };
 
-    private static readonly ProgramArgumentValidator Arguments = new(
+    private static readonly ProgramArgumentValidator ArgumentValidator = new(
         Flags,
         ManagedFlags,
         AlertmanagerValidationRules.RefusedByAlertmanager
@@ -46,14 +46,11 @@ internal static class AdditionalArgsValidator
     public static IReadOnlyCollection<string> Names => ManagedFlags.Keys;
 
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
-    public static void Check(Fields spec, SpecNode parsedSpec) =>
-        Arguments.Check(
-            spec.Findings,
-            spec.Mapping["additionalArgs"],
-            "spec.additionalArgs",
-            parsedSpec,
-            FindVersion(parsedSpec) is { } version ? (version.Major, version.Minor) : null
-        );
+    public static void Check(Fields spec, SpecNode parsedSpec)
+    {
+        (int Major, int Minor)? release = FindVersion(parsedSpec) is { } version ? (version.Major, version.Minor) : null;
+        ArgumentValidator.Check(spec.Findings, spec.Mapping["additionalArgs"], "spec.additionalArgs", parsedSpec, release);
+    }
 
     /// <summary>Returns the version to validate against, or null if the manifest specifies an image but no version.</summary>
     public static AlertmanagerVersion? FindVersion(SpecNode spec)

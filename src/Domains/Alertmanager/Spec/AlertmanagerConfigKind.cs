@@ -30,9 +30,10 @@ public sealed class AlertmanagerConfigKind : ManifestKind
     /// </summary>
     public static readonly ManifestKind InCluster = new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Warning);
 
-    private readonly FindingSeverity _unknownFields;
+    private readonly FindingSeverity _unknownFieldSeverity;
 
-    private AlertmanagerConfigKind(string version, FindingSeverity unknownFields) => (Version, _unknownFields) = (version, unknownFields);
+    private AlertmanagerConfigKind(string version, FindingSeverity unknownFieldSeverity) =>
+        (Version, _unknownFieldSeverity) = (version, unknownFieldSeverity);
 
     public override string ApiGroup => AlertmanagerKind.Instance.ApiGroup;
 
@@ -56,12 +57,11 @@ public sealed class AlertmanagerConfigKind : ManifestKind
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
-        var type = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
-        var parsedSpec = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknownSeverity: _unknownFields).Read(
-            spec.Mapping,
-            type
-        );
-        if (this == InCluster)
+        var specTypeName = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
+        var reader = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknownSeverity: _unknownFieldSeverity);
+        var parsedSpec = reader.Read(spec.Mapping, specTypeName);
+        var isFromApiServer = this == InCluster;
+        if (isFromApiServer)
         {
             RejectUnknownRouteFields(spec);
         }
@@ -69,21 +69,24 @@ public sealed class AlertmanagerConfigKind : ManifestKind
         new AlertmanagerConfigValidator(spec.Findings).Check(spec.Mapping);
         new RoutingValidator(spec.Findings).Check(spec.Mapping, spec.Path);
         TemplateValidator.CheckReceivers(spec.Findings, spec.Mapping["receivers"], spec.GetPath("receivers"));
-        return metadata is null
-            ? null
-            : new AlertmanagerConfigManifest(
-                metadata.Key,
-                metadata.Location,
-                metadata.BlobId,
-                metadata.Labels,
-                metadata.Annotations,
-                parsedSpec
-            )
-            {
-                // Objects from the API server are read without their Alertmanager, so the definitions of their variables are unknown.
-                VariableReferences = this == InCluster ? [] : ReloaderVariables.FindReferences(spec.Mapping, spec.Path),
-                NamespaceMatchers = SelectedConfigValidator.FindNamespaceMatchers(spec.Mapping),
-            };
+        if (metadata is null)
+        {
+            return null;
+        }
+
+        return new AlertmanagerConfigManifest(
+            metadata.Key,
+            metadata.Location,
+            metadata.BlobId,
+            metadata.Labels,
+            metadata.Annotations,
+            parsedSpec
+        )
+        {
+            // Objects from the API server are read without their Alertmanager, so the definitions of their variables are unknown.
+            VariableReferences = isFromApiServer ? [] : ReloaderVariables.FindReferences(spec.Mapping, spec.Path),
+            NamespaceMatchers = SelectedConfigValidator.FindNamespaceMatchers(spec.Mapping),
+        };
     }
 
     public override IEnumerable<Finding> ValidateAcrossManifests(
@@ -94,11 +97,12 @@ public sealed class AlertmanagerConfigKind : ManifestKind
     /// <summary>The CRD has no schema for child routes, so the API server stores misspelled keys in them.</summary>
     private static void RejectUnknownRouteFields(Fields spec)
     {
-        foreach (
-            var path in spec.Findings.UnknownFields.Where(path => path.StartsWith("spec.route.routes[", StringComparison.Ordinal)).ToList()
-        )
+        const string Message = "unknown field in a child route. Correct or remove the key";
+        var childRoutePaths = spec
+            .Findings.UnknownFields.Where(path => path.StartsWith("spec.route.routes[", StringComparison.Ordinal))
+            .ToList();
+        foreach (var path in childRoutePaths)
         {
-            const string Message = "unknown field in a child route. Correct or remove the key";
             spec.Findings.AddError(spec.GetLocation("route"), path, Message, ManifestRules.UnknownField);
         }
     }

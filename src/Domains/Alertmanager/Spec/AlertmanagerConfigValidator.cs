@@ -15,9 +15,9 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     public void Check(YamlMapping spec)
     {
-        var receivers = CollectUniqueNames(spec["receivers"], "spec.receivers");
-        var intervals = CollectUniqueNames(spec["muteTimeIntervals"], "spec.muteTimeIntervals")
-            .Concat(CollectUniqueNames(spec["timeIntervals"], "spec.timeIntervals"))
+        var receiverNames = CollectNamesAndReportDuplicates(spec["receivers"], "spec.receivers");
+        var intervalNames = CollectNamesAndReportDuplicates(spec["muteTimeIntervals"], "spec.muteTimeIntervals")
+            .Concat(CollectNamesAndReportDuplicates(spec["timeIntervals"], "spec.timeIntervals"))
             .ToHashSet(StringComparer.Ordinal);
         foreach (var (index, receiver) in GetItems(spec["receivers"]).Index())
         {
@@ -39,39 +39,45 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
                 AddError(route, "spec.route.receiver", "missing required field. Specify the name of a receiver from spec.receivers");
             }
 
-            CheckRoute(route, "spec.route", receivers, intervals);
+            CheckRoute(route, "spec.route", receiverNames, intervalNames);
         }
     }
 
-    private void CheckRoute(YamlMapping route, string path, HashSet<string> receivers, HashSet<string> intervals)
+    private void CheckRoute(YamlMapping route, string path, HashSet<string> receiverNames, HashSet<string> intervalNames)
     {
-        if (route["receiver"] is YamlScalar { Text: { Length: > 0 } name } node && !receivers.Contains(name))
+        if (route["receiver"] is YamlScalar { Text: { Length: > 0 } name } node && !receiverNames.Contains(name))
         {
-            AddError(node, $"{path}.receiver", $"unknown receiver {DisplayText.Quote(name)}. {DescribeChoices(receivers, "receivers")}");
+            AddError(
+                node,
+                $"{path}.receiver",
+                $"unknown receiver {DisplayText.Quote(name)}. {DescribeChoices(receiverNames, "receivers")}"
+            );
         }
 
-        CheckIntervalNames(route, path, intervals);
+        CheckIntervalNames(route, path, intervalNames);
         CheckGroupBy(route, path);
         CheckDurations(route, path);
         CheckMatchers(route, "matchers", path);
         foreach (var (index, child) in GetItems(route["routes"]).Index())
         {
-            CheckRoute(child, $"{path}.routes[{index}]", receivers, intervals);
+            CheckRoute(child, $"{path}.routes[{index}]", receiverNames, intervalNames);
         }
     }
 
-    private void CheckIntervalNames(YamlMapping route, string path, HashSet<string> intervals)
+    private void CheckIntervalNames(YamlMapping route, string path, HashSet<string> intervalNames)
     {
-        foreach (var field in (string[])["muteTimeIntervals", "activeTimeIntervals"])
+        string[] intervalFields = ["muteTimeIntervals", "activeTimeIntervals"];
+        foreach (var field in intervalFields)
         {
-            foreach (var (index, item) in ((route[field] as YamlSequence)?.Items ?? []).Index())
+            var references = (route[field] as YamlSequence)?.Items ?? [];
+            foreach (var (index, reference) in references.Index())
             {
-                if (item is YamlScalar { Text: var interval } && !intervals.Contains(interval))
+                if (reference is YamlScalar { Text: var intervalName } && !intervalNames.Contains(intervalName))
                 {
                     AddError(
-                        item,
+                        reference,
                         $"{path}.{field}[{index}]",
-                        $"unknown time interval {DisplayText.Quote(interval)}. {DescribeChoices(intervals, "time intervals")}"
+                        $"unknown time interval {DisplayText.Quote(intervalName)}. {DescribeChoices(intervalNames, "time intervals")}"
                     );
                 }
             }
@@ -124,12 +130,12 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private void CheckPagerDutyKeys(YamlMapping receiver, string path)
     {
-        foreach (var (index, pager) in GetItems(receiver["pagerdutyConfigs"]).Index())
+        foreach (var (index, pagerDutyConfig) in GetItems(receiver["pagerdutyConfigs"]).Index())
         {
-            if (pager["routingKey"] is null && pager["serviceKey"] is null)
+            if (pagerDutyConfig["routingKey"] is null && pagerDutyConfig["serviceKey"] is null)
             {
                 AddError(
-                    pager,
+                    pagerDutyConfig,
                     $"{path}.pagerdutyConfigs[{index}].routingKey",
                     "missing PagerDuty key. Set routingKey or serviceKey to {name: …, key: …}"
                 );
@@ -139,9 +145,9 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private void CheckMailServers(YamlMapping receiver, string path)
     {
-        foreach (var (index, mail) in GetItems(receiver["emailConfigs"]).Index())
+        foreach (var (index, emailConfig) in GetItems(receiver["emailConfigs"]).Index())
         {
-            if (mail["smarthost"] is YamlScalar { Text: var host } node && LacksPort(host))
+            if (emailConfig["smarthost"] is YamlScalar { Text: var host } node && LacksPort(host))
             {
                 AddError(
                     node,
@@ -168,7 +174,11 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
         }
     }
 
-    private static bool IsZeroDuration(string text) => text is ['0', ..] && text.All(letter => letter is '0' || char.IsAsciiLetter(letter));
+    private static bool IsZeroDuration(string duration)
+    {
+        var hasOnlyZerosAndUnits = duration.All(letter => letter is '0' || char.IsAsciiLetter(letter));
+        return duration.StartsWith('0') && hasOnlyZerosAndUnits;
+    }
 
     private static bool LacksScheme(string url) => !url.Contains("://", StringComparison.Ordinal) && !IsTemplate(url);
 
@@ -176,7 +186,7 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 
-    private HashSet<string> CollectUniqueNames(YamlNode? list, string path)
+    private HashSet<string> CollectNamesAndReportDuplicates(YamlNode? list, string path)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, item) in GetItems(list).Index())
@@ -192,11 +202,16 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private static IEnumerable<YamlMapping> GetItems(YamlNode? list) => (list as YamlSequence)?.Items.OfType<YamlMapping>() ?? [];
 
-    private static string DescribeChoices(HashSet<string> names, string noun) =>
-        names.Count == 0
-            ? $"This manifest defines no {noun}"
-            : $"Use one of the {noun} in this manifest: "
-                + $"{string.Join(", ", names.Order(StringComparer.Ordinal).Select(DisplayText.Quote))}";
+    private static string DescribeChoices(HashSet<string> names, string noun)
+    {
+        if (names.Count == 0)
+        {
+            return $"This manifest defines no {noun}";
+        }
+
+        var quotedNames = names.Order(StringComparer.Ordinal).Select(DisplayText.Quote);
+        return $"Use one of the {noun} in this manifest: {string.Join(", ", quotedNames)}";
+    }
 
     private void AddError(YamlNode node, string path, string message) =>
         findings.AddError(node.Location, path, message, AlertmanagerValidationRules.RefusedByAlertmanager);

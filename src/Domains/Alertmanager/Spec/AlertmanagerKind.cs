@@ -51,11 +51,14 @@ public sealed class AlertmanagerKind : ManifestKind
         ServingSettingsValidator.Check(spec, parsedSpec);
         ServerConflicts.Check(spec, parsedSpec, "alertmanager", ["alertmanagerConfig"]);
         CheckBaseConfiguration(spec, parsedSpec, metadata?.Key.Namespace ?? "");
-        var containers = parsedSpec["listenLocal"].Boolean == true ? ["alertmanager", "config-reloader"] : (string[])["alertmanager"];
-        new PodValidator(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerValidationRules.WithoutEffect).Check(spec, parsedSpec);
+        var hasReloader = parsedSpec["listenLocal"].Boolean == true;
+        string[] containerNames = hasReloader ? ["alertmanager", "config-reloader"] : ["alertmanager"];
+        new PodValidator(containerNames, ["mesh-tcp", "mesh-udp"], AlertmanagerValidationRules.WithoutEffect).Check(spec, parsedSpec);
         if (!spec.Findings.HasErrors)
         {
-            new MountValidator(spec.Findings, parsedSpec, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
+            new MountValidator(spec.Findings, parsedSpec, containerNames, name => IsOperatorVolume(name, metadata?.Key.Name)).Check(
+                spec.Mapping
+            );
         }
 
         if (metadata is null)
@@ -97,23 +100,23 @@ public sealed class AlertmanagerKind : ManifestKind
         IReadOnlyCollection<ClusterManifest> manifests
     ) => AlertDestinationValidator.Check(manifest, manifests);
 
-    private static bool IsOwnVolume(string name, string? alertmanager) =>
+    private static bool IsOperatorVolume(string name, string? alertmanager) =>
         name is "config-volume" or "web-config" or "cluster-tls-config" || name == $"alertmanager-{alertmanager}-db";
 
     private static void CheckBaseConfiguration(Fields spec, SpecNode parsedSpec, string @namespace)
     {
-        const string Field = "alertmanagerConfiguration";
-        if (!parsedSpec[Field].IsBlank && parsedSpec["configSecret"].NonEmptyText is not null)
+        const string BaseConfigField = "alertmanagerConfiguration";
+        if (!parsedSpec[BaseConfigField].IsBlank && parsedSpec["configSecret"].NonEmptyText is not null)
         {
             spec.Warn(
                 "configSecret",
-                $"this Secret is ignored, because {Field} provides the base configuration. Remove one of the two fields",
+                $"this Secret is ignored, because {BaseConfigField} provides the base configuration. Remove one of the two fields",
                 ServerValidationRules.ConflictingSettings
             );
         }
 
         var variables = new ReloaderVariables(parsedSpec, @namespace);
-        foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[Field], spec.GetPath(Field)))
+        foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[BaseConfigField], spec.GetPath(BaseConfigField)))
         {
             if (variables.FindProblem(reference.Text, "this manifest", allowSecrets: true) is { } problem)
             {
@@ -124,13 +127,13 @@ public sealed class AlertmanagerKind : ManifestKind
 
     private static void CheckVersion(Fields spec, SpecNode parsedSpec)
     {
-        var text = parsedSpec["version"].NonEmptyText;
-        var isSupported = AlertmanagerVersion.TryParse(text, out var version) && version >= AlertmanagerVersion.Oldest;
-        if (text is not null && !isSupported)
+        var versionText = parsedSpec["version"].NonEmptyText;
+        var isSupported = AlertmanagerVersion.TryParse(versionText, out var version) && version >= AlertmanagerVersion.Oldest;
+        if (versionText is not null && !isSupported)
         {
             spec.AddError(
                 "version",
-                $"unsupported Alertmanager version {DisplayText.Quote(text)}. Use {AlertmanagerVersion.Oldest} or later, "
+                $"unsupported Alertmanager version {DisplayText.Quote(versionText)}. Use {AlertmanagerVersion.Oldest} or later, "
                     + $"such as v{AlertmanagerVersion.Default}",
                 AlertmanagerValidationRules.Version
             );

@@ -55,13 +55,16 @@ public sealed record AlertmanagerManifest(
     /// <summary>
     /// The fields of this manifest and of every AlertmanagerConfig in Git that the Alertmanager references or may select.
     /// </summary>
-    public override ImmutableSortedDictionary<string, string> Fields =>
-        PossibleSelection.MergeFields(
-            base.Fields,
-            Configs
+    public override ImmutableSortedDictionary<string, string> Fields
+    {
+        get
+        {
+            var selectableConfigsByName = Configs
                 .Where(config => AwaitsSpec || MaySelect(config))
-                .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterManifest)config))
-        );
+                .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterManifest)config));
+            return PossibleSelection.MergeFields(base.Fields, selectableConfigsByName);
+        }
+    }
 
     public override IEnumerable<string> ResourceFiles => Configs.Select(config => config.Location.Path);
 
@@ -70,12 +73,7 @@ public sealed record AlertmanagerManifest(
     public override IEnumerable<(string Field, string Image)> Images =>
         [
             ("spec.image", Spec["image"].NonEmptyText ?? DefaultImageRepository),
-            .. ContainerLists.SelectMany(list =>
-                Spec[list]
-                    .Items.Select((container, index) => (Field: $"spec.{list}[{index}].image", Image: container["image"].NonEmptyText))
-                    .Where(entry => entry.Image is not null)
-                    .Select(entry => (entry.Field, entry.Image!))
-            ),
+            .. ContainerLists.SelectMany(ListContainerImages),
             .. VolumeImages.Find(Spec, "spec"),
         ];
 
@@ -142,6 +140,17 @@ public sealed record AlertmanagerManifest(
             Key.Namespace,
             config
         );
+
+    private IEnumerable<(string Field, string Image)> ListContainerImages(string listField)
+    {
+        foreach (var (index, container) in Spec[listField].Items.Index())
+        {
+            if (container["image"].NonEmptyText is { } image)
+            {
+                yield return ($"spec.{listField}[{index}].image", image);
+            }
+        }
+    }
 }
 
 /// <summary>An AlertmanagerConfig manifest, which contains one tenant's receivers, route, inhibition rules and time intervals.</summary>

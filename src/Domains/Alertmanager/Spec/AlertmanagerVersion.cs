@@ -17,17 +17,18 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
     /// <param name="text">The version to parse. The patch number is optional, because prometheus-operator accepts <c>0.28</c>.</param>
     public static bool TryParse([NotNullWhen(true)] string? text, out AlertmanagerVersion version)
     {
-        version = default;
-        if (text is null || VersionRegex().Match(text) is not { Success: true } match)
+        if (text is not null && VersionRegex().Match(text) is { Success: true } match)
         {
-            return false;
+            var groups = match.Groups;
+            version = new(ParseNumberOrZero(groups["major"]), ParseNumberOrZero(groups["minor"]), ParseNumberOrZero(groups["patch"]));
+            return true;
         }
 
-        version = new(ParseNumber(match.Groups["major"]), ParseNumber(match.Groups["minor"]), ParseNumber(match.Groups["patch"]));
-        return true;
-
-        static int ParseNumber(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
+        version = default;
+        return false;
     }
+
+    private static int ParseNumberOrZero(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}.{Patch}");
 

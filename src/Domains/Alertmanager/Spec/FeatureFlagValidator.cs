@@ -11,23 +11,23 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// </summary>
 internal static class FeatureFlagValidator
 {
-    private const int FirstWithFeatures = 27;
-    private const int Newest = 34;
+    private const int FirstMinorWithFeatures = 27;
+    private const int NewestKnownMinor = 34;
 
     /// <summary>
-    /// The known features, each with the first and last 0.x minor release that supports it. <c>Newest</c> means that the feature has not
-    /// been removed.
+    /// The known features, each with the first and last 0.x minor release that supports it. <c>NewestKnownMinor</c> means that the
+    /// feature has not been removed.
     /// </summary>
     private static readonly (string Name, int First, int Last)[] KnownFeatures =
     [
-        ("alert-names-in-metrics", 31, Newest),
+        ("alert-names-in-metrics", 31, NewestKnownMinor),
         ("auto-gomaxprocs", 28, 32),
-        ("auto-gomemlimit", 28, Newest),
-        ("classic-mode", FirstWithFeatures, Newest),
-        ("event-recorder", 33, Newest),
-        ("group-key-in-metrics", 33, Newest),
-        ("receiver-name-in-metrics", FirstWithFeatures, Newest),
-        ("utf8-strict-mode", FirstWithFeatures, Newest),
+        ("auto-gomemlimit", 28, NewestKnownMinor),
+        ("classic-mode", FirstMinorWithFeatures, NewestKnownMinor),
+        ("event-recorder", 33, NewestKnownMinor),
+        ("group-key-in-metrics", 33, NewestKnownMinor),
+        ("receiver-name-in-metrics", FirstMinorWithFeatures, NewestKnownMinor),
+        ("utf8-strict-mode", FirstMinorWithFeatures, NewestKnownMinor),
     ];
 
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
@@ -35,13 +35,16 @@ internal static class FeatureFlagValidator
     {
         // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
         // and newer releases may have features that the table does not list.
-        if (AdditionalArgsValidator.FindVersion(parsedSpec) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
+        if (
+            AdditionalArgsValidator.FindVersion(parsedSpec)
+            is not { Major: 0, Minor: >= FirstMinorWithFeatures and <= NewestKnownMinor } version
+        )
         {
             return;
         }
 
         // The flag is a comma-separated list, so one entry can contain several features.
-        var features = parsedSpec["enableFeatures"].Texts.SelectMany(entry => entry.Split(',')).ToList();
+        var features = parsedSpec["enableFeatures"].Texts.SelectMany(featureList => featureList.Split(',')).ToList();
         var supportedFeatures = KnownFeatures
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
             .Select(feature => feature.Name);

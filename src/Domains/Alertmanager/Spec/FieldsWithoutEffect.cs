@@ -20,14 +20,18 @@ internal static partial class FieldsWithoutEffect
         "spec.updateStrategy",
     ];
 
-    public static FieldAdvice? FindAdvice(string path) =>
-        IgnoredFields.Contains(IndexRegex().Replace(path, "[]"))
-            ? new(
-                AlertmanagerValidationRules.WithoutEffect,
-                DeprecatedImageFields.FindWarning(path)
-                    ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
-            )
-            : null;
+    public static FieldAdvice? FindAdvice(string path)
+    {
+        var pathWithoutIndexes = IndexRegex().Replace(path, "[]");
+        if (!IgnoredFields.Contains(pathWithoutIndexes))
+        {
+            return null;
+        }
+
+        var warning =
+            DeprecatedImageFields.FindWarning(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible";
+        return new(AlertmanagerValidationRules.WithoutEffect, warning);
+    }
 
     [GeneratedRegex(@"\[[0-9]+\]")]
     private static partial Regex IndexRegex();

@@ -12,32 +12,45 @@ internal static class FlagFieldValidator
     /// <summary>The maximum length of the cluster label, which the gossip library enforces.</summary>
     private const int MaxLabelBytes = 255;
 
-    private static readonly string[] Durations = ["retention", "clusterGossipInterval", "clusterPushpullInterval", "clusterPeerTimeout"];
+    private static readonly string[] DurationFields =
+    [
+        "retention",
+        "clusterGossipInterval",
+        "clusterPushpullInterval",
+        "clusterPeerTimeout",
+    ];
 
-    private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
+    private static readonly AlertmanagerVersion FirstVersionWithClusterLabel = new(0, 26, 0);
 
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var flags = new FlagValueValidator(spec, parsedSpec, "alertmanager", AlertmanagerValidationRules.RefusedByAlertmanager);
-        flags.ValidateField("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
-        flags.ValidateField(
+        var flagValidator = new FlagValueValidator(spec, parsedSpec, "alertmanager", AlertmanagerValidationRules.RefusedByAlertmanager);
+        flagValidator.ValidateField("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
+        flagValidator.ValidateField(
             "additionalPeers",
             peer => SplitHostPort(peer) is not null,
             "Specify a host and port, such as alerts.example.org:9094"
         );
-        flags.ValidateField("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
+        flagValidator.ValidateField(
+            "clusterAdvertiseAddress",
+            IsAdvertiseAddress,
+            "Specify an IP address and port, such as 192.0.2.1:9094"
+        );
         var hasVersion = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var version);
-        if (!hasVersion || version >= FirstWithLabel)
+        if (!hasVersion || version >= FirstVersionWithClusterLabel)
         {
-            flags.ValidateField(
+            flagValidator.ValidateField(
                 "clusterLabel",
                 label => Encoding.UTF8.GetByteCount(label) <= MaxLabelBytes,
                 $"Use at most {MaxLabelBytes} bytes"
             );
         }
 
-        foreach (var field in Durations.Where(field => parsedSpec[field].NonEmptyText is { } value && IsRefusedZero(version, value)))
+        var zeroDurationFields = DurationFields.Where(field =>
+            parsedSpec[field].NonEmptyText is { } duration && IsRefusedZero(version, duration)
+        );
+        foreach (var field in zeroDurationFields)
         {
             spec.Warn(
                 field,
@@ -51,33 +64,45 @@ internal static class FlagFieldValidator
     public static bool IsRefusedZero(AlertmanagerVersion version, string value) =>
         version.Minor >= 34 && value.All(letter => letter is '0' or 'h' or 'm' or 's');
 
-    private static bool IsWebUrl(string url) =>
-        (url.StartsWith("http:", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
-        && FlagValueValidator.MayBeUrl(url);
+    private static bool IsWebUrl(string url)
+    {
+        var hasWebScheme =
+            url.StartsWith("http:", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+        return hasWebScheme && FlagValueValidator.MayBeUrl(url);
+    }
 
     /// <summary>
     /// Returns true if the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
     /// </summary>
-    private static bool IsAddress(string text) =>
-        SplitHostPort(text) is var (host, port)
-        && (host.Length == 0 || IPAddress.TryParse(host, out _))
-        && int.TryParse(port, CultureInfo.InvariantCulture, out _);
+    private static bool IsAdvertiseAddress(string text)
+    {
+        if (SplitHostPort(text) is not { } address)
+        {
+            return false;
+        }
+
+        var hasValidHost = address.Host.Length == 0 || IPAddress.TryParse(address.Host, out _);
+        return hasValidHost && int.TryParse(address.Port, CultureInfo.InvariantCulture, out _);
+    }
 
     /// <summary>Splits an address into host and port. Returns null if the port is missing or an IPv6 address is not in brackets.</summary>
-    private static (string Host, string Port)? SplitHostPort(string text)
+    private static HostAndPort? SplitHostPort(string address)
     {
-        var colon = text.LastIndexOf(':');
-        if (colon < 0)
+        var colonIndex = address.LastIndexOf(':');
+        if (colonIndex < 0)
         {
             return null;
         }
 
-        var host = text[..colon];
+        var host = address[..colonIndex];
+        var port = address[(colonIndex + 1)..];
         if (host is ['[', .. var ipv6Host, ']'])
         {
-            return (ipv6Host, text[(colon + 1)..]);
+            return new(ipv6Host, port);
         }
 
-        return host.Contains(':', StringComparison.Ordinal) ? null : (host, text[(colon + 1)..]);
+        return host.Contains(':', StringComparison.Ordinal) ? null : new(host, port);
     }
+
+    private sealed record HostAndPort(string Host, string Port);
 }

@@ -13,12 +13,12 @@ internal sealed partial class GoTemplateSyntax
     /// <summary>The characters that Go rejects in an action, unless they are in a string.</summary>
     private const string InvalidCharacters = "{}[];!@#%^&*<>?/\\~\u201C\u201D\u2018\u2019";
 
-    private readonly Stack<(string Keyword, int Start, bool HasElse)> _blocks = [];
-    private readonly HashSet<string> _variables = ["$"];
+    private readonly Stack<(string Keyword, int Start, bool HasElse)> _openBlocks = [];
+    private readonly HashSet<string> _declaredVariables = ["$"];
     private readonly string _text;
 
     /// <summary>The offset of the action that is being read.</summary>
-    private int _start;
+    private int _actionStart;
     private int _position;
 
     private GoTemplateSyntax(string text) => _text = text;
@@ -27,60 +27,64 @@ internal sealed partial class GoTemplateSyntax
     public static (int Line, string Message)? FindError(string template)
     {
         var syntax = new GoTemplateSyntax(template);
-        return syntax.ReadTemplate() is { } message ? (template.AsSpan(0, syntax._start).Count('\n'), message) : null;
-    }
-
-    private string? ReadTemplate()
-    {
-        while (_text.IndexOf("{{", _position, StringComparison.Ordinal) is >= 0 and var actionStart)
-        {
-            _start = actionStart;
-            _position = _start + 2;
-            Consume(LeftTrimRegex());
-            var error = _text.AsSpan(_position).StartsWith("/*") ? ReadComment() : ReadAction();
-            if (error is not null)
-            {
-                return error;
-            }
-        }
-
-        if (!_blocks.TryPop(out var openBlock))
+        var message = syntax.ScanTemplateForError();
+        if (message is null)
         {
             return null;
         }
 
-        _start = openBlock.Start;
+        var lineIndex = template.AsSpan(0, syntax._actionStart).Count('\n');
+        return (lineIndex, message);
+    }
+
+    private string? ScanTemplateForError()
+    {
+        var actionStart = _text.IndexOf("{{", _position, StringComparison.Ordinal);
+        while (actionStart >= 0)
+        {
+            _actionStart = actionStart;
+            _position = _actionStart + "{{".Length;
+            Consume(LeftTrimRegex());
+            var error = _text.AsSpan(_position).StartsWith("/*") ? ScanCommentForError() : ScanActionForError();
+            if (error is not null)
+            {
+                return error;
+            }
+
+            actionStart = _text.IndexOf("{{", _position, StringComparison.Ordinal);
+        }
+
+        if (!_openBlocks.TryPop(out var openBlock))
+        {
+            return null;
+        }
+
+        _actionStart = openBlock.Start;
         return $"{{{{ {openBlock.Keyword} }}}} is never closed. Add {{{{ end }}}}";
     }
 
-    private string? ReadComment()
+    private string? ScanCommentForError()
     {
-        var end = _text.IndexOf("*/", _position + 2, StringComparison.Ordinal);
-        _position = end + 2;
-        var isClosed = end >= 0 && Consume(RightDelimiterRegex()) is not null;
+        var commentEnd = _text.IndexOf("*/", _position + "/*".Length, StringComparison.Ordinal);
+        _position = commentEnd + "*/".Length;
+        var isClosed = commentEnd >= 0 && Consume(RightDelimiterRegex()) is not null;
         return isClosed ? null : "the comment is not closed. End it with */}}";
     }
 
-    private string? ReadAction()
+    private string? ScanActionForError()
     {
         var tokens = new List<string>();
         while (Consume(RightDelimiterRegex()) is null)
         {
-            if (Consume(TokenRegex()) is not { } token)
+            var token = Consume(TokenRegex());
+            if (token is null)
             {
                 return "the action is not closed. Add }}";
             }
 
-            if (token is "\"" or "'" or "`")
+            if (FindTokenError(token) is { } tokenError)
             {
-                return $"a string is not closed. Add the closing {token}";
-            }
-
-            if (token.Length == 1 && InvalidCharacters.Contains(token[0], StringComparison.Ordinal))
-            {
-                return token is "{" or "}"
-                    ? $"unexpected {token} in an action. Start each action with {{{{ and end it with }}}}"
-                    : $"unexpected {token} in an action. Remove the character, or put it in a string with straight double quotes";
+                return tokenError;
             }
 
             if (!string.IsNullOrWhiteSpace(token))
@@ -89,10 +93,20 @@ internal sealed partial class GoTemplateSyntax
             }
         }
 
-        return CheckParentheses(tokens) ?? CheckVariables(tokens) ?? CheckBlock(tokens);
+        return FindParenthesisError(tokens) ?? ScanVariablesForError(tokens) ?? ScanBlockKeywordForError(tokens);
     }
 
-    private static string? CheckParentheses(List<string> tokens)
+    private static string? FindTokenError(string token) =>
+        token switch
+        {
+            "\"" or "'" or "`" => $"a string is not closed. Add the closing {token}",
+            "{" or "}" => $"unexpected {token} in an action. Start each action with {{{{ and end it with }}}}",
+            [var character] when InvalidCharacters.Contains(character, StringComparison.Ordinal) =>
+                $"unexpected {token} in an action. Remove the character, or put it in a string with straight double quotes",
+            _ => null,
+        };
+
+    private static string? FindParenthesisError(List<string> tokens)
     {
         var depth = 0;
         foreach (var token in tokens.Where(token => token is "(" or ")"))
@@ -108,15 +122,17 @@ internal sealed partial class GoTemplateSyntax
     }
 
     /// <summary>Scopes are not tracked, so a variable counts as defined after its first declaration.</summary>
-    private string? CheckVariables(List<string> tokens)
+    private string? ScanVariablesForError(List<string> tokens)
     {
-        foreach (var (index, token) in tokens.Index().Where(token => token.Item is ['$', not '{', ..]))
+        foreach (var (index, token) in tokens.Index())
         {
-            if (tokens.ElementAtOrDefault(index + 1) is ":=" or "=" or ",")
+            var isVariable = token is ['$', not '{', ..];
+            var isBeingAssigned = tokens.ElementAtOrDefault(index + 1) is ":=" or "=" or ",";
+            if (isVariable && isBeingAssigned)
             {
-                _variables.Add(token);
+                _declaredVariables.Add(token);
             }
-            else if (!_variables.Contains(token))
+            else if (isVariable && !_declaredVariables.Contains(token))
             {
                 return token is "$labels" or "$value"
                     ? $"{token} exists only in Prometheus rules. Use .CommonLabels or .CommonAnnotations instead"
@@ -127,33 +143,45 @@ internal sealed partial class GoTemplateSyntax
         return null;
     }
 
-    private string? CheckBlock(List<string> tokens)
-    {
-        switch (tokens)
+    private string? ScanBlockKeywordForError(List<string> tokens) =>
+        tokens switch
         {
-            case []:
-                return "the action is empty. Add a value, or remove the braces";
-            case ["if" or "range" or "with" or "define" or "block" or "template"] or ["else", "if" or "with"]:
-                return $"missing value after {tokens[^1]}. Add the value before }}}}";
-            case ["if" or "range" or "with" or "define" or "block", ..]:
-                _blocks.Push((tokens[0], _start, HasElse: false));
-                return null;
-            case ["end", _, ..]:
-                return "unexpected text after end. Use {{ end }}";
-            case ["end"]:
-                return _blocks.TryPop(out _) ? null : "unexpected {{ end }}. Remove it, or add the if, range or with that it closes";
-            case ["else", ..]:
-                var acceptsElse = _blocks.TryPop(out var block) && !block.HasElse && block.Keyword is not ("define" or "block");
-                if (!acceptsElse)
-                {
-                    return "unexpected {{ else }}. Remove it, or add the if, range or with that it belongs to";
-                }
+            [] => "the action is empty. Add a value, or remove the braces",
+            ["if" or "range" or "with" or "define" or "block" or "template"] or ["else", "if" or "with"] =>
+                $"missing value after {tokens[^1]}. Add the value before }}}}",
+            ["end", _, ..] => "unexpected text after end. Use {{ end }}",
+            _ => UpdateOpenBlocksOrReturnError(tokens),
+        };
 
-                _blocks.Push(block with { HasElse = tokens.Count == 1 });
-                return null;
-            default:
-                return null;
+    private string? UpdateOpenBlocksOrReturnError(List<string> tokens)
+    {
+        var keyword = tokens[0];
+        if (keyword is "if" or "range" or "with" or "define" or "block")
+        {
+            _openBlocks.Push((keyword, _actionStart, HasElse: false));
         }
+        else if (keyword == "end")
+        {
+            if (_openBlocks.Count == 0)
+            {
+                return "unexpected {{ end }}. Remove it, or add the if, range or with that it closes";
+            }
+
+            _openBlocks.Pop();
+        }
+        else if (keyword == "else")
+        {
+            var hasOpenBlock = _openBlocks.TryPop(out var block);
+            if (!hasOpenBlock || block.HasElse || block.Keyword is "define" or "block")
+            {
+                return "unexpected {{ else }}. Remove it, or add the if, range or with that it belongs to";
+            }
+
+            var isFinalElse = tokens.Count == 1;
+            _openBlocks.Push(block with { HasElse = isFinalElse });
+        }
+
+        return null;
     }
 
     /// <summary>Consumes and returns the match at the current position. Returns null if there is no match.</summary>

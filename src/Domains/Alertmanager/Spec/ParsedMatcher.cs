@@ -21,14 +21,21 @@ internal sealed partial record ParsedMatcher(string Label, string Operator, stri
     {
         if (matcher is YamlMapping fields)
         {
-            var defaultOperator = GetText(fields["regex"]).Equals("true", StringComparison.OrdinalIgnoreCase) ? "=~" : "=";
+            var isRegex = GetText(fields["regex"]).Equals("true", StringComparison.OrdinalIgnoreCase);
+            var defaultOperator = isRegex ? "=~" : "=";
             var matchType = GetText(fields["matchType"]);
-            return new(GetText(fields["name"]), matchType.Length > 0 ? matchType : defaultOperator, GetText(fields["value"]));
+            var matchOperator = matchType.Length > 0 ? matchType : defaultOperator;
+            return new(GetText(fields["name"]), matchOperator, GetText(fields["value"]));
         }
 
-        return SimpleMatcherRegex().Match(GetText(matcher)) is { Success: true } match
-            ? new(match.Groups["label"].Value, match.Groups["operator"].Value, match.Groups["value"].Value)
-            : new("", "", GetText(matcher));
+        var matcherText = GetText(matcher);
+        var match = SimpleMatcherRegex().Match(matcherText);
+        if (!match.Success)
+        {
+            return new(Label: "", Operator: "", Value: matcherText);
+        }
+
+        return new(match.Groups["label"].Value, match.Groups["operator"].Value, match.Groups["value"].Value);
     }
 
     private static IEnumerable<ParsedMatcher> ReadMap(YamlNode? map, string @operator) =>

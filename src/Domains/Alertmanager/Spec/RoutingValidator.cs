@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 internal sealed class RoutingValidator(FindingList findings)
 {
     /// <summary>The maximum number of earlier siblings that a route is compared with. The limit avoids quadratic time.</summary>
-    private const int MaxCompared = 200;
+    private const int MaxComparedSiblings = 200;
 
     private static readonly string[] IntervalLists = ["muteTimeIntervals", "timeIntervals", "mute_time_intervals", "time_intervals"];
 
@@ -21,25 +21,26 @@ internal sealed class RoutingValidator(FindingList findings)
     {
         if (configuration["route"] is YamlMapping route)
         {
-            CheckRoute(route, FindingList.JoinPath(path, "route"), []);
+            CheckRouteAndRecordUsage(route, FindingList.JoinPath(path, "route"), inheritedLabels: []);
         }
 
         // A receiver without integrations, such as "null", discards alerts. Nobody expects a notification from such a receiver.
-        foreach (var (field, receiver) in GetItems(configuration, "receivers", path).Where(item => HasIntegrations(item.Entry)))
+        var notifyingReceivers = GetItems(configuration, "receivers", path).Where(receiver => HasIntegrations(receiver.Mapping));
+        foreach (var (definitionPath, receiver) in notifyingReceivers)
         {
             WarnIfUnused(
                 receiver,
-                field,
+                definitionPath,
                 _usedReceivers,
                 name => $"no route uses receiver {name}, so it gets no alerts. Add a route with receiver: {name}, or remove the receiver"
             );
         }
 
-        foreach (var (field, interval) in IntervalLists.SelectMany(list => GetItems(configuration, list, path)))
+        foreach (var (definitionPath, interval) in IntervalLists.SelectMany(list => GetItems(configuration, list, path)))
         {
             WarnIfUnused(
                 interval,
-                field,
+                definitionPath,
                 _usedIntervals,
                 name =>
                     $"no route uses time interval {name}, so it mutes nothing. Add it to the mute or active time intervals of a route, "
@@ -48,23 +49,23 @@ internal sealed class RoutingValidator(FindingList findings)
         }
     }
 
-    private void WarnIfUnused(YamlMapping entry, string path, HashSet<string> usedNames, Func<string, string> describe)
+    private void WarnIfUnused(YamlMapping definition, string path, HashSet<string> usedNames, Func<string, string> formatWarning)
     {
-        if (entry["name"] is YamlScalar name && !usedNames.Contains(name.Text))
+        if (definition["name"] is YamlScalar name && !usedNames.Contains(name.Text))
         {
-            findings.Warn(name.Location, $"{path}.name", describe(DisplayText.Quote(name.Text)), AlertmanagerValidationRules.Unused);
+            findings.Warn(name.Location, $"{path}.name", formatWarning(DisplayText.Quote(name.Text)), AlertmanagerValidationRules.Unused);
         }
     }
 
     /// <param name="inheritedLabels">The label values that the route's ancestors require.</param>
-    private void CheckRoute(YamlMapping route, string path, Dictionary<string, string> inheritedLabels)
+    private void CheckRouteAndRecordUsage(YamlMapping route, string path, Dictionary<string, string> inheritedLabels)
     {
         if (route["receiver"] is YamlScalar receiver)
         {
             _usedReceivers.Add(receiver.Text);
         }
 
-        CheckIntervals(route, path);
+        CheckIntervalsAndRecordUsage(route, path);
         var requiredLabels = new Dictionary<string, string>(inheritedLabels);
         foreach (var matcher in ParsedMatcher.ReadAll(route).Where(matcher => matcher.RequiresValue))
         {
@@ -88,30 +89,31 @@ internal sealed class RoutingValidator(FindingList findings)
     private void CheckChildRoutes(YamlMapping route, string path, Dictionary<string, string> requiredLabels)
     {
         // Alertmanager stops at the first matching sibling without "continue", even if a time interval mutes that sibling.
-        var terminalRoutes = new List<(string Path, HashSet<ParsedMatcher> Matchers)>();
+        var terminalRoutes = new List<TerminalRoute>();
         foreach (var (childPath, child) in GetItems(route, "routes", path))
         {
             var matchers = ParsedMatcher.ReadAll(child);
-            if (terminalRoutes.Find(sibling => sibling.Matchers.IsSubsetOf(matchers)) is { Path: not null } shadowing)
+            var shadowingRoute = terminalRoutes.Find(sibling => sibling.Matchers.IsSubsetOf(matchers));
+            if (shadowingRoute is not null)
             {
-                var advice = shadowing.Matchers.Count < matchers.Count ? "Move this route before that route, or set" : "Set";
+                var advice = shadowingRoute.Matchers.Count < matchers.Count ? "Move this route before that route, or set" : "Set";
                 WarnUnreachable(
                     child,
                     childPath,
-                    $"{shadowing.Path} matches all of its alerts first. {advice} continue: true on that route"
+                    $"{shadowingRoute.Path} matches all of its alerts first. {advice} continue: true on that route"
                 );
             }
 
-            if (!HasContinue(child) && terminalRoutes.Count < MaxCompared)
+            if (!HasContinue(child) && terminalRoutes.Count < MaxComparedSiblings)
             {
-                terminalRoutes.Add((childPath, matchers));
+                terminalRoutes.Add(new(childPath, matchers));
             }
 
-            CheckRoute(child, childPath, requiredLabels);
+            CheckRouteAndRecordUsage(child, childPath, requiredLabels);
         }
     }
 
-    private void CheckIntervals(YamlMapping route, string path)
+    private void CheckIntervalsAndRecordUsage(YamlMapping route, string path)
     {
         var muteIntervals = ReadNames(route["muteTimeIntervals"] ?? route["mute_time_intervals"]);
         var activeIntervals = ReadNames(route["activeTimeIntervals"] ?? route["active_time_intervals"]);
@@ -126,10 +128,10 @@ internal sealed class RoutingValidator(FindingList findings)
                 ServerValidationRules.ConflictingSettings
             );
         }
-
-        static HashSet<string> ReadNames(YamlNode? list) =>
-            [.. ((list as YamlSequence)?.Items ?? []).OfType<YamlScalar>().Select(name => name.Text)];
     }
+
+    private static HashSet<string> ReadNames(YamlNode? list) =>
+        [.. ((list as YamlSequence)?.Items ?? []).OfType<YamlScalar>().Select(name => name.Text)];
 
     private void WarnUnreachable(YamlMapping route, string path, string cause) =>
         findings.Warn(route.Location, path, $"this route never matches, because {cause}", AlertmanagerValidationRules.UnreachableRoute);
@@ -142,8 +144,19 @@ internal sealed class RoutingValidator(FindingList findings)
     private static bool HasIntegrations(YamlMapping receiver) =>
         receiver.Entries.Exists(entry => entry.Value is YamlSequence { Items.Count: > 0 });
 
-    private static IEnumerable<(string Path, YamlMapping Entry)> GetItems(YamlMapping parent, string list, string path) =>
-        from item in ((parent[list] as YamlSequence)?.Items ?? []).Index()
-        where item.Item is YamlMapping
-        select ($"{FindingList.JoinPath(path, list)}[{item.Index}]", (YamlMapping)item.Item);
+    private static IEnumerable<ListItem> GetItems(YamlMapping parent, string listField, string parentPath)
+    {
+        var nodes = (parent[listField] as YamlSequence)?.Items ?? [];
+        foreach (var (index, node) in nodes.Index())
+        {
+            if (node is YamlMapping mapping)
+            {
+                yield return new($"{FindingList.JoinPath(parentPath, listField)}[{index}]", mapping);
+            }
+        }
+    }
+
+    private sealed record ListItem(string Path, YamlMapping Mapping);
+
+    private sealed record TerminalRoute(string Path, HashSet<ParsedMatcher> Matchers);
 }

@@ -8,14 +8,18 @@ internal static class SelectedConfigValidator
 {
     public static ValueList<LocatedValue> FindNamespaceMatchers(YamlMapping spec)
     {
-        var matchers = (spec["route"] as YamlMapping)?["matchers"] as YamlSequence;
-        return
-        [
-            .. from item in (matchers?.Items ?? []).Index()
-            let matcher = ParsedMatcher.Read(item.Item)
-            where matcher is { Label: "namespace", RequiresValue: true }
-            select new LocatedValue($"spec.route.matchers[{item.Index}]", item.Item.Location, matcher.Value),
-        ];
+        var matcherList = (spec["route"] as YamlMapping)?["matchers"] as YamlSequence;
+        var namespaceMatchers = new List<LocatedValue>();
+        foreach (var (index, node) in (matcherList?.Items ?? []).Index())
+        {
+            var matcher = ParsedMatcher.Read(node);
+            if (matcher is { Label: "namespace", RequiresValue: true })
+            {
+                namespaceMatchers.Add(new($"spec.route.matchers[{index}]", node.Location, matcher.Value));
+            }
+        }
+
+        return [.. namespaceMatchers];
     }
 
     public static IEnumerable<Finding> Check(AlertmanagerConfigManifest config, IReadOnlyCollection<ClusterManifest> manifests)
@@ -26,38 +30,54 @@ internal static class SelectedConfigValidator
         }
 
         var servers = manifests.OfType<AlertmanagerManifest>().Where(server => server.MaySelect(config)).ToList();
-        return servers.Count == 0
-            ? CheckVariables(config, new(default, ""), "this set of manifests", allowSecrets: false)
-            : servers.SelectMany(server => Check(config, server));
+        if (servers.Count == 0)
+        {
+            var variablesWithoutServer = new ReloaderVariables(default, "");
+            return CheckVariables(config, variablesWithoutServer, "this set of manifests", allowSecrets: false);
+        }
+
+        return servers.SelectMany(server => CheckForServer(config, server));
     }
 
-    private static IEnumerable<Finding> Check(AlertmanagerConfigManifest config, AlertmanagerManifest server)
+    private static IEnumerable<Finding> CheckForServer(AlertmanagerConfigManifest config, AlertmanagerManifest server)
     {
-        var name = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
-        var isBase = config.Name == server.BaseConfig;
-        var routeFindings =
-            from matcher in config.NamespaceMatchers
-            where !isBase && matcher.Text != config.Key.Namespace && server.RestrictsToNamespace(config)
-            select new Finding(
-                FindingSeverity.Warning,
-                matcher.Location,
-                matcher.Field,
-                $"this route never matches, because {name} adds the matcher namespace=\"{config.Key.Namespace}\". Remove this matcher, or "
-                    + "set alertmanagerConfigMatcherStrategy.type to None in the Alertmanager",
-                AlertmanagerValidationRules.UnreachableRoute.Id,
-                config.Key
-            );
-        return CheckVariables(config, server.ReadVariables(), name, allowSecrets: isBase).Concat(routeFindings);
+        var serverName = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
+        var isBaseConfig = config.Name == server.BaseConfig;
+        var variableFindings = CheckVariables(config, server.ReadVariables(), serverName, allowSecrets: isBaseConfig);
+        if (isBaseConfig || !server.RestrictsToNamespace(config))
+        {
+            return variableFindings;
+        }
+
+        var conflictingMatchers = config.NamespaceMatchers.Where(matcher => matcher.Text != config.Key.Namespace);
+        var routeFindings = conflictingMatchers.Select(matcher => CreateUnreachableRouteWarning(config, matcher, serverName));
+        return variableFindings.Concat(routeFindings);
     }
+
+    private static Finding CreateUnreachableRouteWarning(AlertmanagerConfigManifest config, LocatedValue matcher, string serverName) =>
+        new(
+            FindingSeverity.Warning,
+            matcher.Location,
+            matcher.Field,
+            $"this route never matches, because {serverName} adds the matcher namespace=\"{config.Key.Namespace}\". "
+                + "Remove this matcher, or set alertmanagerConfigMatcherStrategy.type to None in the Alertmanager",
+            AlertmanagerValidationRules.UnreachableRoute.Id,
+            config.Key
+        );
 
     private static IEnumerable<Finding> CheckVariables(
         AlertmanagerConfigManifest config,
         ReloaderVariables variables,
-        string server,
+        string serverName,
         bool allowSecrets
-    ) =>
-        from reference in config.VariableReferences
-        let problem = variables.FindProblem(reference.Text, server, allowSecrets)
-        where problem is not null
-        select ReloaderVariables.CreateWarning(reference, problem, config.Key);
+    )
+    {
+        foreach (var reference in config.VariableReferences)
+        {
+            if (variables.FindProblem(reference.Text, serverName, allowSecrets) is { } problem)
+            {
+                yield return ReloaderVariables.CreateWarning(reference, problem, config.Key);
+            }
+        }
+    }
 }

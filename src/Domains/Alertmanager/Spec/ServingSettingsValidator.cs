@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// <summary>Finds web and TLS settings that would prevent Alertmanager replicas from starting or from connecting to each other.</summary>
 internal static class ServingSettingsValidator
 {
-    private const string Name = "Alertmanager";
+    private const string ProgramName = "Alertmanager";
 
     /// <summary>The longest duration that Go can represent.</summary>
     private const long MaxTimeoutSeconds = long.MaxValue / 1_000_000_000;
@@ -21,22 +21,24 @@ internal static class ServingSettingsValidator
     /// The first Alertmanager version whose builds may lack the cipher suites that have no forward secrecy. The supported suites depend on
     /// the Go release that built Alertmanager.
     /// </summary>
-    private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
+    private static readonly AlertmanagerVersion FirstWithoutOlderCiphers = new(0, 27, 0);
 
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var version = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var specified) ? specified : AlertmanagerVersion.Default;
+        var version = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var specifiedVersion)
+            ? specifiedVersion
+            : AlertmanagerVersion.Default;
         var program = new TlsProgram(
-            Name,
+            ProgramName,
             AlertmanagerValidationRules.RefusedByAlertmanager,
-            HasOlderCiphers: version < ForwardSecrecyOnly
+            HasOlderCiphers: version < FirstWithoutOlderCiphers
         );
         ServerTlsValidator.CheckWeb(spec, program);
         if (!parsedSpec["web"]["httpConfig"]["headers"].IsBlank && version < FirstWithHeaders)
         {
             spec.AddError(
                 "web",
-                $"httpConfig.headers: {Name} {version} does not support this field and would not start. Remove the field or use "
+                $"httpConfig.headers: {ProgramName} {version} does not support this field and would not start. Remove the field or use "
                     + $"v{FirstWithHeaders} or later",
                 AlertmanagerValidationRules.RefusedByAlertmanager
             );
@@ -46,39 +48,43 @@ internal static class ServingSettingsValidator
         {
             spec.AddError(
                 "web",
-                $"timeout: the value is out of range, so {Name} would not start. Use a value from 0 to {MaxTimeoutSeconds} seconds",
+                $"timeout: the value is out of range, so {ProgramName} would not start. Use a value from 0 to {MaxTimeoutSeconds} seconds",
                 AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
 
-        if (spec.Mapping["clusterTLS"] is YamlMapping { Entries.Count: > 0 } cluster)
+        if (spec.Mapping["clusterTLS"] is YamlMapping { Entries.Count: > 0 } clusterTls)
         {
-            CheckClusterTls(spec, cluster, program with { IsProbed = false }, version);
+            CheckClusterTls(spec, clusterTls, program with { IsProbed = false }, version);
         }
     }
 
-    private static void CheckClusterTls(Fields spec, YamlMapping cluster, TlsProgram program, AlertmanagerVersion version)
+    private static void CheckClusterTls(Fields spec, YamlMapping clusterTls, TlsProgram program, AlertmanagerVersion version)
     {
         if (version < FirstWithClusterTls)
         {
             spec.AddError(
                 "clusterTLS",
-                $"{Name} {version} does not support TLS between replicas. Use v{FirstWithClusterTls} or later",
+                $"{ProgramName} {version} does not support TLS between replicas. Use v{FirstWithClusterTls} or later",
                 program.Rule
             );
         }
 
-        if (cluster["server"] is YamlMapping server)
+        if (clusterTls["server"] is YamlMapping server)
         {
             new ServerTlsValidator(server, "spec.clusterTLS.server", spec.Findings, program).Check();
         }
 
-        if (cluster["client"] is not YamlMapping client)
+        if (clusterTls["client"] is YamlMapping client)
         {
-            return;
+            CheckClusterTlsClient(spec, client, program);
         }
+    }
 
-        foreach (var (field, example) in ((string, string)[])[("cert", "{secret: {name: …, key: …}}"), ("keySecret", "{name: …, key: …}")])
+    private static void CheckClusterTlsClient(Fields spec, YamlMapping client, TlsProgram program)
+    {
+        (string Field, string Example)[] requiredFields = [("cert", "{secret: {name: …, key: …}}"), ("keySecret", "{name: …, key: …}")];
+        foreach (var (field, example) in requiredFields)
         {
             if (client[field] is not YamlMapping { Entries.Count: > 0 })
             {
@@ -91,7 +97,9 @@ internal static class ServingSettingsValidator
             }
         }
 
-        if (client["serverName"] is not YamlScalar { Text.Length: > 0 } && client["insecureSkipVerify"] is not YamlScalar { Text: "true" })
+        var hasServerName = client["serverName"] is YamlScalar { Text.Length: > 0 };
+        var skipsVerification = client["insecureSkipVerify"] is YamlScalar { Text: "true" };
+        if (!hasServerName && !skipsVerification)
         {
             spec.Findings.AddError(
                 client.Location,

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 internal static class TemplateValidator
 {
     /// <summary>The endings of fields that Alertmanager does not treat as templates, in lowercase and without underscores.</summary>
-    private static readonly string[] LiteralFields =
+    private static readonly string[] LiteralFieldEndings =
     [
         "httpconfig",
         "tlsconfig",
@@ -34,17 +34,20 @@ internal static class TemplateValidator
             var fields = (receiver as YamlMapping)?.Entries ?? [];
             foreach (var (key, integrations) in fields.Where(entry => entry.Value is YamlSequence))
             {
-                Check(findings, integrations, FindingList.JoinPath($"{path}[{index}]", key.Text));
+                CheckNestedTemplates(findings, integrations, FindingList.JoinPath($"{path}[{index}]", key.Text));
             }
         }
     }
 
     public static void CheckText(FindingList findings, YamlScalar template, string path, string consequence)
     {
-        if (GoTemplateSyntax.FindError(template.Text) is not var (line, message))
+        var syntaxError = GoTemplateSyntax.FindError(template.Text);
+        if (syntaxError is null)
         {
             return;
         }
+
+        var (line, message) = syntaxError.Value;
 
         var position = template.IsLiteralBlock || line == 0 ? "" : $" in line {line + 1} of the value";
         findings.Warn(
@@ -55,7 +58,7 @@ internal static class TemplateValidator
         );
     }
 
-    private static void Check(FindingList findings, YamlNode node, string path)
+    private static void CheckNestedTemplates(FindingList findings, YamlNode node, string path)
     {
         switch (node)
         {
@@ -65,23 +68,23 @@ internal static class TemplateValidator
             case YamlSequence list:
                 foreach (var (index, item) in list.Items.Index())
                 {
-                    Check(findings, item, $"{path}[{index}]");
+                    CheckNestedTemplates(findings, item, $"{path}[{index}]");
                 }
 
                 break;
             case YamlMapping mapping:
-                foreach (var (key, value) in mapping.Entries.Where(entry => !IsLiteral(entry.Key.Text)))
+                foreach (var (key, value) in mapping.Entries.Where(entry => !IsLiteralField(entry.Key.Text)))
                 {
-                    Check(findings, value, FindingList.JoinPath(path, key.Text));
+                    CheckNestedTemplates(findings, value, FindingList.JoinPath(path, key.Text));
                 }
 
                 break;
         }
     }
 
-    private static bool IsLiteral(string field)
+    private static bool IsLiteralField(string field)
     {
         var name = field.Replace("_", "", StringComparison.Ordinal);
-        return LiteralFields.Any(ending => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
+        return LiteralFieldEndings.Any(ending => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
     }
 }
