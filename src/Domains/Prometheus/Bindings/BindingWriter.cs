@@ -36,21 +36,21 @@ public sealed partial class BindingWriter(
     /// </summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<ClusterKey, ImmutableArray<SelectedObject>> _pending = [];
+    private readonly ConcurrentDictionary<ClusterKey, ImmutableArray<SelectedObject>> _pendingSelectionsByPrometheus = [];
     private readonly ChangeSignal _changes = new();
 
     /// <summary>True if the last write failed and the failure was already logged.</summary>
-    private bool _failing;
+    private bool _hasLoggedFailure;
 
     /// <summary>The kinds whose status cannot be written, each with the timestamp of the last rejection.</summary>
-    private readonly Dictionary<string, long> _rejectionTimes = [];
+    private readonly Dictionary<string, long> _rejectionTimesByKind = [];
 
     /// <summary>
     /// Queues the selection results of a Prometheus, to be written to the status of the monitors and rules. This method is thread-safe.
     /// </summary>
     public void Enqueue(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
     {
-        _pending[prometheus] = selection;
+        _pendingSelectionsByPrometheus[prometheus] = selection;
         _changes.Notify();
     }
 
@@ -59,9 +59,9 @@ public sealed partial class BindingWriter(
         while (true)
         {
             var changeCount = _changes.Count;
-            foreach (var prometheus in _pending.Keys)
+            foreach (var prometheus in _pendingSelectionsByPrometheus.Keys)
             {
-                if (_pending.TryRemove(prometheus, out var selection))
+                if (_pendingSelectionsByPrometheus.TryRemove(prometheus, out var selection))
                 {
                     await WriteAsync(prometheus, selection, cancellationToken);
                 }
@@ -76,26 +76,34 @@ public sealed partial class BindingWriter(
     /// </summary>
     internal async Task WriteAsync(ClusterKey prometheus, ImmutableArray<SelectedObject> selection, CancellationToken cancellationToken)
     {
-        // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
-        var resultsByName = selection.Where(item => item.Location == SelectableObjects.LocationText).ToLookup(item => item.Name);
-        foreach (var batch in ListUpdates().Chunk(MaxParallelWrites))
+        foreach (var batch in ListUpdates(prometheus, selection).Chunk(MaxParallelWrites))
         {
-            if (!leadership.IsLeader || !await TryWriteBatchAsync(batch, cancellationToken))
+            if (!leadership.IsLeader)
+            {
+                return;
+            }
+
+            var isApiAvailable = await TryWriteBatchAsync(batch, cancellationToken);
+            if (!isApiAvailable)
             {
                 return;
             }
         }
+    }
 
-        IEnumerable<Update> ListUpdates()
+    private IEnumerable<Update> ListUpdates(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
+    {
+        // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
+        var selectionByName = selection
+            .Where(resource => resource.Location == SelectableObjects.LocationText)
+            .ToLookup(resource => resource.Name);
+        foreach (var (kind, resource) in objects.Items.Where(candidate => !WasRecentlyRejected(candidate.Kind)))
         {
-            foreach (var (kind, item) in objects.Items.Where(entry => !IsRefused(entry.Kind)))
+            var selectionResult = selectionByName[$"{kind} {ObjectKey.From(resource)}"].FirstOrDefault();
+            var generation = resource.Metadata.Generation ?? 0;
+            if (WorkloadBindings.ComputeUpdate(resource.Status, prometheus, selectionResult, generation, time.GetUtcNow()) is { } bindings)
             {
-                var result = resultsByName[$"{kind} {ObjectKey.From(item)}"].FirstOrDefault();
-                var generation = item.Metadata.Generation ?? 0;
-                if (WorkloadBindings.ComputeUpdate(item.Status, prometheus, result, generation, time.GetUtcNow()) is { } bindings)
-                {
-                    yield return new(kind, item, bindings);
-                }
+                yield return new(kind, resource, bindings);
             }
         }
     }
@@ -103,53 +111,54 @@ public sealed partial class BindingWriter(
     /// <returns>False if the API server is unavailable.</returns>
     private async Task<bool> TryWriteBatchAsync(Update[] batch, CancellationToken cancellationToken)
     {
-        var writes = Array.ConvertAll(batch, update => TryPatchStatusAsync(update, cancellationToken));
+        var writes = Array.ConvertAll(batch, update => PatchStatusOrReturnRefusalAsync(update, cancellationToken));
         try
         {
             var refusals = await Task.WhenAll(writes);
             foreach (var (update, refusal) in batch.Zip(refusals))
             {
-                if (refusal is not null && !IsRefused(update.Kind))
+                if (refusal is not null && !WasRecentlyRejected(update.Kind))
                 {
-                    _rejectionTimes[update.Kind] = time.GetTimestamp();
+                    _rejectionTimesByKind[update.Kind] = time.GetTimestamp();
                     LogRefused(update.Kind, refusal);
                 }
             }
 
-            _failing = false;
+            _hasLoggedFailure = false;
+            return true;
         }
-        catch (Exception exception)
-            when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
+        catch (Exception exception) when (IsApiFailure(exception, cancellationToken))
         {
-            if (!_failing)
+            if (!_hasLoggedFailure)
             {
-                var failed = batch[Array.FindIndex(writes, write => !write.IsCompletedSuccessfully)];
-                LogFailed(
-                    $"{failed.Kind} {ObjectKey.From(failed.Item)}",
-                    (exception as HttpOperationException)?.Response.Content ?? exception.Message
-                );
+                var failedUpdate = batch[Array.FindIndex(writes, write => !write.IsCompletedSuccessfully)];
+                var reason = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+                LogFailed($"{failedUpdate.Kind} {ObjectKey.From(failedUpdate.Item)}", reason);
             }
 
-            _failing = true;
+            _hasLoggedFailure = true;
+            return false;
         }
-
-        return !_failing;
-
-        bool IsTimeout(Exception error) => error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
 
-    private bool IsRefused(string kind) =>
-        _rejectionTimes.TryGetValue(kind, out var rejectedAt) && time.GetElapsedTime(rejectedAt) < RetryDelay;
+    private static bool IsApiFailure(Exception exception, CancellationToken cancellationToken)
+    {
+        var isTimeout = exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        return isTimeout || exception is HttpOperationException or HttpRequestException or IOException;
+    }
+
+    private bool WasRecentlyRejected(string kind) =>
+        _rejectionTimesByKind.TryGetValue(kind, out var rejectedAt) && time.GetElapsedTime(rejectedAt) < RetryDelay;
 
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
-    private async Task<string?> TryPatchStatusAsync(Update update, CancellationToken cancellationToken)
+    private async Task<string?> PatchStatusOrReturnRefusalAsync(Update update, CancellationToken cancellationToken)
     {
-        var (kind, item, bindings) = update;
+        var (kind, resource, bindings) = update;
 
         // Other controllers also write to status.bindings, so the patch is conditional on the observed resourceVersion.
         var patch = new JsonObject
         {
-            ["metadata"] = new JsonObject { ["resourceVersion"] = item.Metadata.ResourceVersion, ["uid"] = item.Metadata.Uid },
+            ["metadata"] = new JsonObject { ["resourceVersion"] = resource.Metadata.ResourceVersion, ["uid"] = resource.Metadata.Uid },
             ["status"] = new JsonObject { ["bindings"] = bindings },
         };
         var resourceKind = MonitoringKind.InCluster.First(candidate => candidate.Name == kind);
@@ -159,13 +168,14 @@ public sealed partial class BindingWriter(
                 new V1Patch(patch.ToJsonString(), V1Patch.PatchType.MergePatch),
                 resourceKind.ApiGroup,
                 resourceKind.Version,
-                item.Metadata.NamespaceProperty,
+                resource.Metadata.NamespaceProperty,
                 resourceKind.Resource,
-                item.Metadata.Name,
+                resource.Metadata.Name,
                 fieldManager: ObjectLabels.FieldManager,
                 cancellationToken: cancellationToken
             );
-            return bindings.Count > 0 && response.Status?["bindings"] is null ? "the CRD has no status.bindings field" : null;
+            var wereBindingsPruned = bindings.Count > 0 && response.Status?["bindings"] is null;
+            return wereBindingsPruned ? "the CRD has no status.bindings field" : null;
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Conflict)
         {
@@ -177,7 +187,8 @@ public sealed partial class BindingWriter(
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return objects.Items.Any(candidate => candidate.Item == item) ? "the CRD has no status subresource" : null;
+            var resourceStillExists = objects.Items.Any(candidate => candidate.Item == resource);
+            return resourceStillExists ? "the CRD has no status subresource" : null;
         }
     }
 

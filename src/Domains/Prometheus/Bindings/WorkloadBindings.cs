@@ -15,7 +15,7 @@ public static class WorkloadBindings
     private const string Accepted = "Accepted";
 
     /// <summary>The condition reason that prometheus-operator uses for every error in a selected resource.</summary>
-    private const string Invalid = "InvalidConfiguration";
+    private const string InvalidConfigurationReason = "InvalidConfiguration";
 
     /// <summary>
     /// Updates the entry for one Prometheus and returns all bindings of the resource. Returns null if the entry is already up to date.
@@ -39,42 +39,49 @@ public static class WorkloadBindings
         }
 
         var acceptedStatus = selection.Error is null ? "True" : "False";
+        var reason = selection.Error is null ? null : InvalidConfigurationReason;
         var hasSameStatus = GetText(liveCondition, "status") == acceptedStatus;
-        var hasSameError =
-            GetText(liveCondition, "message") == selection.Error
-            && GetText(liveCondition, "reason") == (selection.Error is null ? null : Invalid);
+        var hasSameError = GetText(liveCondition, "message") == selection.Error && GetText(liveCondition, "reason") == reason;
         if (hasSameStatus && hasSameError && GetGeneration(liveCondition) == generation)
         {
             return null;
         }
 
+        var previousTransitionTime = hasSameStatus ? GetText(liveCondition, "lastTransitionTime") : null;
+        var transitionTime = previousTransitionTime ?? DriftTime.ToText(now);
+        var newCondition = CreateAcceptedCondition(acceptedStatus, selection.Error, generation, transitionTime);
+        var newBindings = WithoutBinding(bindings, ownBinding);
+        newBindings.Add(CreateBinding(prometheus, newCondition));
+        return newBindings;
+    }
+
+    private static JsonObject CreateAcceptedCondition(string acceptedStatus, string? error, long generation, string transitionTime)
+    {
         var condition = new JsonObject
         {
             ["type"] = Accepted,
             ["status"] = acceptedStatus,
             ["observedGeneration"] = generation,
         };
-        if (selection.Error is { } error)
+        if (error is not null)
         {
-            condition["reason"] = Invalid;
+            condition["reason"] = InvalidConfigurationReason;
             condition["message"] = error;
         }
 
-        var keptTime = hasSameStatus ? GetText(liveCondition, "lastTransitionTime") : null;
-        condition["lastTransitionTime"] = keptTime ?? DriftTime.ToText(now);
-        var newBindings = WithoutBinding(bindings, ownBinding);
-        newBindings.Add(
-            new JsonObject
-            {
-                ["group"] = Group,
-                ["resource"] = GetResourceName(prometheus),
-                ["name"] = prometheus.Name,
-                ["namespace"] = prometheus.Namespace,
-                ["conditions"] = new JsonArray(condition),
-            }
-        );
-        return newBindings;
+        condition["lastTransitionTime"] = transitionTime;
+        return condition;
     }
+
+    private static JsonObject CreateBinding(ClusterKey prometheus, JsonObject condition) =>
+        new()
+        {
+            ["group"] = Group,
+            ["resource"] = GetResourceName(prometheus),
+            ["name"] = prometheus.Name,
+            ["namespace"] = prometheus.Namespace,
+            ["conditions"] = new JsonArray(condition),
+        };
 
     private static JsonArray WithoutBinding(JsonArray bindings, JsonNode? ownBinding) =>
         [.. bindings.Where(binding => binding != ownBinding).Select(binding => binding?.DeepClone())];

@@ -14,90 +14,113 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
 
     public static ImmutableArray<HealthCheck> ListChecks(PrometheusDesired desired)
     {
+        var checks = new List<HealthCheck>();
         var sendsAlerts = desired.Spec["alerting"]["alertmanagers"].Count > 0 || desired.Spec["additionalAlertManagerConfigs"].Exists;
-        HealthCheck?[] checks =
-        [
-            sendsAlerts ? HealthCheck.Alerts : null,
-            desired.IsAgent ? null : HealthCheck.Rules,
-            HealthCheck.Targets,
-            HealthCheck.Scrapes,
-            desired.Spec["remoteWrite"].Count > 0 ? HealthCheck.RemoteWrite : null,
-        ];
-        return [.. checks.OfType<HealthCheck>()];
+        if (sendsAlerts)
+        {
+            checks.Add(HealthCheck.Alerts);
+        }
+
+        if (!desired.IsAgent)
+        {
+            checks.Add(HealthCheck.Rules);
+        }
+
+        checks.Add(HealthCheck.Targets);
+        checks.Add(HealthCheck.Scrapes);
+        if (desired.Spec["remoteWrite"].Count > 0)
+        {
+            checks.Add(HealthCheck.RemoteWrite);
+        }
+
+        return [.. checks];
     }
 
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, PrometheusLive live, CancellationToken cancellationToken)
     {
         live = await _observer.ObserveAsync(live, cancellationToken);
-        var causes = await _diagnoses.FindCausesAsync(desired, live, cancellationToken);
-        var optionalMonitors = live.Rendered.Selection.Where(item => item.HasOptionalTargets).Select(item => item.Name).ToHashSet();
-        var rules = MapRuleFiles(live);
-        return live with
-        {
-            Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AnnotateReplica)] })],
-        };
-
-        ReplicaLive AnnotateReplica(ReplicaLive replica) =>
-            replica.Server is { } server
-                ? replica with
-                {
-                    Server = server with { Health = [.. server.Health.Select(AnnotateResult)] },
-                }
-                : replica;
+        var causesByMonitor = await _diagnoses.FindCausesAsync(desired, live, cancellationToken);
+        var optionalMonitors = live
+            .Rendered.Selection.Where(resource => resource.HasOptionalTargets)
+            .Select(monitor => monitor.Name)
+            .ToHashSet();
+        var resourcesByFileName = MapFileNamesToRuleResources(live);
 
         HealthResult AnnotateResult(HealthResult result) =>
             result.Check == HealthCheck.Rules
-                ? AnnotateRules(result)
-                : result with
-                {
-                    Problems = [.. result.Problems.Select(AnnotateMonitor)],
-                };
+                ? AnnotateRuleProblems(result, resourcesByFileName)
+                : AnnotateMonitorProblems(result, causesByMonitor, optionalMonitors);
 
-        // Only a problem of missing targets has a monitor as its key.
-        HealthProblem AnnotateMonitor(HealthProblem problem) =>
+        ReplicaLive AnnotateReplica(ReplicaLive replica) => UpdateHealthResults(replica, AnnotateResult);
+
+        var annotatedShards = live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AnnotateReplica)] });
+        return live with { Shards = [.. annotatedShards] };
+    }
+
+    private static ReplicaLive UpdateHealthResults(ReplicaLive replica, Func<HealthResult, HealthResult> update)
+    {
+        if (replica.Server is not { } server)
+        {
+            return replica;
+        }
+
+        return replica with
+        {
+            Server = server with { Health = [.. server.Health.Select(update)] },
+        };
+    }
+
+    /// <summary>Only a problem of missing targets has a monitor as its key.</summary>
+    private static HealthResult AnnotateMonitorProblems(
+        HealthResult result,
+        Dictionary<string, string> causesByMonitor,
+        HashSet<string> optionalMonitors
+    )
+    {
+        var annotatedProblems = result.Problems.Select(problem =>
             problem with
             {
-                Cause = causes.GetValueOrDefault(problem.Key),
+                Cause = causesByMonitor.GetValueOrDefault(problem.Key),
                 IsExpected = optionalMonitors.Contains(problem.Key),
-            };
+            }
+        );
+        return result with { Problems = [.. annotatedProblems] };
+    }
 
-        HealthResult AnnotateRules(HealthResult result)
-        {
-            var problems = result.Problems.Select(problem => WithResourceName(problem, rules)).ToImmutableArray();
-            return result with
-            {
-                Problems = problems,
-                Working = [.. rules.Values.Except(problems.Select(problem => problem.Resource ?? ""))],
-            };
-        }
+    private static HealthResult AnnotateRuleProblems(HealthResult result, Dictionary<string, string> resourcesByFileName)
+    {
+        var problems = result.Problems.Select(problem => WithResourceName(problem, resourcesByFileName)).ToImmutableArray();
+        var failingResources = problems.Select(problem => problem.Resource ?? "");
+        return result with { Problems = problems, Working = [.. resourcesByFileName.Values.Except(failingResources)] };
     }
 
     /// <summary>Replaces the file name that the probe has reported with the PrometheusRule from which the file was rendered.</summary>
-    private static HealthProblem WithResourceName(HealthProblem problem, Dictionary<string, string> rules)
+    private static HealthProblem WithResourceName(HealthProblem problem, Dictionary<string, string> resourcesByFileName)
     {
-        var resource = rules.GetValueOrDefault(problem.Resource!);
+        var resource = resourcesByFileName.GetValueOrDefault(problem.Resource!);
         var subject = resource ?? $"file {HealthText.Quote(problem.Resource!)}";
         return problem with { Resource = resource, Text = $"{subject}: {problem.Text}" };
     }
 
     /// <summary>Maps the possible file names to each PrometheusRule. In a conflict, the shorter namespace keeps the dash.</summary>
-    private static Dictionary<string, string> MapRuleFiles(PrometheusLive live)
+    private static Dictionary<string, string> MapFileNamesToRuleResources(PrometheusLive live)
     {
-        Dictionary<string, string> rules = [];
-        var names = live
-            .Rendered.Selection.Where(item => item.IsIncluded)
-            .Select(item => item.Name)
+        Dictionary<string, string> resourcesByFileName = [];
+        var ruleResourceNames = live
+            .Rendered.Selection.Where(selectedObject => selectedObject.IsIncluded)
+            .Select(selectedObject => selectedObject.Name)
             .Concat(live.Confirmed?.Sources?.Keys ?? [])
             .Where(name => name.StartsWith(MonitoringKind.PrometheusRule.Name, StringComparison.Ordinal));
-        foreach (var resource in names.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal)))
+        var namesByNamespaceLength = ruleResourceNames.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal));
+        foreach (var resource in namesByNamespaceLength)
         {
             if (resource.Split(' ', '/') is [_, var namespaceName, var name])
             {
-                rules.TryAdd($"{namespaceName}-{name}.yaml", resource);
-                rules.TryAdd($"{namespaceName}_{name}.yaml", resource);
+                resourcesByFileName.TryAdd($"{namespaceName}-{name}.yaml", resource);
+                resourcesByFileName.TryAdd($"{namespaceName}_{name}.yaml", resource);
             }
         }
 
-        return rules;
+        return resourcesByFileName;
     }
 }

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Domains.Prometheus.Health;
 
 public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent) : IHealthProbe
 {
-    private const string Targets = "prometheus_target_scrape_pool_targets";
-    private const string SendErrors = "prometheus_notifications_errors_total";
-    private const string Requests = "prometheus_notifications_latency_seconds_count";
+    private const string TargetCountMetric = "prometheus_target_scrape_pool_targets";
+    private const string SendErrorsMetric = "prometheus_notifications_errors_total";
+    private const string SendRequestsMetric = "prometheus_notifications_latency_seconds_count";
 
     /// <summary>The number of alerts that were sent. Before Prometheus 3.10, it includes the failed ones.</summary>
-    private const string SentAlerts = "prometheus_notifications_sent_total";
-    private const string LoadedAt = "prometheus_config_last_reload_success_timestamp_seconds";
+    private const string SentAlertsMetric = "prometheus_notifications_sent_total";
+    private const string ReloadTimeMetric = "prometheus_config_last_reload_success_timestamp_seconds";
 
     /// <summary>The targets API returns every discovered label, which takes several KiB for each target.</summary>
     private const int MaxListedTargets = 5000;
@@ -69,39 +69,46 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
     public async Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
     {
         var process = (PrometheusProcess)server;
-        var work = process.Work;
+        var loadedWork = process.Work;
 
         // The errors count requests before Prometheus 3.1, and alerts since then. The attempts must have the same unit.
-        var attemptMetric = process.Release is { Major: 2 } or { Major: 3, Minor: 0 } ? Requests : SentAlerts;
-        string[] metricNames = [Targets, attemptMetric, SendErrors, LoadedAt, .. RemoteWriteSampler.Metrics];
+        var countsErrorsPerRequest = process.Release is { Major: 2 } or { Major: 3, Minor: 0 };
+        var attemptMetric = countsErrorsPerRequest ? SendRequestsMetric : SentAlertsMetric;
+        string[] metricNames = [TargetCountMetric, attemptMetric, SendErrorsMetric, ReloadTimeMetric, .. RemoteWriteSampler.Metrics];
         if (await endpoints.GetMetricsAsync(address, metricNames, cancellationToken) is not { } metrics)
         {
             return null;
         }
 
-        var targetCounts = metrics.ListSeries(Targets).ToList();
+        var targetCounts = metrics.ListSeries(TargetCountMetric).ToList();
         var scrapes = targetCounts.Sum(series => series.Value) switch
         {
             0 => [],
             <= MaxListedTargets => await endpoints.ListScrapesAsync(address, cancellationToken),
             _ => null,
         };
+        var ruleSample = isAgent ? null : SampleRules(loadedWork);
         CheckSample?[] samples =
         [
-            isAgent ? null : SampleRules(work),
-            SampleTargets(work, targetCounts),
-            ScrapeSampler.Sample(work.Jobs, scrapes, metrics[LoadedAt]),
+            ruleSample,
+            SampleTargets(loadedWork, targetCounts),
+            ScrapeSampler.Sample(loadedWork.Jobs, scrapes, metrics[ReloadTimeMetric]),
             RemoteWriteSampler.Sample(metrics),
         ];
         ImmutableArray<CheckSample> checks = [.. samples.OfType<CheckSample>()];
-        if (!work.HasAlertmanagers)
+        if (!loadedWork.HasAlertmanagers)
         {
-            return new(checks, metrics[LoadedAt]);
+            return new(checks, metrics[ReloadTimeMetric]);
         }
 
-        return await endpoints.ListAlertmanagersAsync(address, cancellationToken) is { } activeUrls
-            ? new(checks.Add(SampleAlerts(process, metrics, attemptMetric, activeUrls)), metrics[LoadedAt])
-            : null;
+        var alertmanagerUrls = await endpoints.ListAlertmanagersAsync(address, cancellationToken);
+        if (alertmanagerUrls is null)
+        {
+            return null;
+        }
+
+        var alertSample = SampleAlerts(process, metrics, attemptMetric, alertmanagerUrls);
+        return new(checks.Add(alertSample), metrics[ReloadTimeMetric]);
     }
 
     /// <summary>Older releases keep the counters of former Alertmanagers, so only the active URLs count.</summary>
@@ -112,63 +119,64 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         ImmutableSortedSet<string> activeUrls
     )
     {
-        var omitsErrors = process.Release is { Major: > 3 } or { Major: 3, Minor: >= 10 };
-        var omittedAttempts = omitsErrors ? metrics.ListSeries(SendErrors) : [];
-        var sends = metrics
+        var attemptsExcludeErrors = process.Release is { Major: > 3 } or { Major: 3, Minor: >= 10 };
+        var omittedAttempts = attemptsExcludeErrors ? metrics.ListSeries(SendErrorsMetric) : [];
+        var attemptsByUrl = metrics
             .ListSeries(attemptMetric)
             .Concat(omittedAttempts)
             .ToLookup(series => series["alertmanager"], series => series.Value);
-        var errors = metrics.ListSeries(SendErrors).ToLookup(series => series["alertmanager"], series => series.Value);
-        var hasSent = activeUrls.Any(url => sends[url].Sum() + errors[url].Sum() > 0);
+        var errorsByUrl = metrics.ListSeries(SendErrorsMetric).ToLookup(series => series["alertmanager"], series => series.Value);
+        var hasSent = activeUrls.Any(url => attemptsByUrl[url].Sum() + errorsByUrl[url].Sum() > 0);
         return new(HealthCheck.Alerts)
         {
             Problems = activeUrls.IsEmpty ? [NoAlertmanager] : [],
-            Deliveries = [.. activeUrls.Select(url => new DeliveryCounters(url, SomeSendsFail, sends[url].Sum(), errors[url].Sum()))],
+            Deliveries =
+            [
+                .. activeUrls.Select(url => new DeliveryCounters(url, SomeSendsFail, attemptsByUrl[url].Sum(), errorsByUrl[url].Sum())),
+            ],
             TotalFailure = AllSendsFail,
             AwaitsEvidence = process.Work.HasActiveAlerts && !hasSent,
         };
     }
 
-    private static CheckSample SampleRules(LoadedWork work)
+    private static CheckSample SampleRules(LoadedWork loadedWork)
     {
-        var pendingRules = work.UnhealthyRules.Where(rule => rule.Error is null).Select(IdentifyRule).ToImmutableHashSet();
+        var pendingRules = loadedWork.UnhealthyRules.Where(rule => rule.Error is null).Select(IdentifyRule).ToImmutableHashSet();
+        var failingRules = loadedWork.UnhealthyRules.Where(rule => rule.Error is not null);
         return new(HealthCheck.Rules)
         {
-            Problems =
-            [
-                .. from rule in work.UnhealthyRules
-                where rule.Error is not null
-                let text = $"rule {HealthText.Quote(rule.Name)} in group {HealthText.Quote(rule.Group)} fails ({rule.Error})"
-                select new HealthProblem(IdentifyRule(rule), "RulesFailing", text) { Resource = rule.File },
-            ],
+            Problems = [.. failingRules.Select(CreateFailingRuleProblem)],
             Undecided = pendingRules,
             AwaitsEvidence = !pendingRules.IsEmpty,
         };
+    }
+
+    private static HealthProblem CreateFailingRuleProblem(UnhealthyRule rule)
+    {
+        var message = $"rule {HealthText.Quote(rule.Name)} in group {HealthText.Quote(rule.Group)} fails ({rule.Error})";
+        return new(IdentifyRule(rule), "RulesFailing", message) { Resource = rule.File };
     }
 
     /// <summary>The key omits the file, so that a rule keeps its identity if it moves or is taken over from prometheus-operator.</summary>
     private static string IdentifyRule(UnhealthyRule rule) => $"{rule.Group}\n{rule.Name}";
 
     /// <summary>Prometheus 2.42 has no series for a job that has discovered nothing, so the jobs come from the configuration.</summary>
-    private static CheckSample SampleTargets(LoadedWork work, List<MetricSeries> targetCounts)
+    private static CheckSample SampleTargets(LoadedWork loadedWork, List<MetricSeries> targetCounts)
     {
         var jobsWithTargets = targetCounts.Where(series => series.Value > 0).Select(series => series["scrape_job"]);
-        var healthyMonitors = work
+        var healthyMonitors = loadedWork
             .Jobs.Intersect(jobsWithTargets)
             .Select(RenderingWithValues.FindMonitor)
             .OfType<string>()
             .ToImmutableHashSet();
+        var monitorsWithoutTargets = loadedWork.Jobs.Select(RenderingWithValues.FindMonitor).OfType<string>().Except(healthyMonitors);
         return new(HealthCheck.Targets)
         {
-            Problems =
-            [
-                .. from monitor in work.Jobs.Select(RenderingWithValues.FindMonitor).OfType<string>().Except(healthyMonitors)
-                select new HealthProblem(monitor, "MonitorsWithoutTargets", $"{HealthText.Quote(monitor)} has no targets")
-                {
-                    Resource = monitor,
-                },
-            ],
+            Problems = [.. monitorsWithoutTargets.Select(CreateNoTargetsProblem)],
             Working = healthyMonitors,
         };
     }
+
+    private static HealthProblem CreateNoTargetsProblem(string monitor) =>
+        new(monitor, "MonitorsWithoutTargets", $"{HealthText.Quote(monitor)} has no targets") { Resource = monitor };
 }

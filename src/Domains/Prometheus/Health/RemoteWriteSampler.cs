@@ -7,44 +7,59 @@ namespace GitOpsOperator.Domains.Prometheus.Health;
 /// <summary>Judges each remote write queue by its errors and its delay. A hanging endpoint causes a delay, but few errors.</summary>
 internal static class RemoteWriteSampler
 {
-    private const string Attempted = "prometheus_remote_storage_samples_total";
-    private const string Failed = "prometheus_remote_storage_samples_failed_total";
-    private const string Retried = "prometheus_remote_storage_samples_retried_total";
-    private const string Pending = "prometheus_remote_storage_samples_pending";
-    private const string NewestSent = "prometheus_remote_storage_queue_highest_sent_timestamp_seconds";
-    private const string NewestStored = "prometheus_remote_storage_highest_timestamp_in_seconds";
+    private const string AttemptedSamples = "prometheus_remote_storage_samples_total";
+    private const string FailedSamples = "prometheus_remote_storage_samples_failed_total";
+    private const string RetriedSamples = "prometheus_remote_storage_samples_retried_total";
+    private const string PendingSamples = "prometheus_remote_storage_samples_pending";
+    private const string NewestSentTime = "prometheus_remote_storage_queue_highest_sent_timestamp_seconds";
+    private const string NewestStoredTime = "prometheus_remote_storage_highest_timestamp_in_seconds";
     private const int MaxDelaySeconds = 120;
 
-    public static readonly ImmutableArray<string> Metrics = [Attempted, Failed, Retried, Pending, NewestSent, NewestStored];
+    public static readonly ImmutableArray<string> Metrics =
+    [
+        AttemptedSamples,
+        FailedSamples,
+        RetriedSamples,
+        PendingSamples,
+        NewestSentTime,
+        NewestStoredTime,
+    ];
 
     /// <summary>Returns null if the process has no queue.</summary>
     public static CheckSample? Sample(ScrapedValues metrics)
     {
-        var queues = metrics.ListSeries(Attempted).Select(series => new WriteQueue(series["remote_name"], series["url"], metrics)).ToList();
+        var queues = metrics
+            .ListSeries(AttemptedSamples)
+            .Select(series => new WriteQueue(series["remote_name"], series["url"], metrics))
+            .ToList();
         if (queues.Count == 0)
         {
             return null;
         }
 
-        var laggingQueues = queues.Where(queue => queue[Pending] > 0 && metrics[NewestStored] - queue[NewestSent] > MaxDelaySeconds);
+        var laggingQueues = queues.Where(queue =>
+            queue[PendingSamples] > 0 && metrics[NewestStoredTime] - queue[NewestSentTime] > MaxDelaySeconds
+        );
+        var hasStoredSamples = metrics[NewestStoredTime] > 0;
         return new(HealthCheck.RemoteWrite)
         {
             Problems = [.. laggingQueues.Select(queue => queue.Problem)],
-
-            // Requests in flight count as attempts but not yet as failures, so a queue fails if half of its attempts do.
-            Deliveries =
-            [
-                .. queues.Select(queue => new DeliveryCounters(
-                    $"{queue.Name} {queue.Url}",
-                    queue.Problem,
-                    queue[Attempted] / 2,
-                    queue[Failed] + queue[Retried]
-                )),
-            ],
-            Working = [.. from queue in queues where queue[NewestSent] > 0 select queue.Url],
-            Unproven = [.. from queue in queues where queue[NewestSent] == 0 select queue.Url],
-            AwaitsEvidence = metrics[NewestStored] > 0 && queues.Exists(queue => queue[NewestSent] + queue[Failed] + queue[Retried] == 0),
+            Deliveries = [.. queues.Select(CreateDeliveryCounters)],
+            Working = [.. queues.Where(queue => queue[NewestSentTime] > 0).Select(queue => queue.Url)],
+            Unproven = [.. queues.Where(queue => queue[NewestSentTime] == 0).Select(queue => queue.Url)],
+            AwaitsEvidence = hasStoredSamples && queues.Exists(HasNeitherSentNorFailed),
         };
+    }
+
+    private static bool HasNeitherSentNorFailed(WriteQueue queue) =>
+        queue[NewestSentTime] + queue[FailedSamples] + queue[RetriedSamples] == 0;
+
+    private static DeliveryCounters CreateDeliveryCounters(WriteQueue queue)
+    {
+        // Requests in flight count as attempts but not yet as failures, so a queue fails if half of its attempts do.
+        var halfOfAttempts = queue[AttemptedSamples] / 2;
+        var failureCount = queue[FailedSamples] + queue[RetriedSamples];
+        return new($"{queue.Name} {queue.Url}", queue.Problem, halfOfAttempts, failureCount);
     }
 
     private sealed record WriteQueue(string Name, string Url, ScrapedValues Values)

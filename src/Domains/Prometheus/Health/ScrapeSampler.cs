@@ -14,32 +14,38 @@ internal static class ScrapeSampler
     /// <param name="scrapes">The active targets, or null if they are unknown.</param>
     public static CheckSample Sample(IEnumerable<string> configuredJobs, List<TargetScrape>? scrapes, double? loadedAt)
     {
-        var jobs = (scrapes ?? []).ToLookup(scrape => scrape.Job);
+        var scrapesByJob = (scrapes ?? []).ToLookup(scrape => scrape.Job);
+        var allJobNames = configuredJobs.Union(scrapesByJob.Select(job => job.Key));
+        var jobsWithUpTarget = scrapesByJob.Where(job => job.Any(IsUp));
+
+        // A target keeps its health across a reload, so only a later scrape tests the new settings.
+        bool PrecedesReload(TargetScrape scrape) => scrape.StartedAt < loadedAt;
+
         return new(HealthCheck.Scrapes)
         {
             IsObserved = scrapes is not null,
-            Problems = [.. jobs.Select(FindProblem).OfType<HealthProblem>()],
-            Working = [.. from job in jobs where job.Any(scrape => scrape.Health == "up") select job.Key],
-            Unproven = [.. configuredJobs.Union(jobs.Select(job => job.Key)).Where(job => !IsHalfUp([.. jobs[job]]))],
-
-            // A target keeps its health across a reload, so only a later scrape tests the new settings.
-            AwaitsEvidence = jobs.Any(job => job.All(scrape => scrape.StartedAt < loadedAt)),
+            Problems = [.. scrapesByJob.Select(FindProblem).OfType<HealthProblem>()],
+            Working = [.. jobsWithUpTarget.Select(job => job.Key)],
+            Unproven = [.. allJobNames.Where(jobName => !IsAtLeastHalfUp([.. scrapesByJob[jobName]]))],
+            AwaitsEvidence = scrapesByJob.Any(job => job.All(PrecedesReload)),
         };
     }
 
-    private static bool IsHalfUp(List<TargetScrape> scrapes) =>
-        scrapes.Count > 0 && 2 * scrapes.Count(scrape => scrape.Health == "up") >= scrapes.Count;
+    private static bool IsUp(TargetScrape scrape) => scrape.Health == "up";
+
+    private static bool IsAtLeastHalfUp(List<TargetScrape> scrapes) => scrapes.Count > 0 && 2 * scrapes.Count(IsUp) >= scrapes.Count;
 
     private static HealthProblem? FindProblem(IGrouping<string, TargetScrape> job)
     {
-        var upCount = job.Count(scrape => scrape.Health == "up");
-        if (job.Count(scrape => scrape.Health == "down") <= upCount)
+        var upCount = job.Count(IsUp);
+        var downCount = job.Count(scrape => scrape.Health == "down");
+        if (downCount <= upCount)
         {
             return null;
         }
 
-        var (key, share) = upCount == 0 ? (job.Key, "all") : ($"{job.Key}\nmost", "most");
-        return new(key, "ScrapesFailing", $"{share} targets of job {HealthText.Quote(job.Key)} are down")
+        var (problemKey, share) = upCount == 0 ? (job.Key, "all") : ($"{job.Key}\nmost", "most");
+        return new(problemKey, "ScrapesFailing", $"{share} targets of job {HealthText.Quote(job.Key)} are down")
         {
             ParentKey = job.Key,
             ProofKey = job.Key,

@@ -12,7 +12,7 @@ public static partial class TargetCause
     public const string Unspecific =
         "Prometheus has dropped all discovered targets. Check the monitor's selector, port and relabelings on the Service Discovery page";
 
-    private const string Relabelings = "a relabeling drops all targets that the monitor selects";
+    private const string DroppedByRelabelingCause = "a relabeling drops all targets that the monitor selects";
     private const int MaxListed = 5;
 
     public static string ExplainEmptyDiscovery(ConfigMapping job)
@@ -22,48 +22,51 @@ public static partial class TargetCause
             return "service discovery returns no targets. Check the log of Prometheus for discovery errors";
         }
 
-        var objects = GetText(discovery["role"]) switch
+        var objectNoun = GetText(discovery["role"]) switch
         {
             "pod" => "pod",
             "endpoints" or "endpointslice" => "Service with endpoints",
             _ => "matching object",
         };
-        return $"Prometheus discovers no {objects}{DescribeScope(job)}. Check the monitor's selector and namespaceSelector, and that "
+        return $"Prometheus discovers no {objectNoun}{DescribeScope(job)}. Check the monitor's selector and namespaceSelector, and that "
             + "the ServiceAccount of Prometheus may list and watch those objects";
     }
 
     /// <param name="droppedTargets">The discovered labels of every target of the job.</param>
     public static string Explain(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> droppedTargets)
     {
-        var remaining = droppedTargets;
-        foreach (var rule in GetItems(job["relabel_configs"]).OfType<ConfigMapping>())
+        // The filters for the selector and the port come first. Later rules can depend on labels that other rules have set.
+        var leadingFilters = GetItems(job["relabel_configs"])
+            .OfType<ConfigMapping>()
+            .Where(rule => GetText(rule["target_label"]) != "__tmp_prometheus_job_name")
+            .TakeWhile(IsFilterRule);
+
+        var remainingTargets = droppedTargets;
+        foreach (var filter in leadingFilters)
         {
-            var labels = GetItems(rule["source_labels"]).Select(GetText).ToList();
-            if (GetText(rule["target_label"]) == "__tmp_prometheus_job_name")
+            var sourceLabels = GetItems(filter["source_labels"]).Select(GetText).ToList();
+            var passingTargets = ListTargetsPassingFilter(filter, sourceLabels, remainingTargets);
+            if (passingTargets is null)
             {
-                continue;
+                return DroppedByRelabelingCause;
             }
 
-            // The filters for the selector and the port come first. Later rules can depend on labels that other rules have set.
-            var isFilter = GetText(rule["action"]) is "keep" or "drop" && labels.Count > 0;
-            if (!isFilter || ApplyFilter(rule, labels, remaining) is not { } keptTargets)
+            if (passingTargets.Count == 0)
             {
-                break;
+                return ExplainWhyFilterDropsAll(job, filter, sourceLabels[0], remainingTargets);
             }
 
-            if (keptTargets.Count == 0)
-            {
-                return DescribeFilter(job, rule, labels[0], remaining);
-            }
-
-            remaining = keptTargets;
+            remainingTargets = passingTargets;
         }
 
-        return Relabelings;
+        return DroppedByRelabelingCause;
     }
 
+    private static bool IsFilterRule(ConfigMapping rule) =>
+        GetItems(rule["source_labels"]).Count > 0 && GetText(rule["action"]) is "keep" or "drop";
+
     /// <summary>Returns the targets that pass a filter, or null if .NET cannot evaluate the filter's RE2 expression.</summary>
-    private static List<ILookup<string, string>>? ApplyFilter(
+    private static List<ILookup<string, string>>? ListTargetsPassingFilter(
         ConfigMapping rule,
         List<string> labels,
         IEnumerable<ILookup<string, string>> targets
@@ -72,10 +75,8 @@ public static partial class TargetCause
         try
         {
             var pattern = new Regex($"^(?:{GetText(rule["regex"])})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            var keeps = GetText(rule["action"]) == "keep";
-            string JoinSourceValues(ILookup<string, string> target) =>
-                string.Join(';', labels.Select(label => target[label].FirstOrDefault()));
-            return [.. targets.Where(target => pattern.IsMatch(JoinSourceValues(target)) == keeps)];
+            var keepsMatches = GetText(rule["action"]) == "keep";
+            return [.. targets.Where(target => pattern.IsMatch(JoinLabelValues(target, labels)) == keepsMatches)];
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
@@ -83,23 +84,31 @@ public static partial class TargetCause
         }
     }
 
-    private static string DescribeFilter(ConfigMapping job, ConfigMapping rule, string label, IEnumerable<ILookup<string, string>> targets)
+    private static string JoinLabelValues(ILookup<string, string> target, List<string> labelNames) =>
+        string.Join(';', labelNames.Select(labelName => target[labelName].FirstOrDefault()));
+
+    private static string ExplainWhyFilterDropsAll(
+        ConfigMapping job,
+        ConfigMapping rule,
+        string label,
+        IEnumerable<ILookup<string, string>> targets
+    )
     {
         if (SelectorLabelRegex().Match(label) is { Success: true } selector)
         {
-            var objects = selector.Groups["kind"].Value switch
+            var objectNoun = selector.Groups["kind"].Value switch
             {
                 "service" => "Service with endpoints",
                 "ingress" => "Ingress",
                 _ => "pod",
             };
             var key = HealthText.Quote(selector.Groups["key"].Value);
-            return $"the selector matches no {objects}{DescribeScope(job)}. Check its label {key}";
+            return $"the selector matches no {objectNoun}{DescribeScope(job)}. Check its label {key}";
         }
 
         if (PortLabelRegex().IsMatch(label))
         {
-            var owners = label.Contains("_container_", StringComparison.Ordinal) ? "pods" : "Services";
+            var ownerNoun = label.Contains("_container_", StringComparison.Ordinal) ? "pods" : "Services";
             var ports = targets
                 .SelectMany(target => target[label])
                 .Where(port => PortNameRegex().IsMatch(port))
@@ -107,10 +116,10 @@ public static partial class TargetCause
                 .Order(StringComparer.Ordinal)
                 .ToList();
             var portHint = ports.Count == 0 ? "They declare no matching kind of port" : $"Their ports are {FormatNames(ports)}";
-            return $"the selected {owners} have no port {HealthText.Quote(GetText(rule["regex"]))}. {portHint}";
+            return $"the selected {ownerNoun} have no port {HealthText.Quote(GetText(rule["regex"]))}. {portHint}";
         }
 
-        return label == "__meta_kubernetes_pod_phase" ? "all discovered pods have terminated" : Relabelings;
+        return label == "__meta_kubernetes_pod_phase" ? "all discovered pods have terminated" : DroppedByRelabelingCause;
     }
 
     private static string DescribeScope(ConfigMapping job)

@@ -18,13 +18,13 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     /// <summary>A dropped target takes a few kilobytes, so the targets of a job that has discovered more are not fetched.</summary>
     private const int MaxTargets = 2000;
 
-    private const string Discovered = "prometheus_sd_discovered_targets";
+    private const string DiscoveredTargetsMetric = "prometheus_sd_discovered_targets";
 
     private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxRoundDuration = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Freshness = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<ClusterKey, Round> _rounds = [];
+    private readonly ConcurrentDictionary<ClusterKey, Round> _lastRoundsByCluster = [];
 
     /// <summary>Returns the likely causes that are known, by monitor.</summary>
     public async Task<Dictionary<string, string>> FindCausesAsync(
@@ -33,45 +33,49 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        var monitors = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(result => result.Problems).ToList();
+        var targetProblems = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(result => result.Problems);
+        var monitorsWithoutTargets = targetProblems.Select(problem => problem.Key).ToList();
         var replica = live.FindShard(0)
             ?.Replicas.FirstOrDefault(candidate => candidate.FindHealth(HealthCheck.Targets) is { IsObserved: true });
-        var lastRound = _rounds.GetValueOrDefault(live.Cluster);
-        var byMonitor = (lastRound?.Diagnoses ?? [])
-            .IntersectBy(monitors.Select(problem => problem.Key), entry => entry.Monitor)
-            .ToDictionary(entry => entry.Monitor);
-        var isDue = lastRound is null || time.GetElapsedTime(lastRound.Timestamp) >= RoundInterval;
-        if (monitors.Count > 0 && isDue && replica is not null && live.Confirmed is { } files)
+        var lastRound = _lastRoundsByCluster.GetValueOrDefault(live.Cluster);
+        var diagnosesByMonitor = (lastRound?.Diagnoses ?? [])
+            .IntersectBy(monitorsWithoutTargets, diagnosis => diagnosis.Monitor)
+            .ToDictionary(diagnosis => diagnosis.Monitor);
+
+        var isRoundDue = lastRound is null || time.GetElapsedTime(lastRound.Timestamp) >= RoundInterval;
+        if (monitorsWithoutTargets.Count > 0 && isRoundDue && replica is not null && live.Confirmed is { } files)
         {
-            bool IsOutdated(Diagnosis? entry) => entry is null || entry.Files != files.Digest || IsStale(entry.Timestamp);
-            var outdated = monitors
-                .Select(problem => problem.Key)
-                .Where(monitor => IsOutdated(byMonitor.GetValueOrDefault(monitor)))
-                .OrderBy(monitor => byMonitor.GetValueOrDefault(monitor)?.Timestamp)
+            var monitorsToDiagnose = monitorsWithoutTargets
+                .Where(monitor => IsMissingOrOutdated(diagnosesByMonitor.GetValueOrDefault(monitor), files))
+                .OrderBy(monitor => diagnosesByMonitor.GetValueOrDefault(monitor)?.Timestamp)
                 .Take(MaxRequests)
                 .ToList();
 
             // Record the round first, so that concurrent observations do not repeat its requests.
-            StoreRound(live.Cluster, byMonitor.Values);
-            foreach (var diagnosis in await DiagnoseAsync(replica, files, outdated, cancellationToken))
+            StoreRoundAndEvictStaleRounds(live.Cluster, diagnosesByMonitor.Values);
+            foreach (var diagnosis in await DiagnoseAsync(replica, files, monitorsToDiagnose, cancellationToken))
             {
-                byMonitor[diagnosis.Monitor] = diagnosis;
+                diagnosesByMonitor[diagnosis.Monitor] = diagnosis;
             }
 
-            StoreRound(live.Cluster, byMonitor.Values);
+            StoreRoundAndEvictStaleRounds(live.Cluster, diagnosesByMonitor.Values);
         }
 
-        return byMonitor.Values.Where(entry => entry.Cause is not null).ToDictionary(entry => entry.Monitor, entry => entry.Cause!);
+        var diagnosesWithCause = diagnosesByMonitor.Values.Where(diagnosis => diagnosis.Cause is not null);
+        return diagnosesWithCause.ToDictionary(diagnosis => diagnosis.Monitor, diagnosis => diagnosis.Cause!);
     }
+
+    private bool IsMissingOrOutdated(Diagnosis? diagnosis, PrometheusFiles files) =>
+        diagnosis is null || diagnosis.Files != files.Digest || IsStale(diagnosis.Timestamp);
 
     private bool IsStale(long timestamp) => time.GetElapsedTime(timestamp) >= Freshness;
 
-    private void StoreRound(ClusterKey cluster, IEnumerable<Diagnosis> diagnoses)
+    private void StoreRoundAndEvictStaleRounds(ClusterKey cluster, IEnumerable<Diagnosis> diagnoses)
     {
-        _rounds[cluster] = new(time.GetTimestamp(), [.. diagnoses]);
-        foreach (var staleRound in _rounds.Where(round => IsStale(round.Value.Timestamp)))
+        _lastRoundsByCluster[cluster] = new(time.GetTimestamp(), [.. diagnoses]);
+        foreach (var staleRound in _lastRoundsByCluster.Where(round => IsStale(round.Value.Timestamp)))
         {
-            _rounds.TryRemove(staleRound);
+            _lastRoundsByCluster.TryRemove(staleRound);
         }
     }
 
@@ -82,26 +86,40 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        List<Diagnosis> diagnoses = [];
-        if (monitors.Count == 0 || await endpoints.GetMetricsAsync(replica.Address!, [Discovered], cancellationToken) is not { } metrics)
+        if (monitors.Count == 0)
         {
-            return diagnoses;
+            return [];
         }
 
-        var counts = metrics.ListSeries(Discovered).ToLookup(series => series["config"], series => series.Value);
-        var jobs = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitor);
+        var metrics = await endpoints.GetMetricsAsync(replica.Address!, [DiscoveredTargetsMetric], cancellationToken);
+        if (metrics is null)
+        {
+            return [];
+        }
+
+        var targetCountsByJob = metrics.ListSeries(DiscoveredTargetsMetric).ToLookup(series => series["config"], series => series.Value);
+        var jobNamesByMonitor = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitor);
 
         // Discovery may be incomplete shortly after a reload. A CLI command observes only once and needs a result anyway.
-        var digest = replica.FindHealth(HealthCheck.Targets)!.IsSettling ? null : files.Digest;
-        var start = time.GetTimestamp();
-        foreach (var monitor in monitors.TakeWhile(_ => time.GetElapsedTime(start) < MaxRoundDuration))
+        var diagnosedDigest = replica.FindHealth(HealthCheck.Targets)!.IsSettling ? null : files.Digest;
+        var startedAt = time.GetTimestamp();
+        List<Diagnosis> diagnoses = [];
+        foreach (var monitor in monitors)
         {
+            if (time.GetElapsedTime(startedAt) >= MaxRoundDuration)
+            {
+                break;
+            }
+
             // The jobs of a monitor share its selector. No job has targets, so the first job's cause is representative.
-            var cause =
-                jobs[monitor].FirstOrDefault() is { } name && FindJob(files, name) is { } job
-                    ? await FindCauseAsync(replica.Address!, name, job, counts[name].Sum(), cancellationToken)
-                    : null;
-            diagnoses.Add(new(monitor, digest, time.GetTimestamp(), cause));
+            var jobName = jobNamesByMonitor[monitor].FirstOrDefault();
+            string? cause = null;
+            if (jobName is not null && FindJob(files, jobName) is { } job)
+            {
+                cause = await FindCauseAsync(replica.Address!, jobName, job, targetCountsByJob[jobName].Sum(), cancellationToken);
+            }
+
+            diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), cause));
         }
 
         return diagnoses;
@@ -109,7 +127,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
     private async Task<string?> FindCauseAsync(
         ServerAddress address,
-        string name,
+        string jobName,
         ConfigMapping job,
         double targetCount,
         CancellationToken cancellationToken
@@ -120,34 +138,41 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
             return TargetCause.ExplainEmptyDiscovery(job);
         }
 
-        var dropped = targetCount <= MaxTargets ? await endpoints.ListDroppedTargetsAsync(address, name, cancellationToken) : null;
-        return dropped is null || dropped.Count < targetCount ? TargetCause.Unspecific : TargetCause.Explain(job, dropped);
+        var droppedTargets =
+            targetCount <= MaxTargets ? await endpoints.ListDroppedTargetsAsync(address, jobName, cancellationToken) : null;
+        return droppedTargets is null || droppedTargets.Count < targetCount
+            ? TargetCause.Unspecific
+            : TargetCause.Explain(job, droppedTargets);
     }
 
     /// <summary>Parses only the job's own lines, because a configuration can have several megabytes.</summary>
-    private static ConfigMapping? FindJob(PrometheusFiles files, string name)
+    private static ConfigMapping? FindJob(PrometheusFiles files, string jobName)
     {
-        foreach (var text in files.ListJobTexts())
+        foreach (var yaml in files.ListJobTexts())
         {
-            var start = text.IndexOf($"- job_name: {name}\n", StringComparison.Ordinal);
-            if (start < 0)
+            var jobStart = yaml.IndexOf($"- job_name: {jobName}\n", StringComparison.Ordinal);
+            if (jobStart >= 0)
             {
-                continue;
+                var jobYaml = yaml[jobStart..FindEndOfListItem(yaml, jobStart)];
+                return (ConfigReader.Read(jobYaml) as ConfigSequence)?.FirstOrDefault() as ConfigMapping;
             }
-
-            var end = text.IndexOf('\n', start);
-            bool ContinuesJob(int lineStart) => lineStart < text.Length && text[lineStart] is ' ' or '\n';
-            while (end > 0 && ContinuesJob(end + 1))
-            {
-                end = text.IndexOf('\n', end + 1);
-            }
-
-            var jobText = end < 0 ? text[start..] : text[start..end];
-            return (ConfigReader.Read(jobText) as ConfigSequence)?.FirstOrDefault() as ConfigMapping;
         }
 
         return null;
     }
+
+    private static int FindEndOfListItem(string yaml, int itemStart)
+    {
+        var lineEnd = yaml.IndexOf('\n', itemStart);
+        while (lineEnd > 0 && IsIndentedOrEmptyLine(yaml, lineStart: lineEnd + 1))
+        {
+            lineEnd = yaml.IndexOf('\n', lineEnd + 1);
+        }
+
+        return lineEnd < 0 ? yaml.Length : lineEnd;
+    }
+
+    private static bool IsIndentedOrEmptyLine(string yaml, int lineStart) => lineStart < yaml.Length && yaml[lineStart] is ' ' or '\n';
 
     private sealed record Round(long Timestamp, List<Diagnosis> Diagnoses);
 

@@ -15,18 +15,26 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
     /// <returns>The addresses, and the names of the nodes that have no address.</returns>
     public static (ImmutableArray<KubeletAddress> Addresses, ImmutableArray<string> Without) FromNodes(IEnumerable<V1Node> nodes)
     {
-        var nodeEntries = nodes
-            .OrderBy(node => node.Metadata.Name, StringComparer.Ordinal)
-            .Select(node => (Node: node, Addresses: ListAddresses(node)))
-            .ToArray();
-        var addresses =
-            from entry in nodeEntries
-            from ip in entry.Addresses
-            group entry.Node by ip into sameIp
-            let owner = sameIp.OrderByDescending(ReportsStatus).First()
-            select new KubeletAddress(sameIp.Key, owner.Metadata.Name, owner.Metadata.Uid);
-        var nodesWithoutAddress = nodeEntries.Where(entry => entry.Addresses.Length == 0).Select(entry => entry.Node.Metadata.Name);
-        return ([.. addresses], [.. nodesWithoutAddress]);
+        var nodeIps = new List<(V1Node Node, string Ip)>();
+        var nodeNamesWithoutAddress = new List<string>();
+        foreach (var node in nodes.OrderBy(node => node.Metadata.Name, StringComparer.Ordinal))
+        {
+            var ips = ListAddresses(node);
+            nodeIps.AddRange(ips.Select(ip => (node, ip)));
+            if (ips.Length == 0)
+            {
+                nodeNamesWithoutAddress.Add(node.Metadata.Name);
+            }
+        }
+
+        var addresses = new List<KubeletAddress>();
+        foreach (var nodesWithSameIp in nodeIps.GroupBy(nodeIp => nodeIp.Ip, nodeIp => nodeIp.Node))
+        {
+            var owner = nodesWithSameIp.OrderByDescending(ReportsStatus).First();
+            addresses.Add(new(nodesWithSameIp.Key, owner.Metadata.Name, owner.Metadata.Uid));
+        }
+
+        return ([.. addresses], [.. nodeNamesWithoutAddress]);
     }
 
     private static bool ReportsStatus(V1Node node) =>
@@ -34,9 +42,10 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
 
     private static string[] ListAddresses(V1Node node)
     {
-        var byType = (node.Status?.Addresses ?? [])
+        var addressesByType = (node.Status?.Addresses ?? [])
             .Where(address => IPAddress.TryParse(address.Address, out _))
             .ToLookup(address => address.Type);
-        return [.. (byType.Contains("InternalIP") ? byType["InternalIP"] : byType["ExternalIP"]).Select(address => address.Address)];
+        var preferredType = addressesByType.Contains("InternalIP") ? "InternalIP" : "ExternalIP";
+        return [.. addressesByType[preferredType].Select(address => address.Address)];
     }
 }

@@ -84,29 +84,35 @@ public static class KubeletRendering
         IEnumerable<V1EndpointSlice> liveSlices
     )
     {
-        var slices = new SortedDictionary<string, List<KubeletAddress>>(StringComparer.Ordinal);
-        var slicesByIp = liveSlices
-            .SelectMany(slice => (slice.Endpoints ?? []).SelectMany(endpoint => endpoint.Addresses).Select(ip => (ip, slice.Metadata.Name)))
-            .ToLookup(entry => entry.ip, entry => entry.Name);
-        foreach (var address in addresses.OrderByDescending(address => slicesByIp.Contains(address.Ip)))
+        var liveSliceNamesByIp = liveSlices
+            .SelectMany(ListIps, (slice, ip) => (Ip: ip, SliceName: slice.Metadata.Name))
+            .ToLookup(endpoint => endpoint.Ip, endpoint => endpoint.SliceName);
+        var existingAddressesFirst = addresses.OrderByDescending(address => liveSliceNamesByIp.Contains(address.Ip));
+
+        var addressesBySliceName = new SortedDictionary<string, List<KubeletAddress>>(StringComparer.Ordinal);
+        foreach (var address in existingAddressesFirst)
         {
-            var prefix = $"{service.Metadata.Name}-{(address.IsV6 ? "ipv6" : "ipv4")}-";
-            var currentNames = slicesByIp[address.Ip].Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
+            var ipFamily = address.IsV6 ? "ipv6" : "ipv4";
+            var prefix = $"{service.Metadata.Name}-{ipFamily}-";
+            var currentNames = liveSliceNamesByIp[address.Ip].Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
             var possibleNames = Enumerable.Range(0, addresses.Length).Select(index => $"{prefix}{index}");
-            var sliceName = currentNames.Concat(possibleNames).First(HasCapacity);
-            slices.TryAdd(sliceName, []);
-            slices[sliceName].Add(address);
+            var sliceName = currentNames.Concat(possibleNames).First(name => HasCapacity(addressesBySliceName.GetValueOrDefault(name)));
+            addressesBySliceName.TryAdd(sliceName, []);
+            addressesBySliceName[sliceName].Add(address);
         }
 
-        return
-        [
-            .. slices.Select(slice =>
-                RenderSlice(service, slice.Key, [.. slice.Value.OrderBy(address => address.Node, StringComparer.Ordinal)])
-            ),
-        ];
+        var slices = new List<V1EndpointSlice>();
+        foreach (var (sliceName, sliceAddresses) in addressesBySliceName)
+        {
+            slices.Add(RenderSlice(service, sliceName, [.. sliceAddresses.OrderBy(address => address.Node, StringComparer.Ordinal)]));
+        }
 
-        bool HasCapacity(string name) => !slices.TryGetValue(name, out var slice) || slice.Count < MaxInSlice;
+        return [.. slices];
     }
+
+    private static IEnumerable<string> ListIps(V1EndpointSlice slice) => (slice.Endpoints ?? []).SelectMany(endpoint => endpoint.Addresses);
+
+    private static bool HasCapacity(List<KubeletAddress>? sliceAddresses) => sliceAddresses is null || sliceAddresses.Count < MaxInSlice;
 
     /// <summary>
     /// Returns true if this operator or prometheus-operator manages the EndpointSlice. Such a slice can be replaced, because the newly

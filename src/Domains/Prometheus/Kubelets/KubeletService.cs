@@ -42,7 +42,7 @@ public sealed partial class KubeletService(
     private string[] _loggedWarnings = [];
 
     /// <summary>True if this operator skipped a write because another operator writes the same objects.</summary>
-    private bool _yielded;
+    private bool _hasYieldedToOtherOperator;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -58,20 +58,24 @@ public sealed partial class KubeletService(
 
             try
             {
-                LogNewWarnings(await SyncAsync(cancellationToken), await FindDuplicatesAsync(cancellationToken));
+                var syncWarning = await SyncAsync(cancellationToken);
+                var duplicateWarning = await FindDuplicatesAsync(cancellationToken);
+                LogNewWarnings(syncWarning, duplicateWarning);
             }
-            catch (Exception exception)
-                when (exception is HttpOperationException or HttpRequestException or IOException or LeadershipLostException
-                    || IsTimeout(exception)
-                )
+            catch (Exception exception) when (IsRetryableFailure(exception, cancellationToken))
             {
-                LogNewWarnings($"update failed: {(exception as HttpOperationException)?.Response.Content ?? exception.Message}");
+                var reason = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+                LogNewWarnings($"update failed: {reason}");
             }
 
             await Task.Delay(Interval, time, cancellationToken);
         }
+    }
 
-        bool IsTimeout(Exception error) => error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+    private static bool IsRetryableFailure(Exception exception, CancellationToken cancellationToken)
+    {
+        var isTimeout = exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        return isTimeout || exception is HttpOperationException or HttpRequestException or IOException or LeadershipLostException;
     }
 
     /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
@@ -83,24 +87,33 @@ public sealed partial class KubeletService(
             return "no node has an address, so the Service was not updated";
         }
 
-        var note = skippedNodes.IsEmpty ? null : $"skipped nodes that have no address: {string.Join(", ", skippedNodes)}";
+        var skippedNodesWarning = skippedNodes.IsEmpty ? null : $"skipped nodes that have no address: {string.Join(", ", skippedNodes)}";
         if (addresses.SequenceEqual(_writtenAddresses) && time.GetElapsedTime(_writtenAt) < ReapplyInterval)
         {
-            return note;
+            return skippedNodesWarning;
         }
 
         // If the managed-by label has changed since the last write, another operator is also reconciling this Service.
-        var wroteLast = !_writtenAddresses.IsEmpty && !_yielded;
-        var manager = wroteLast ? await ReadManagerAsync(cancellationToken) : null;
+        var wasLastWriter = !_writtenAddresses.IsEmpty && !_hasYieldedToOtherOperator;
+        var manager = wasLastWriter ? await ReadManagerAsync(cancellationToken) : null;
         if (manager is not null && manager != ObjectLabels.FieldManager)
         {
             _writtenAddresses = addresses;
             _writtenAt = time.GetTimestamp();
-            _yielded = true;
+            _hasYieldedToOtherOperator = true;
             return $"{manager} also manages this Service. To avoid conflicting updates, restart {manager} without --kubelet-service";
         }
 
         leadership.EnsureLeader();
+        await WriteServiceAndEndpointsAsync(addresses, cancellationToken);
+        _writtenAddresses = addresses;
+        _writtenAt = time.GetTimestamp();
+        _hasYieldedToOtherOperator = false;
+        return skippedNodesWarning;
+    }
+
+    private async Task WriteServiceAndEndpointsAsync(ImmutableArray<KubeletAddress> addresses, CancellationToken cancellationToken)
+    {
         var liveService = await client.CoreV1.PatchNamespacedServiceAsync(
             ApplyPatch.Create(KubeletRendering.RenderService(service)),
             service.Name,
@@ -118,10 +131,6 @@ public sealed partial class KubeletService(
             cancellationToken: cancellationToken
         );
         await WriteSlicesAsync(liveService, addresses, cancellationToken);
-        _writtenAddresses = addresses;
-        _writtenAt = time.GetTimestamp();
-        _yielded = false;
-        return note;
     }
 
     /// <summary>
@@ -146,12 +155,15 @@ public sealed partial class KubeletService(
                 + "Apply the current deploy/prometheus/kubelet.yaml";
         }
 
-        string[] duplicates = [.. services.Items.Select(other => other.Metadata.Name).Where(name => name != service.Name)];
-        return duplicates.Length == 0
+        string[] duplicateNames =
+        [
+            .. services.Items.Select(kubeletService => kubeletService.Metadata.Name).Where(name => name != service.Name),
+        ];
+        return duplicateNames.Length == 0
             ? null
-            : $"duplicate kubelet Service {string.Join(", ", duplicates)} has the same labels, so Prometheus scrapes each kubelet more "
+            : $"duplicate kubelet Service {string.Join(", ", duplicateNames)} has the same labels, so Prometheus scrapes each kubelet more "
                 + "than once. Make sure that prometheus-operator no longer runs with --kubelet-service, and then run: "
-                + $"kubectl -n {service.Namespace} delete service {string.Join(' ', duplicates)}";
+                + $"kubectl -n {service.Namespace} delete service {string.Join(' ', duplicateNames)}";
     }
 
     private async Task<List<V1Node>> ListNodesAsync(CancellationToken cancellationToken)
@@ -217,8 +229,10 @@ public sealed partial class KubeletService(
             );
         }
 
-        var names = slices.Select(slice => slice.Metadata.Name).ToHashSet();
-        var staleSlices = liveSlices.Items.Where(slice => KubeletRendering.IsReplaceable(slice) && !names.Contains(slice.Metadata.Name));
+        var desiredSliceNames = slices.Select(slice => slice.Metadata.Name).ToHashSet();
+        var staleSlices = liveSlices.Items.Where(slice =>
+            KubeletRendering.IsReplaceable(slice) && !desiredSliceNames.Contains(slice.Metadata.Name)
+        );
         foreach (var staleSlice in staleSlices)
         {
             await client.DiscoveryV1.DeleteNamespacedEndpointSliceAsync(
@@ -232,13 +246,13 @@ public sealed partial class KubeletService(
 
     private void LogNewWarnings(params string?[] notes)
     {
-        string[] current = [.. notes.OfType<string>()];
-        foreach (var note in current.Except(_loggedWarnings))
+        string[] currentWarnings = [.. notes.OfType<string>()];
+        foreach (var note in currentWarnings.Except(_loggedWarnings))
         {
             LogNote(service, note);
         }
 
-        _loggedWarnings = current;
+        _loggedWarnings = currentWarnings;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Kubelet Service {Service}: {Note}")]

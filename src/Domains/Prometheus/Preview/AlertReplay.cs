@@ -25,62 +25,75 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
     /// <param name="isIgnored">True for each step whose result counts as empty.</param>
     public void Run(IEnumerable<RangeSeries> matrix, bool[] isIgnored)
     {
-        var alerts = matrix
-            .GroupBy(GetIdentity)
-            .Select(series => new Alert(series.First(), [.. series.SelectMany(part => part.Ranges)]))
-            .ToList();
+        var alerts = matrix.GroupBy(ComputeAlertIdentity).Select(CreateAlert).ToList();
         var ranges = alerts.SelectMany(alert => alert.Ranges, (alert, range) => (Alert: alert, range.Start, range.End)).ToList();
-        var starts = ranges.ToLookup(range => range.Start, range => range.Alert);
-        var ends = ranges.ToLookup(range => range.End, range => range.Alert);
-        var present = new HashSet<Alert>();
-        var active = new List<Alert>();
+        var alertsByStartStep = ranges.ToLookup(range => range.Start, range => range.Alert);
+        var alertsByEndStep = ranges.ToLookup(range => range.End, range => range.Alert);
+
+        var presentAlerts = new HashSet<Alert>();
+        var activeAlerts = new List<Alert>();
         var seriesCount = 0;
         for (var step = 0; step < grid.Count; step++)
         {
-            foreach (var alert in ends[step])
-            {
-                seriesCount--;
-                if (--alert.SeriesCount == 0)
-                {
-                    present.Remove(alert);
-                }
-            }
-
-            foreach (var alert in starts[step])
-            {
-                seriesCount++;
-                alert.SeriesCount++;
-                present.Add(alert);
-            }
+            UpdatePresentAlerts(presentAlerts, alertsByEndStep[step], alertsByStartStep[step]);
+            seriesCount += alertsByStartStep[step].Count() - alertsByEndStep[step].Count();
 
             // Duplicate label sets fail the evaluation before it changes any state.
-            var hasDuplicates = seriesCount > present.Count;
-            HasDuplicates |= hasDuplicates;
-            HasIgnoredResults |= isIgnored[step] && seriesCount > 0 && step >= firstCountedStep;
-            if (!hasDuplicates)
+            if (seriesCount > presentAlerts.Count)
             {
-                Evaluate(step, isIgnored[step] ? [] : present, active);
+                HasDuplicates = true;
+            }
+            else
+            {
+                var returnedAlerts = isIgnored[step] ? [] : presentAlerts;
+                UpdateAlertStates(step, returnedAlerts, activeAlerts);
             }
 
             if (step >= firstCountedStep)
             {
-                CountFiring(step, active);
+                HasIgnoredResults |= isIgnored[step] && seriesCount > 0;
+                RecordFiringAlerts(step, activeAlerts);
             }
         }
 
         FiredAlerts.AddRange(alerts.Where(alert => alert.HasFired).Select(alert => CreateLabels(alert.Series)));
     }
 
-    private void Evaluate(int step, HashSet<Alert> present, List<Alert> active)
+    private static Alert CreateAlert(IEnumerable<RangeSeries> seriesWithSameLabels) =>
+        new(seriesWithSameLabels.First(), [.. seriesWithSameLabels.SelectMany(series => series.Ranges)]);
+
+    private static void UpdatePresentAlerts(
+        HashSet<Alert> presentAlerts,
+        IEnumerable<Alert> endingAlerts,
+        IEnumerable<Alert> startingAlerts
+    )
     {
-        foreach (var alert in present)
+        foreach (var alert in endingAlerts)
         {
-            alert.LastPresent = step;
+            alert.SeriesCount--;
+            if (alert.SeriesCount == 0)
+            {
+                presentAlerts.Remove(alert);
+            }
+        }
+
+        foreach (var alert in startingAlerts)
+        {
+            alert.SeriesCount++;
+            presentAlerts.Add(alert);
+        }
+    }
+
+    private void UpdateAlertStates(int step, HashSet<Alert> presentAlerts, List<Alert> activeAlerts)
+    {
+        foreach (var alert in presentAlerts)
+        {
+            alert.LastPresentStep = step;
             alert.MissingSince = null;
             if (alert.ActiveSince is null)
             {
                 alert.ActiveSince = step;
-                active.Add(alert);
+                activeAlerts.Add(alert);
             }
 
             if (alert.FiringSince is null && grid.Step * (step - alert.ActiveSince.Value) >= rule.Evaluation.For)
@@ -89,22 +102,22 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
             }
         }
 
-        if (active.Count > present.Count)
+        if (activeAlerts.Count > presentAlerts.Count)
         {
-            ResolveMissing(step, active);
+            ResolveMissingAlerts(step, activeAlerts);
         }
 
-        if (rule.Evaluation.Limit > 0 && active.Count > rule.Evaluation.Limit)
+        if (rule.Evaluation.Limit > 0 && activeAlerts.Count > rule.Evaluation.Limit)
         {
             ExceedsLimit = true;
-            active.ForEach(alert => alert.Reset());
-            active.Clear();
+            activeAlerts.ForEach(alert => alert.Reset());
+            activeAlerts.Clear();
         }
     }
 
-    private void ResolveMissing(int step, List<Alert> active)
+    private void ResolveMissingAlerts(int step, List<Alert> activeAlerts)
     {
-        foreach (var alert in active.Where(alert => alert.LastPresent != step))
+        foreach (var alert in activeAlerts.Where(alert => alert.LastPresentStep != step))
         {
             alert.MissingSince ??= step;
             if (alert.FiringSince is null || grid.Step * (step - alert.MissingSince.Value) >= rule.Evaluation.KeepFiringFor)
@@ -113,49 +126,65 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
             }
         }
 
-        active.RemoveAll(alert => alert.ActiveSince is null);
+        activeAlerts.RemoveAll(alert => alert.ActiveSince is null);
     }
 
-    private void CountFiring(int step, List<Alert> active)
+    private void RecordFiringAlerts(int step, List<Alert> activeAlerts)
     {
-        foreach (var alert in active)
+        foreach (var alert in activeAlerts)
         {
-            if (alert.FiringSince is not { } since)
+            if (alert.FiringSince is null)
             {
                 continue;
             }
 
             alert.HasFired = true;
             FiringAlertsByStep[step]++;
-            Firings += since == step ? 1 : 0;
-            AlreadyFiring += since < step && step == firstCountedStep ? 1 : 0;
+            if (alert.FiringSince == step)
+            {
+                Firings++;
+            }
+            else if (alert.FiringSince < step && step == firstCountedStep)
+            {
+                AlreadyFiring++;
+            }
         }
     }
 
     /// <summary>A template that cannot be expanded is assumed to keep distinct series distinct.</summary>
-    private string GetIdentity(RangeSeries series)
+    private string ComputeAlertIdentity(RangeSeries series)
     {
         var labels = new SortedDictionary<string, string>(series.Labels, StringComparer.Ordinal);
         labels.Remove("__name__");
         foreach (var (name, template) in rule.LabelTemplates)
         {
-            labels[name] = LabelTemplate.Expand(template, series.Labels, externalLabels) ?? string.Join('\0', series.Labels);
+            var expandedValue = LabelTemplate.Expand(template, series.Labels, externalLabels);
+            labels[name] = expandedValue ?? JoinLabelsAsKey(series.Labels);
         }
 
         labels.Remove("alertname");
-        return string.Join('\0', labels.Where(label => label.Value.Length > 0));
+        return JoinLabelsAsKey(labels.Where(label => label.Value.Length > 0));
+    }
+
+    private static string JoinLabelsAsKey(IEnumerable<KeyValuePair<string, string>> labels)
+    {
+        const char Separator = '\0';
+        return string.Join(Separator, labels);
     }
 
     private AlertLabels CreateLabels(RangeSeries series)
     {
-        var labels = series
-            .Labels.Aggregate(AlertLabels.None, (result, label) => result.With(label.Key, label.Value))
-            .Without(["__name__"]);
+        var labels = AlertLabels.None;
+        foreach (var (name, value) in series.Labels)
+        {
+            labels = labels.With(name, value);
+        }
+
+        labels = labels.Without(["__name__"]);
         foreach (var (name, template) in rule.LabelTemplates)
         {
-            labels = LabelTemplate.Expand(template, series.Labels, externalLabels) is { } value
-                ? labels.With(name, value)
-                : labels.WithUnknown(name);
+            var expandedValue = LabelTemplate.Expand(template, series.Labels, externalLabels);
+            labels = expandedValue is null ? labels.WithUnknown(name) : labels.With(name, expandedValue);
         }
 
         return labels.With("alertname", rule.Name);
@@ -167,7 +196,7 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
         public RangeSeries Series => series;
         public StepRange[] Ranges => ranges;
         public int SeriesCount { get; set; }
-        public int LastPresent { get; set; }
+        public int LastPresentStep { get; set; }
         public int? ActiveSince { get; set; }
         public int? FiringSince { get; set; }
         public int? MissingSince { get; set; }

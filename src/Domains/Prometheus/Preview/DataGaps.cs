@@ -18,7 +18,7 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
     private static readonly TimeSpan Lookback = TimeSpan.FromMinutes(5);
 
     /// <summary>Series that prove that the server was running, cheapest first. Each is queried only for the remaining gaps.</summary>
-    private static readonly string[] Witnesses = ["prometheus_build_info", "up", AllSeries];
+    private static readonly string[] WitnessSelectors = ["prometheus_build_info", "up", AllSeries];
 
     public static async Task<DataGaps> FindAsync(
         HistoryQueries queries,
@@ -32,25 +32,9 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
         var hasData = new bool[grid.Count];
         try
         {
-            foreach (var witness in Witnesses)
+            foreach (var witnessSelector in WitnessSelectors)
             {
-                var gaps = ListGaps(hasData);
-                if (
-                    gaps.Count == 0
-                    || (
-                        witness == AllSeries
-                        && await queries.CountMetricsAsync(selector: null, TimeSpan.Zero, cancellationToken) > MaxMetricsToScan
-                    )
-                )
-                {
-                    break;
-                }
-
-                foreach (var gap in gaps.Count > MaxQueriesPerWitness ? [new(gaps[0].Start, gaps[^1].End)] : gaps)
-                {
-                    var matrix = await queries.QueryRangeAsync($"count({witness})", grid, gap, cancellationToken);
-                    matrix.SelectMany(series => series.Ranges).ToList().ForEach(range => hasData.AsSpan(range.Start..range.End).Fill(true));
-                }
+                await MarkStepsWithDataAsync(queries, witnessSelector, grid, hasData, cancellationToken);
             }
         }
         catch (QueryException error)
@@ -66,12 +50,18 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
         return new(ListGaps(hasData).ConvertAll(gap => (grid[gap.Start - 1], grid[gap.End])));
     }
 
-    public TimeSpan MeasureCovered(DateTimeOffset start, DateTimeOffset end) =>
-        end
-        - start
-        - TimeSpan.FromTicks(
-            Periods.Sum(gap => Math.Max(0, Math.Min(gap.End.UtcTicks, end.UtcTicks) - Math.Max(gap.Start.UtcTicks, start.UtcTicks)))
-        );
+    public TimeSpan MeasureCovered(DateTimeOffset start, DateTimeOffset end)
+    {
+        var gapTicks = 0L;
+        foreach (var gap in Periods)
+        {
+            var overlapStart = Math.Max(gap.Start.UtcTicks, start.UtcTicks);
+            var overlapEnd = Math.Min(gap.End.UtcTicks, end.UtcTicks);
+            gapTicks += Math.Max(0, overlapEnd - overlapStart);
+        }
+
+        return end - start - TimeSpan.FromTicks(gapTicks);
+    }
 
     /// <summary>Returns true for each step at which a series may be absent only because of a gap.</summary>
     public bool[] MarkAffectedSteps(StepGrid grid)
@@ -85,13 +75,52 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
         return isAffected;
     }
 
+    /// <summary>Queries the selector for the remaining gaps, and marks the steps at which it has series.</summary>
+    private static async Task MarkStepsWithDataAsync(
+        HistoryQueries queries,
+        string selector,
+        StepGrid grid,
+        bool[] hasData,
+        CancellationToken cancellationToken
+    )
+    {
+        var gaps = ListGaps(hasData);
+        if (gaps.Count == 0)
+        {
+            return;
+        }
+
+        if (selector == AllSeries)
+        {
+            var metricCount = await queries.CountMetricsAsync(selector: null, TimeSpan.Zero, cancellationToken);
+            if (metricCount > MaxMetricsToScan)
+            {
+                return;
+            }
+        }
+
+        var rangeOfAllGaps = new StepRange(gaps[0].Start, gaps[^1].End);
+        var queryRanges = gaps.Count > MaxQueriesPerWitness ? [rangeOfAllGaps] : gaps;
+        foreach (var queryRange in queryRanges)
+        {
+            var matrix = await queries.QueryRangeAsync($"count({selector})", grid, queryRange, cancellationToken);
+            foreach (var range in matrix.SelectMany(series => series.Ranges))
+            {
+                hasData.AsSpan(range.Start..range.End).Fill(true);
+            }
+        }
+    }
+
     private static List<StepRange> ListGaps(bool[] hasData)
     {
         var gaps = new List<StepRange>();
-        for (var start = Array.IndexOf(hasData, false); start >= 0; start = Array.IndexOf(hasData, false, gaps[^1].End))
+        var gapStart = Array.IndexOf(hasData, false);
+        while (gapStart >= 0)
         {
-            var end = Array.IndexOf(hasData, true, start);
-            gaps.Add(new(start, end < 0 ? hasData.Length : end));
+            var nextStepWithData = Array.IndexOf(hasData, true, gapStart);
+            var gapEnd = nextStepWithData < 0 ? hasData.Length : nextStepWithData;
+            gaps.Add(new(gapStart, gapEnd));
+            gapStart = Array.IndexOf(hasData, false, gapEnd);
         }
 
         return gaps;

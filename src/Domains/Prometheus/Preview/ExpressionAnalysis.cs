@@ -13,6 +13,7 @@ internal sealed class ExpressionAnalysis
     /// <summary>The nesting limit, which prevents a stack overflow.</summary>
     private const int MaxDepth = 100;
     private const int MaxOffsetDays = 3650;
+    private const string EndOfExpression = "";
 
     private static readonly HashSet<string> Aggregations =
     [
@@ -40,9 +41,9 @@ internal sealed class ExpressionAnalysis
         var analysis = new ExpressionAnalysis(expression);
         try
         {
-            var result = analysis.ReadExpression();
-            analysis._tokens.Expect("");
-            return new(result.Labels, [.. analysis._inputs.Selectors], [.. analysis._namedLabels], [.. analysis._functions])
+            var rootOperand = analysis.ReadExpression();
+            analysis._tokens.Expect(EndOfExpression);
+            return new(rootOperand.Labels, [.. analysis._inputs.Selectors], [.. analysis._namedLabels], [.. analysis._functions])
             {
                 Joins = [.. analysis._inputs.Joins],
                 RateRanges = [.. analysis._inputs.RateRanges.Distinct()],
@@ -71,7 +72,8 @@ internal sealed class ExpressionAnalysis
 
     private Operand ReadExpression(int minPrecedence)
     {
-        if (++_depth > MaxDepth)
+        _depth++;
+        if (_depth > MaxDepth)
         {
             throw new FormatException("The expression is nested too deeply");
         }
@@ -81,49 +83,62 @@ internal sealed class ExpressionAnalysis
         var left = ReadOperandWithModifiers();
         while (GetPrecedence(_tokens.Keyword) >= minPrecedence)
         {
-            left = ReadOperation(left, _tokens.SliceFrom(firstToken), firstInput);
+            left = ReadBinaryOperation(left, _tokens.SliceFrom(firstToken), firstInput);
         }
 
         _depth--;
         return left;
     }
 
-    private Operand ReadOperation(Operand left, ArraySegment<string> leftTokens, ExpressionInputs.Position leftInputs)
+    private Operand ReadBinaryOperation(Operand left, ArraySegment<string> leftTokens, ExpressionInputs.Position leftInputs)
     {
         var operation = _tokens.Take().ToLowerInvariant();
         _functions.Add(operation);
-        var isFilter = !_tokens.TryTake("bool") && IsComparison(operation);
-        var matchingStart = _tokens.Position;
-        var isOn = _tokens.Keyword == "on";
-        var matchLabels = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
-        var matching = _tokens.SliceFrom(matchingStart);
-        var grouping = _tokens.Keyword;
-        var isGrouped = _tokens.TryTake("group_left", "group_right");
-        var groupLabels = isGrouped && _tokens.Next == "(" ? ReadLabelNames() : [];
+        var hasBoolModifier = _tokens.TryTake("bool");
+        var isFilter = !hasBoolModifier && IsComparison(operation);
+        var matching = ReadVectorMatching();
+
         var rightStart = _tokens.Position;
         var rightInputs = _inputs.End;
-        var right = ReadExpression(GetPrecedence(operation) + (operation == "^" ? 0 : 1));
+        var isRightAssociative = operation == "^";
+        var minRightPrecedence = isRightAssociative ? GetPrecedence(operation) : GetPrecedence(operation) + 1;
+        var right = ReadExpression(minRightPrecedence);
         if (left.IsScalar || right.IsScalar)
         {
-            return (left.IsScalar ? right : left) with { IsSelector = false, IsCondition = isFilter };
+            var labelSource = left.IsScalar ? right : left;
+            return labelSource with { IsSelector = false, IsCondition = isFilter };
         }
 
-        var join = new VectorJoin(leftTokens, operation, matching, _tokens.SliceFrom(rightStart));
-        _inputs.AddOperation(join, leftInputs, rightInputs, left.IsCondition && right.IsCondition);
-        return new(
-            (operation, grouping) switch
-            {
-                ("or", _) => left.Labels.MergeAlternative(right.Labels),
-                ("and" or "unless", _) => left.Labels,
-                (_, "group_left") => groupLabels.Aggregate(left.Labels, (labels, name) => labels.CopyFrom(right.Labels, name)),
-                (_, "group_right") => groupLabels.Aggregate(right.Labels, (labels, name) => labels.CopyFrom(left.Labels, name)),
-                _ => isOn ? left.Labels.KeepOnly(matchLabels) : left.Labels.Without(matchLabels),
-            }
-        )
-        {
-            IsCondition = isFilter || left.IsCondition || right.IsCondition,
-        };
+        var join = new VectorJoin(leftTokens, operation, matching.Tokens, _tokens.SliceFrom(rightStart));
+        _inputs.AddOperation(join, leftInputs, rightInputs, areConditions: left.IsCondition && right.IsCondition);
+        var labels = PredictJoinLabels(operation, matching, left.Labels, right.Labels);
+        return new(labels) { IsCondition = isFilter || left.IsCondition || right.IsCondition };
     }
+
+    private VectorMatching ReadVectorMatching()
+    {
+        var start = _tokens.Position;
+        var isOn = _tokens.Keyword == "on";
+        var hasMatchClause = _tokens.TryTake("on", "ignoring");
+        var matchLabels = hasMatchClause ? ReadLabelNames() : [];
+        var matchTokens = _tokens.SliceFrom(start);
+
+        var groupKeyword = _tokens.Keyword;
+        var hasGroupClause = _tokens.TryTake("group_left", "group_right");
+        var groupLabels = hasGroupClause && _tokens.Next == "(" ? ReadLabelNames() : [];
+        return new(matchTokens, isOn, matchLabels, groupKeyword, groupLabels);
+    }
+
+    private static AlertLabels PredictJoinLabels(string operation, VectorMatching matching, AlertLabels left, AlertLabels right) =>
+        (operation, matching.GroupKeyword) switch
+        {
+            ("or", _) => left.MergeAlternative(right),
+            ("and" or "unless", _) => left,
+            (_, "group_left") => matching.GroupLabels.Aggregate(left, (labels, name) => labels.CopyFrom(right, name)),
+            (_, "group_right") => matching.GroupLabels.Aggregate(right, (labels, name) => labels.CopyFrom(left, name)),
+            _ when matching.IsOn => left.KeepOnly(matching.MatchLabels),
+            _ => left.Without(matching.MatchLabels),
+        };
 
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
     private Operand ReadOperandWithModifiers()
@@ -135,33 +150,43 @@ internal sealed class ExpressionAnalysis
         {
             if (operand.Range is null && _tokens.Next is ['[', _, ..])
             {
-                var input = operand.IsSelector
-                    ? _inputs.Selectors[^1].Text
-                    : string.Join(' ', _tokens.SliceFrom(firstToken).AsEnumerable());
-                var brackets = _tokens.Take();
-                var durations = brackets[1..^1].Split(':', StringSplitOptions.TrimEntries);
-                var range = new RateRange(input, brackets, ParseDuration(durations[0]));
-                _inputs.UpdateSelectors(firstInput, selector => selector with { Window = selector.Window + range.Length });
-                operand = operand with { IsSelector = operand.IsSelector && durations.Length == 1, Range = range };
+                operand = ReadRangeModifier(operand, firstToken, firstInput);
             }
             else if (_tokens.TryTake("offset"))
             {
-                var offset = ParseDuration(_tokens.Next);
+                var offset = ParseDurationOrZero(_tokens.Next);
                 _inputs.UpdateSelectors(firstInput, selector => selector with { Offset = selector.Offset + offset });
-                ReadOperand();
+                SkipModifierArgument();
             }
             else if (_tokens.TryTake("@"))
             {
-                ReadOperand();
+                SkipModifierArgument();
             }
-            else if (!_tokens.TryTake("anchored", "smoothed"))
+            else if (_tokens.Keyword is "anchored" or "smoothed")
+            {
+                _tokens.Take();
+            }
+            else
             {
                 return operand;
             }
         }
     }
 
-    private static TimeSpan ParseDuration(string text) =>
+    private void SkipModifierArgument() => ReadOperand();
+
+    private Operand ReadRangeModifier(Operand operand, int firstToken, ExpressionInputs.Position firstInput)
+    {
+        var operandText = operand.IsSelector ? _inputs.Selectors[^1].Text : string.Join(' ', _tokens.SliceFrom(firstToken).AsEnumerable());
+        var brackets = _tokens.Take();
+        var durations = brackets[1..^1].Split(':', StringSplitOptions.TrimEntries);
+        var isSubquery = durations.Length > 1;
+        var range = new RateRange(operandText, brackets, ParseDurationOrZero(durations[0]));
+        _inputs.UpdateSelectors(firstInput, selector => selector with { Window = selector.Window + range.Length });
+        return operand with { IsSelector = operand.IsSelector && !isSubquery, Range = range };
+    }
+
+    private static TimeSpan ParseDurationOrZero(string text) =>
         PrometheusDuration.TryParse(text, out var duration) && duration.TotalDays < MaxOffsetDays ? duration : TimeSpan.Zero;
 
     private Operand ReadOperand()
@@ -178,11 +203,11 @@ internal sealed class ExpressionAnalysis
             return inner;
         }
 
-        if (_tokens.Next == "{")
-        {
-            return ReadSelector(metric: null);
-        }
+        return _tokens.Next == "{" ? ReadSelector(metric: null) : ReadLiteralOrNamedOperand();
+    }
 
+    private Operand ReadLiteralOrNamedOperand()
+    {
         var keyword = _tokens.Keyword;
         var token = _tokens.Take();
         if (IsString(token))
@@ -213,58 +238,77 @@ internal sealed class ExpressionAnalysis
     {
         var start = _tokens.Position;
         var matchers = _tokens.Next == "{" ? _tokens.TakeList("{", "}", ReadMatcher) : [];
-        var text = metric + _tokens.JoinFrom(start);
+        var selectorText = metric + _tokens.JoinFrom(start);
         var labels = AlertLabels.Any;
         foreach (var labelMatchers in matchers.GroupBy(matcher => matcher.Label))
         {
-            if (labelMatchers.ToList() is not [(var label, "=", { } value)])
+            var requiredValue = labelMatchers.ToList() is [{ Operation: "=" } onlyMatcher] ? onlyMatcher.Value : null;
+            if (requiredValue is null)
             {
                 continue;
             }
 
-            if (label == Selector.NameLabel)
+            if (labelMatchers.Key == Selector.NameLabel)
             {
-                metric = value;
+                metric = requiredValue;
             }
             else
             {
-                labels = labels.With(label, value);
+                labels = labels.With(labelMatchers.Key, requiredValue);
             }
         }
 
-        _inputs.Selectors.Add(new(text, metric is "" ? null : metric, matchers));
-
+        var metricName = string.IsNullOrEmpty(metric) ? null : metric;
+        _inputs.Selectors.Add(new(selectorText, metricName, matchers));
         return new(labels) { IsSelector = true };
     }
 
     /// <summary>Reads a label matcher. A string without an operator is a metric name.</summary>
     private SelectorMatcher ReadMatcher()
     {
-        var name = _tokens.Take();
-        return _tokens.Next is "," or "}"
-            ? new(Selector.NameLabel, "=", GetValue(name))
-            : new(ParseLabelName(name), _tokens.Take(), GetValue(_tokens.Take()));
+        var nameToken = _tokens.Take();
+        var isBareMetricName = _tokens.Next is "," or "}";
+        if (isBareMetricName)
+        {
+            return new(Selector.NameLabel, "=", GetValue(nameToken));
+        }
+
+        var labelName = ParseAndRecordLabelName(nameToken);
+        var matchOperator = _tokens.Take();
+        var valueToken = _tokens.Take();
+        return new(labelName, matchOperator, GetValue(valueToken));
     }
 
     private Operand ReadAggregation(string operation)
     {
-        var grouping = ReadGrouping();
+        var groupingBeforeArguments = ReadGrouping();
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
-        var (isWithout, names) = grouping ?? ReadGrouping() ?? (IsWithout: false, Names: []);
-        var input = arguments is [.., var last] ? last.Labels : throw new FormatException("Expected an argument");
-        if (operation is "topk" or "bottomk" or "limitk" or "limit_ratio")
+        var grouping = groupingBeforeArguments ?? ReadGrouping();
+        if (arguments.Count == 0)
         {
-            return new(input);
+            throw new FormatException("Expected an argument");
         }
 
-        var labels = isWithout ? input.Without(names) : input.KeepOnly(names);
-        return new(operation == "count_values" ? WithComputedLabel(labels, arguments[0]) : labels);
+        var inputLabels = arguments[^1].Labels;
+        if (operation is "topk" or "bottomk" or "limitk" or "limit_ratio")
+        {
+            return new(inputLabels);
+        }
+
+        var labelNames = grouping?.LabelNames ?? [];
+        var labels = grouping is { IsWithout: true } ? inputLabels.Without(labelNames) : inputLabels.KeepOnly(labelNames);
+        if (operation == "count_values")
+        {
+            labels = WithComputedLabel(labels, arguments[0]);
+        }
+
+        return new(labels);
     }
 
-    private (bool IsWithout, List<string> Names)? ReadGrouping()
+    private GroupingClause? ReadGrouping()
     {
         var isWithout = _tokens.Keyword == "without";
-        return _tokens.TryTake("by", "without") ? (isWithout, ReadLabelNames()) : null;
+        return _tokens.TryTake("by", "without") ? new(isWithout, ReadLabelNames()) : null;
     }
 
     private Operand ReadCall(string function)
@@ -276,7 +320,8 @@ internal sealed class ExpressionAnalysis
         if (function is "absent" or "absent_over_time")
         {
             _inputs.UpdateSelectors(firstInput, selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector);
-            return new(input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None) { IsCondition = true };
+            var copiedLabels = input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None;
+            return new(copiedLabels) { IsCondition = true };
         }
 
         if (RateFunctions.Contains(function) && input.Range is { } range)
@@ -294,10 +339,18 @@ internal sealed class ExpressionAnalysis
         };
     }
 
-    private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => ParseLabelName(_tokens.Take()));
+    private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => ParseAndRecordLabelName(_tokens.Take()));
 
-    private string ParseLabelName(string token) =>
-        RecordLabel((IsWord(token) || IsString(token) ? GetValue(token) : null) ?? throw new FormatException("Expected a label name"));
+    private string ParseAndRecordLabelName(string token)
+    {
+        var labelName = IsWord(token) || IsString(token) ? GetValue(token) : null;
+        if (labelName is null)
+        {
+            throw new FormatException("Expected a label name");
+        }
+
+        return RecordLabel(labelName);
+    }
 
     private AlertLabels WithComputedLabel(AlertLabels labels, Operand name) =>
         name.Text is { } label ? labels.WithUnknown(RecordLabel(label)) : AlertLabels.Any;
@@ -307,6 +360,18 @@ internal sealed class ExpressionAnalysis
         _namedLabels.Add(name);
         return name;
     }
+
+    private sealed record GroupingClause(bool IsWithout, List<string> LabelNames);
+
+    /// <param name="Tokens">The <c>on</c> or <c>ignoring</c> clause.</param>
+    /// <param name="GroupKeyword">The token after that clause, which may be <c>group_left</c> or <c>group_right</c>.</param>
+    private sealed record VectorMatching(
+        ArraySegment<string> Tokens,
+        bool IsOn,
+        List<string> MatchLabels,
+        string GroupKeyword,
+        List<string> GroupLabels
+    );
 
     private sealed record Operand(AlertLabels Labels)
     {

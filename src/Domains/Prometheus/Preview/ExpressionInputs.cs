@@ -29,7 +29,7 @@ internal sealed class ExpressionInputs
         {
             case "unless":
                 UpdateSelectors(right, MakeOptional);
-                RemoveChecks(right);
+                RemoveJoinsAndRangesFrom(right);
                 break;
             case "or" when areConditions:
                 // Each condition is meant to be able to fire.
@@ -52,7 +52,7 @@ internal sealed class ExpressionInputs
 
     private static Selector MakeOptional(Selector selector) => selector with { Role = SelectorRole.Optional };
 
-    private void RemoveChecks(Position start)
+    private void RemoveJoinsAndRangesFrom(Position start)
     {
         Joins.RemoveRange(start.Join, Joins.Count - start.Join);
         RateRanges.RemoveRange(start.RateRange, RateRanges.Count - start.RateRange);

@@ -38,7 +38,9 @@ internal sealed partial class ExpressionTokens(string expression)
             return token;
         }
 
-        return token[0] != '`' && token.Contains('\\', StringComparison.Ordinal) ? null : token[1..^1];
+        var isRawString = token[0] == '`';
+        var hasEscapeSequences = !isRawString && token.Contains('\\', StringComparison.Ordinal);
+        return hasEscapeSequences ? null : token[1..^1];
     }
 
     /// <exception cref="FormatException">The expression has ended.</exception>
@@ -46,9 +48,13 @@ internal sealed partial class ExpressionTokens(string expression)
 
     public bool TryTake(params ReadOnlySpan<string> keywords)
     {
-        var isNext = keywords.Contains(Keyword);
-        _position += isNext ? 1 : 0;
-        return isNext;
+        if (!keywords.Contains(Keyword))
+        {
+            return false;
+        }
+
+        _position++;
+        return true;
     }
 
     /// <exception cref="FormatException">The next token is a different one.</exception>

@@ -17,7 +17,7 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
     private const string ThanosParameters = "partial_response=false&dedup=true&max_source_resolution=0";
 
     private readonly Dictionary<(string?, TimeSpan), int> _metricCounts = [];
-    private readonly Dictionary<(string, StepGrid), bool[]> _presence = [];
+    private readonly Dictionary<(string, StepGrid), bool[]> _presenceByQuery = [];
 
     /// <summary>Runs one of the preview's own queries, whose failure is never the fault of a rule.</summary>
     /// <inheritdoc cref="EvaluateRuleAsync"/>
@@ -47,63 +47,63 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
         CancellationToken cancellationToken
     )
     {
-        var result = new List<RangeSeries>();
-        var size = Math.Min(MaxSteps, range.End - range.Start);
-        int? repeatedStart = null;
-        for (var start = range.Start; start < range.End; )
+        const int SplitFactor = 4;
+        var collectedSeries = new List<RangeSeries>();
+        var stepsPerQuery = Math.Min(MaxSteps, range.End - range.Start);
+        int? retriedStart = null;
+        var start = range.Start;
+        while (start < range.End)
         {
-            var end = Math.Min(start + size, range.End);
+            var end = Math.Min(start + stepsPerQuery, range.End);
             var path = FormatRangeQuery(expression, grid[start], grid[end - 1], grid.Step);
             try
             {
-                var shards = await SendAsync(path, json => RangeResponse.Parse(json.Span, grid), cancellationToken);
-                result.AddRange(shards.SelectMany((matrix, shard) => matrix.Select(series => series with { Shard = shard })));
+                var matricesByShard = await SendAsync(path, json => RangeResponse.Parse(json.Span, grid), cancellationToken);
+                collectedSeries.AddRange(matricesByShard.SelectMany(TagWithShard));
                 start = end;
             }
-            catch (QueryException error)
-                when (size >= MinStepsToSplit
-                    && error.Failure.Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.ResponseTooLarge
-                )
+            catch (QueryException error) when (stepsPerQuery >= MinStepsToSplit && MayExceedSizeLimit(error.Failure))
             {
-                // Prometheus reports its sample limit as an evaluation error.
-                size /= 4;
+                stepsPerQuery /= SplitFactor;
             }
-            catch (QueryException error) when (error.Failure.Kind == ReplayFailureKind.EvaluationError && repeatedStart != start)
+            catch (QueryException error) when (error.Failure.Kind == ReplayFailureKind.EvaluationError && retriedStart != start)
             {
-                // Thanos reports an outage in the same way. The query is repeated, because the outage may have ended before the check.
-                await CheckHealthAsync(grid[start], grid[end - 1], cancellationToken);
-                repeatedStart = start;
+                // Thanos reports an outage as an evaluation error. The query is repeated, because the outage may end before the check.
+                await EnsureServerIsHealthyAsync(grid[start], grid[end - 1], cancellationToken);
+                retriedStart = start;
             }
 
-            if (result.Count > RangeResponse.MaxSeries || result.Sum(series => series.Ranges.Count) > MaxRanges)
+            if (collectedSeries.Count > RangeResponse.MaxSeries || collectedSeries.Sum(series => series.Ranges.Count) > MaxRanges)
             {
                 throw QueryException.CreateTooLarge();
             }
         }
 
-        return result;
+        return collectedSeries;
     }
 
     /// <summary>Counts the metrics that have a matching series in the period. This request reads only the index.</summary>
     /// <exception cref="QueryException">The result is unknown.</exception>
     public async Task<int> CountMetricsAsync(string? selector, TimeSpan offset, CancellationToken cancellationToken)
     {
-        if (!_metricCounts.TryGetValue((selector, offset), out var count))
+        if (_metricCounts.TryGetValue((selector, offset), out var cachedCount))
         {
-            var match = selector is null ? "" : $"&match%5B%5D={Uri.EscapeDataString(selector)}";
-            var path = $"api/v1/label/__name__/values?{FormatPeriod(budget.Start - offset, budget.End - offset)}{match}";
-            count = (await SendTrivialAsync(path, CountValues, cancellationToken)).Max();
-            _metricCounts[(selector, offset)] = count;
+            return cachedCount;
         }
 
-        return count;
+        var matchParameter = selector is null ? "" : $"&match%5B%5D={Uri.EscapeDataString(selector)}";
+        var path = $"api/v1/label/__name__/values?{FormatPeriod(budget.Start - offset, budget.End - offset)}{matchParameter}";
+        var countsByShard = await SendTrivialQueryAsync(path, CountValues, cancellationToken);
+        var metricCount = countsByShard.Max();
+        _metricCounts[(selector, offset)] = metricCount;
+        return metricCount;
     }
 
     /// <summary>Returns true for each step at which the expression has a result.</summary>
     /// <exception cref="QueryException">The result is unknown.</exception>
     public async Task<bool[]> FindPresenceAsync(string expression, StepGrid grid, CancellationToken cancellationToken)
     {
-        if (!_presence.TryGetValue((expression, grid), out var isPresent))
+        if (!_presenceByQuery.TryGetValue((expression, grid), out var isPresent))
         {
             var matrix = await QueryRangeAsync($"count({expression})", grid, new(0, grid.Count), cancellationToken);
             isPresent = new bool[grid.Count];
@@ -112,21 +112,21 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
                 isPresent.AsSpan(range.Start..range.End).Fill(true);
             }
 
-            _presence[(expression, grid)] = isPresent;
+            _presenceByQuery[(expression, grid)] = isPresent;
         }
 
         return isPresent;
     }
 
     /// <summary>The check covers the period of the failed query, because Thanos selects its stores by time.</summary>
-    private async Task CheckHealthAsync(DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken)
+    private async Task EnsureServerIsHealthyAsync(DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken)
     {
         var step = TimeSpan.FromMinutes(Math.Floor((end - start).TotalMinutes / HealthProbes) + 1);
-        await SendTrivialAsync(FormatRangeQuery("count(up)", start, end, step), json => json.Length, cancellationToken);
+        await SendTrivialQueryAsync(FormatRangeQuery("count(up)", start, end, step), json => json.Length, cancellationToken);
     }
 
     /// <summary>Sends a request that every healthy server can evaluate.</summary>
-    private async Task<T[]> SendTrivialAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)
+    private async Task<T[]> SendTrivialQueryAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)
     {
         try
         {
@@ -147,15 +147,25 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
     private static string FormatPeriod(DateTimeOffset start, DateTimeOffset end) =>
         $"start={start.ToUnixTimeMilliseconds() / 1000m}&end={end.ToUnixTimeMilliseconds() / 1000m}";
 
-    private Task<T[]> SendAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken) =>
-        budget.Refusal is { } refusal
-            ? throw new QueryException(ReplayFailureKind.NotReplayed, refusal)
-            : budget.RunQueryAsync(timeout =>
-                transport.QueryAsync(
-                    $"{path}&{ThanosParameters}&timeout={Math.Ceiling(timeout.TotalMilliseconds)}ms",
-                    parse,
-                    timeout,
-                    cancellationToken
-                )
-            );
+    private Task<T[]> SendAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)
+    {
+        if (budget.Refusal is { } refusal)
+        {
+            throw new QueryException(ReplayFailureKind.NotReplayed, refusal);
+        }
+
+        return budget.RunQueryAsync(timeout =>
+            transport.QueryAsync(AppendCommonParameters(path, timeout), parse, timeout, cancellationToken)
+        );
+    }
+
+    private static string AppendCommonParameters(string path, TimeSpan timeout) =>
+        $"{path}&{ThanosParameters}&timeout={Math.Ceiling(timeout.TotalMilliseconds)}ms";
+
+    private static IEnumerable<RangeSeries> TagWithShard(List<RangeSeries> matrix, int shard) =>
+        matrix.Select(series => series with { Shard = shard });
+
+    /// <summary>Prometheus reports its sample limit as an evaluation error.</summary>
+    private static bool MayExceedSizeLimit(ReplayFailure failure) =>
+        failure.Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.ResponseTooLarge;
 }

@@ -59,22 +59,26 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
 
     private async Task CheckSelectorsAsync(ExpressionFacts facts, bool hasFired, CancellationToken cancellationToken)
     {
-        var results = new Dictionary<Selector, Freshness>();
-        foreach (
-            var selector in facts.Selectors.Where(selector => selector.IsRequired && !SelectorCheck.AlertMetrics.Contains(selector.Metric))
-        )
+        var freshnessBySelector = new Dictionary<Selector, Freshness>();
+        var requiredSelectors = facts.Selectors.Where(selector =>
+            selector.IsRequired && !SelectorCheck.AlertMetrics.Contains(selector.Metric)
+        );
+        foreach (var selector in requiredSelectors)
         {
             // SelectorCheck has already reported the selectors without any series.
-            if (await queries.CountMetricsAsync(restrict(selector.Text), selector.Offset, cancellationToken) > 0)
+            var metricCount = await queries.CountMetricsAsync(restrict(selector.Text), selector.Offset, cancellationToken);
+            if (metricCount > 0)
             {
-                results[selector] = await FindFreshnessAsync(selector, hasFired, cancellationToken);
+                freshnessBySelector[selector] = await FindFreshnessAsync(selector, hasFired, cancellationToken);
             }
         }
 
-        var current = results.Keys.Where(selector => results[selector] == Freshness.Current).ToList();
-        foreach (var selector in results.Keys.Except(current).Where(selector => !current.Exists(selector.IsFallbackFor)))
+        var currentSelectors = freshnessBySelector.Keys.Where(selector => freshnessBySelector[selector] == Freshness.Current).ToList();
+        var staleSelectors = freshnessBySelector.Keys.Except(currentSelectors);
+        var staleSelectorsWithoutFallback = staleSelectors.Where(selector => !currentSelectors.Exists(selector.IsFallbackFor));
+        foreach (var selector in staleSelectorsWithoutFallback)
         {
-            if (results[selector] == Freshness.Stopped)
+            if (freshnessBySelector[selector] == Freshness.Stopped)
             {
                 _warnings.Add($"{selector.Text} no longer has samples. Check that the metric is still scraped, and was not renamed");
             }
@@ -87,50 +91,56 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
 
     private async Task<Freshness> FindFreshnessAsync(Selector selector, bool hasFired, CancellationToken cancellationToken)
     {
-        var freshness = DecideFreshness(await ProbeAsync(selector.Text, cancellationToken), selector.Window, hasFired);
-        var selectsOutcome = selector.Matchers.Any(matcher =>
-            OutcomeLabels.Any(label => matcher.Label.Contains(label, StringComparison.OrdinalIgnoreCase))
-        );
-        if (freshness == Freshness.Stopped && selectsOutcome && selector.Metric is { } metric)
+        var selectorPresence = await QueryPresenceOutsideGapsAsync(selector.Text, cancellationToken);
+        var freshness = DecideFreshness(selectorPresence, selector.Window, hasFired);
+        if (freshness == Freshness.Stopped && selector.Matchers.Any(MatchesOutcomeLabel) && selector.Metric is { } metric)
         {
-            var presence = await ProbeAsync(Selector.SelectMetric(metric), cancellationToken);
-            return DecideFreshness(presence, selector.Window, hasFired) == Freshness.Stopped ? Freshness.Stopped : Freshness.Intermittent;
+            var metricPresence = await QueryPresenceOutsideGapsAsync(Selector.SelectMetric(metric), cancellationToken);
+            var hasWholeMetricStopped = DecideFreshness(metricPresence, selector.Window, hasFired) == Freshness.Stopped;
+            return hasWholeMetricStopped ? Freshness.Stopped : Freshness.Intermittent;
         }
 
         return freshness;
     }
 
+    private static bool MatchesOutcomeLabel(SelectorMatcher matcher) =>
+        OutcomeLabels.Any(label => matcher.Label.Contains(label, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>Series have stopped if they used to exist most of the time, and have never been absent for nearly as long as now.</summary>
     private Freshness DecideFreshness(bool[] presence, TimeSpan window, bool hasFired)
     {
-        var steps = Enumerable.Range(0, presence.Length).Where(step => presence[step]).ToList();
-        var end = steps.LastOrDefault(-1) + 1;
-        var absentSteps = presence.Length - end;
-        if (_grid.Step * (absentSteps - 1) < MinAbsence + window)
+        var presentSteps = Enumerable.Range(0, presence.Length).Where(step => presence[step]).ToList();
+        var finalAbsenceStart = presentSteps.Count == 0 ? 0 : presentSteps[^1] + 1;
+        var finalAbsentStepCount = presence.Length - finalAbsenceStart;
+        var finalAbsence = _grid.Step * (finalAbsentStepCount - 1);
+        if (finalAbsence < MinAbsence + window)
         {
             return Freshness.Current;
         }
 
-        var maxPause = steps.Zip(steps.Skip(1), (step, next) => next - step - 1).DefaultIfEmpty().Max();
-        var wasSteady = steps.Count == 0 ? !hasFired : steps.Count * 2 >= end;
-        return wasSteady && absentSteps > maxPause * 2 ? Freshness.Stopped : Freshness.Intermittent;
+        var pauseStepCounts = presentSteps.Zip(presentSteps.Skip(1), (step, nextStep) => nextStep - step - 1);
+        var isFarLongerThanAnyPause = finalAbsentStepCount > pauseStepCounts.DefaultIfEmpty().Max() * 2;
+        var wasMostlyPresent = presentSteps.Count * 2 >= finalAbsenceStart;
+        var wasSteady = presentSteps.Count == 0 ? !hasFired : wasMostlyPresent;
+        return wasSteady && isFarLongerThanAnyPause ? Freshness.Stopped : Freshness.Intermittent;
     }
 
     private async Task CheckRangesAsync(ExpressionFacts facts, CancellationToken cancellationToken)
     {
         foreach (var (input, brackets, _) in facts.RateRanges.Where(range => range.Length <= MaxCheckedRange))
         {
-            var withSeries = (await ProbeAsync(input, cancellationToken)).Count(isPresent => isPresent);
-            if (_grid.Step * withSeries < MinAbsence)
+            var inputPresence = await QueryPresenceOutsideGapsAsync(input, cancellationToken);
+            var stepsWithSeriesCount = inputPresence.Count(isPresent => isPresent);
+            if (_grid.Step * stepsWithSeriesCount < MinAbsence)
             {
                 continue;
             }
 
             // Scrape jitter occasionally puts two samples into a range that is too short.
-            var withTwoSamples = (await ProbeAsync($"count_over_time({input}{brackets}) > 1", cancellationToken)).Count(isPresent =>
-                isPresent
-            );
-            if (withTwoSamples * 4 < withSeries)
+            var twoSamplePresence = await QueryPresenceOutsideGapsAsync($"count_over_time({input}{brackets}) > 1", cancellationToken);
+            var stepsWithTwoSamplesCount = twoSamplePresence.Count(isPresent => isPresent);
+            var rarelyHasTwoSamples = stepsWithTwoSamplesCount * 4 < stepsWithSeriesCount;
+            if (rarelyHasTwoSamples)
             {
                 _warnings.Add(
                     $"the range of {input}{brackets} usually holds fewer than two samples, so no rate or change can be computed. "
@@ -144,26 +154,30 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
     {
         foreach (var join in facts.Joins.Where(join => join.IsCheckable))
         {
-            if (!(await queries.FindPresenceAsync(restrict(join.MatchQuery), _grid, cancellationToken)).Contains(true))
+            var hasMatchByStep = await queries.FindPresenceAsync(restrict(join.MatchQuery), _grid, cancellationToken);
+            if (!hasMatchByStep.Contains(true))
             {
-                await ReportUnmatchedAsync(join, cancellationToken);
+                await ReportUnmatchedJoinAsync(join, cancellationToken);
             }
         }
     }
 
-    private async Task ReportUnmatchedAsync(VectorJoin join, CancellationToken cancellationToken)
+    private async Task ReportUnmatchedJoinAsync(VectorJoin join, CancellationToken cancellationToken)
     {
-        var left = await ProbeAsync(VectorJoin.RemoveThresholds(join.Left), cancellationToken);
-        var right = await ProbeAsync(VectorJoin.RemoveThresholds(join.Right), cancellationToken);
-        var overlap = left.Zip(right, (hasLeft, hasRight) => hasLeft && hasRight).SkipWhile(hasBoth => !hasBoth).ToList();
-        if (overlap.Count == 0)
+        var leftPresence = await QueryPresenceOutsideGapsAsync(VectorJoin.RemoveThresholds(join.Left), cancellationToken);
+        var rightPresence = await QueryPresenceOutsideGapsAsync(VectorJoin.RemoveThresholds(join.Right), cancellationToken);
+        var hasBothSinceFirstOverlap = leftPresence
+            .Zip(rightPresence, (hasLeft, hasRight) => hasLeft && hasRight)
+            .SkipWhile(hasBoth => !hasBoth)
+            .ToList();
+        if (hasBothSinceFirstOverlap.Count == 0)
         {
             return;
         }
 
         var operation = $"{join.Operation} {string.Concat(join.Matching.AsEnumerable())}".TrimEnd();
         var finding = $"the two sides of \"{operation}\" never have matching labels";
-        var isOccasional = overlap.Count(hasBoth => hasBoth) * 2 < overlap.Count;
+        var isOccasional = hasBothSinceFirstOverlap.Count(hasBoth => hasBoth) * 2 < hasBothSinceFirstOverlap.Count;
         if (join.MayBeFilter && isOccasional)
         {
             _notes.Add($"{finding}, but they only occasionally have series at the same time");
@@ -175,7 +189,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
     }
 
     /// <summary>Returns whether the expression has a result, for each step at which the server has data.</summary>
-    private async Task<bool[]> ProbeAsync(string expression, CancellationToken cancellationToken)
+    private async Task<bool[]> QueryPresenceOutsideGapsAsync(string expression, CancellationToken cancellationToken)
     {
         var isInGap = gaps.MarkAffectedSteps(_grid);
         var presence = await queries.FindPresenceAsync(restrict(expression), _grid, cancellationToken);

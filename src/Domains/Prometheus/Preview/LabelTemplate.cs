@@ -17,13 +17,23 @@ internal static partial class LabelTemplate
             return template;
         }
 
-        return IsTemplate(ReferenceRegex().Replace(template, ""))
-            ? null
-            : ReferenceRegex()
-                .Replace(
-                    template,
-                    match => (match.Groups["external"].Success ? externalLabels : labels).GetValueOrDefault(match.Groups["name"].Value, "")
-                );
+        var hasOtherActions = IsTemplate(ReferenceRegex().Replace(template, ""));
+        if (hasOtherActions)
+        {
+            return null;
+        }
+
+        return ReferenceRegex().Replace(template, reference => ResolveLabelReference(reference, labels, externalLabels));
+    }
+
+    private static string ResolveLabelReference(
+        Match reference,
+        IReadOnlyDictionary<string, string> labels,
+        IReadOnlyDictionary<string, string> externalLabels
+    )
+    {
+        var referencedLabels = reference.Groups["external"].Success ? externalLabels : labels;
+        return referencedLabels.GetValueOrDefault(reference.Groups["name"].Value, "");
     }
 
     public static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);

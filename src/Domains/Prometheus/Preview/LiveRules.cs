@@ -42,17 +42,17 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
-        var shardAddresses = Enumerable
-            .Range(0, (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, 1, 1000))
-            .Select(index =>
-                (live.FindShard(index)?.Replicas ?? [])
-                    .Where(replica => replica is { Terminating: false, Server.Ready: true })
-                    .Select(replica => replica.Address)
-                    .OfType<ServerAddress>()
-            );
+        var shardCount = (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, min: 1, max: 1000);
+        var addressesByShard = Enumerable.Range(0, shardCount).Select(shardIndex => ListReadyAddresses(live, shardIndex));
         return new RuleReplayer(
-            new ShardQueries(manifest.Key, [.. shardAddresses], _client, time),
+            new ShardQueries(manifest.Key, [.. addressesByShard], _client, time),
             new TenantRestriction(manifest.Key, activeSpec, manifest.Prometheus.Spec).Apply
         );
     }
+
+    private static IEnumerable<ServerAddress> ListReadyAddresses(PrometheusLive live, int shardIndex) =>
+        (live.FindShard(shardIndex)?.Replicas ?? [])
+            .Where(replica => replica is { Terminating: false, Server.Ready: true })
+            .Select(replica => replica.Address)
+            .OfType<ServerAddress>();
 }

@@ -19,13 +19,13 @@ internal static class RangeResponse
     /// <exception cref="QueryException">The response is incomplete or too large.</exception>
     public static List<RangeSeries> Parse(ReadOnlySpan<byte> json, StepGrid grid)
     {
-        List<RangeSeries>? result = null;
+        List<RangeSeries>? matrix = null;
         var reader = new Utf8JsonReader(json);
         while (reader.Read())
         {
             if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 2 } && reader.ValueTextEquals("result"u8))
             {
-                result = ReadMatrix(ref reader, grid);
+                matrix = ReadMatrix(ref reader, grid);
             }
             else if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("warnings"u8))
             {
@@ -33,24 +33,22 @@ internal static class RangeResponse
             }
         }
 
-        return result ?? throw new JsonException("The response has no result");
+        return matrix ?? throw new JsonException("The response has no result");
     }
 
     /// <summary>A failed remote read is only a warning. The warnings about the expression itself start with "PromQL".</summary>
     private static void RejectPartialResponse(JsonElement warnings)
     {
-        if (
-            warnings.ValueKind == JsonValueKind.Array
-            && warnings
-                .EnumerateArray()
-                .Any(warning =>
-                    !$"{warning}".Contains("PromQL ", StringComparison.Ordinal)
-                    && !$"{warning}".Contains("annotations omitted", StringComparison.Ordinal)
-                )
-        )
+        if (warnings.ValueKind == JsonValueKind.Array && !warnings.EnumerateArray().All(IsWarningAboutExpression))
         {
             throw new QueryException(ReplayFailureKind.ServerError, "the server warned that its response may be incomplete");
         }
+    }
+
+    private static bool IsWarningAboutExpression(JsonElement warning)
+    {
+        var message = warning.ToString();
+        return message.Contains("PromQL ", StringComparison.Ordinal) || message.Contains("annotations omitted", StringComparison.Ordinal);
     }
 
     private static List<RangeSeries> ReadMatrix(ref Utf8JsonReader reader, StepGrid grid)
@@ -59,7 +57,12 @@ internal static class RangeResponse
         reader.Read();
         while (reader.Read() && reader.TokenType == JsonTokenType.StartObject)
         {
-            matrix.Add(matrix.Count < MaxSeries ? ReadSeries(ref reader, grid) : throw QueryException.CreateTooLarge());
+            if (matrix.Count >= MaxSeries)
+            {
+                throw QueryException.CreateTooLarge();
+            }
+
+            matrix.Add(ReadSeries(ref reader, grid));
         }
 
         return matrix;
@@ -79,7 +82,7 @@ internal static class RangeResponse
             }
             else if (reader.ValueTextEquals("values"u8) || reader.ValueTextEquals("histograms"u8))
             {
-                ReadSamples(ref reader, grid, series.Ranges);
+                AppendSampleRanges(ref reader, grid, series.Ranges);
             }
             else
             {
@@ -90,33 +93,40 @@ internal static class RangeResponse
         return series;
     }
 
-    private static void ReadSamples(ref Utf8JsonReader reader, StepGrid grid, List<StepRange> ranges)
+    private static void AppendSampleRanges(ref Utf8JsonReader reader, StepGrid grid, List<StepRange> ranges)
     {
         var startSeconds = grid.Start.ToUnixTimeMilliseconds() / 1000.0;
         var stepSeconds = grid.Step.TotalSeconds;
         reader.Read();
         while (reader.TokenType != JsonTokenType.Null && reader.Read() && reader.TokenType == JsonTokenType.StartArray)
         {
-            // A sample is [timestamp, value].
-            reader.Read();
-            var seconds = reader.TryGetInt64(out var integerSeconds) ? integerSeconds : reader.GetDouble();
-            reader.Read();
-            reader.Skip();
-            reader.Read();
+            var seconds = ReadTimestampAndSkipValue(ref reader);
             var step = (int)Math.Round((seconds - startSeconds) / stepSeconds);
             if (step < 0 || step >= grid.Count)
             {
                 throw new JsonException("A sample is outside the requested range");
             }
 
-            if (ranges is [.., var last] && last.End == step)
+            if (ranges is [.., var lastRange] && lastRange.End == step)
             {
-                ranges[^1] = last with { End = step + 1 };
+                ranges[^1] = lastRange with { End = step + 1 };
             }
             else
             {
                 ranges.Add(new(step, step + 1));
             }
         }
+    }
+
+    /// <summary>A sample is <c>[timestamp, value]</c>.</summary>
+    private static double ReadTimestampAndSkipValue(ref Utf8JsonReader reader)
+    {
+        reader.Read();
+        var seconds = reader.TryGetInt64(out var integerSeconds) ? integerSeconds : reader.GetDouble();
+
+        reader.Read();
+        reader.Skip();
+        reader.Read();
+        return seconds;
     }
 }

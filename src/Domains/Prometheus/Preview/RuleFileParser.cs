@@ -15,20 +15,21 @@ internal sealed class RuleFileParser(ServerSettings settings)
     {
         var alerts = new List<AlertRule>();
         var recordings = new List<RecordingRule>();
-        foreach (var (resource, text, locations) in files)
+        foreach (var (resource, yaml, locations) in files)
         {
-            foreach (var (groupIndex, group) in ListItems(ConfigParser.Parse(text), "groups").Index())
+            foreach (var (groupIndex, group) in ListItems(ConfigParser.Parse(yaml), "groups").Index())
             {
-                foreach (var (index, fields) in ListItems(group, "rules").Index())
+                foreach (var (ruleIndex, ruleFields) in ListItems(group, "rules").Index())
                 {
-                    var rule = ParseRule(resource, group, fields) with { Location = locations?.Find(groupIndex, index) };
-                    if (GetText(fields["record"]) is { Length: > 0 } metric)
+                    var rule = ParseRule(resource, group, ruleFields) with { Location = locations?.Find(groupIndex, ruleIndex) };
+                    var recordedMetric = GetText(ruleFields["record"]);
+                    if (string.IsNullOrEmpty(recordedMetric))
                     {
-                        recordings.Add(new(metric, rule, ListFixedLabels(rule)));
+                        alerts.Add(rule);
                     }
                     else
                     {
-                        alerts.Add(rule);
+                        recordings.Add(new(recordedMetric, rule, ListFixedLabels(rule)));
                     }
                 }
             }
@@ -42,17 +43,9 @@ internal sealed class RuleFileParser(ServerSettings settings)
         var name = GetText(rule["alert"]) ?? "";
         var expression = (GetText(rule["expr"]) ?? "").Trim();
         var facts = ExpressionAnalysis.Analyze(expression);
-        var labels = MergeTexts(group["labels"], rule["labels"]);
-        var interval = GetDuration(group["interval"]);
-        var offset = GetDuration(group["query_offset"]);
-        var evaluation = new RuleEvaluation(
-            interval > TimeSpan.Zero ? interval.Value : settings.Interval,
-            offset ?? settings.QueryOffset,
-            GetDuration(rule["for"]) ?? default,
-            GetDuration(rule["keep_firing_for"]) ?? default,
-            int.TryParse(GetText(group["limit"]), out var limit) ? limit : 0
-        );
-        var fields = ListFields(group, rule);
+        var labels = MergeStringMaps(group["labels"], rule["labels"]);
+        var evaluation = ParseEvaluationSettings(group, rule);
+        var fields = FlattenRuleFields(group, rule);
         var normalizedExpression = ExpressionTokens.Normalize(expression);
         var definition = JsonSerializer.Serialize(fields.SetItem("expr", normalizedExpression).SetItem("alert", name));
         return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
@@ -61,26 +54,52 @@ internal sealed class RuleFileParser(ServerSettings settings)
             LabelTemplates = labels,
             Fields = fields,
             NormalizedExpression = normalizedExpression,
-            Reads = recording => facts?.MayRead(recording) ?? true,
+            Reads = recording => facts is null || facts.MayRead(recording),
         };
     }
 
-    /// <summary>Includes the fields that the replay ignores, such as Mimir's <c>source_tenants</c>, because they affect the rule.</summary>
-    private static ImmutableSortedDictionary<string, string> ListFields(ConfigMapping group, ConfigMapping rule)
+    private RuleEvaluation ParseEvaluationSettings(ConfigMapping group, ConfigMapping rule)
     {
-        IEnumerable<(string Name, string? Value)> fields =
-        [
-            .. group
-                .Where(entry => entry.Key is not ("name" or "rules" or "labels"))
-                .Select(entry => ($"group.{entry.Key}", FormatSetting(entry.Key, entry.Value))),
-            .. rule.Where(entry => entry.Key is not ("alert" or "record" or "expr" or "labels" or "annotations"))
-                .Select(entry => (entry.Key, FormatSetting(entry.Key, entry.Value))),
-            .. MergeTexts(group["labels"], rule["labels"]).Select(label => ($"labels.{label.Key}", (string?)label.Value)),
-            .. MergeTexts(rule["annotations"]).Select(annotation => ($"annotations.{annotation.Key}", (string?)annotation.Value)),
-        ];
-        return ImmutableSortedDictionary
-            .Create<string, string>(StringComparer.Ordinal)
-            .SetItems(fields.Where(entry => entry.Value is not null).Select(entry => KeyValuePair.Create(entry.Name, entry.Value!)));
+        var groupInterval = GetDuration(group["interval"]);
+        var interval = groupInterval > TimeSpan.Zero ? groupInterval.Value : settings.Interval;
+        var queryOffset = GetDuration(group["query_offset"]) ?? settings.QueryOffset;
+        var pendingTime = GetDuration(rule["for"]) ?? TimeSpan.Zero;
+        var keepFiringTime = GetDuration(rule["keep_firing_for"]) ?? TimeSpan.Zero;
+        var alertLimit = int.TryParse(GetText(group["limit"]), out var specifiedLimit) ? specifiedLimit : 0;
+        return new(interval, queryOffset, pendingTime, keepFiringTime, alertLimit);
+    }
+
+    /// <summary>Includes the fields that the replay ignores, such as Mimir's <c>source_tenants</c>, because they affect the rule.</summary>
+    private static ImmutableSortedDictionary<string, string> FlattenRuleFields(ConfigMapping group, ConfigMapping rule)
+    {
+        var valuesByField = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        foreach (var (name, setting) in group.Where(field => field.Key is not ("name" or "rules" or "labels")))
+        {
+            if (FormatSetting(name, setting) is { } formattedSetting)
+            {
+                valuesByField[$"group.{name}"] = formattedSetting;
+            }
+        }
+
+        foreach (var (name, setting) in rule.Where(field => field.Key is not ("alert" or "record" or "expr" or "labels" or "annotations")))
+        {
+            if (FormatSetting(name, setting) is { } formattedSetting)
+            {
+                valuesByField[name] = formattedSetting;
+            }
+        }
+
+        foreach (var (name, labelValue) in MergeStringMaps(group["labels"], rule["labels"]))
+        {
+            valuesByField[$"labels.{name}"] = labelValue;
+        }
+
+        foreach (var (name, annotationValue) in MergeStringMaps(rule["annotations"]))
+        {
+            valuesByField[$"annotations.{name}"] = annotationValue;
+        }
+
+        return valuesByField.ToImmutable();
     }
 
     /// <summary>Returns null for a default value. A <c>query_offset</c> of 0 is kept, because it overrides the server's setting.</summary>
@@ -88,7 +107,8 @@ internal sealed class RuleFileParser(ServerSettings settings)
     {
         if (GetDuration(value) is { } duration)
         {
-            return duration == TimeSpan.Zero && name != "query_offset" ? null : Duration.Format(duration);
+            var isDefault = duration == TimeSpan.Zero && name != "query_offset";
+            return isDefault ? null : Duration.Format(duration);
         }
 
         return value switch
@@ -105,7 +125,9 @@ internal sealed class RuleFileParser(ServerSettings settings)
     private AlertLabels PredictLabels(ExpressionFacts? facts, SortedDictionary<string, string> ruleLabels)
     {
         // A series label overrides an external label. The prediction assumes that a series has one only if the expression names it.
-        var labels = (facts?.Labels ?? AlertLabels.Any).Without([.. settings.ExternalLabels.Keys.Except(facts?.NamedLabels ?? [])]);
+        var unmentionedExternalLabels = settings.ExternalLabels.Keys.Except(facts?.NamedLabels ?? []);
+        var seriesLabels = facts?.Labels ?? AlertLabels.Any;
+        var labels = seriesLabels.Without([.. unmentionedExternalLabels]);
         foreach (var (name, value) in ruleLabels)
         {
             labels = LabelTemplate.IsTemplate(value) ? labels.WithUnknown(name) : labels.With(name, value);
@@ -115,14 +137,14 @@ internal sealed class RuleFileParser(ServerSettings settings)
     }
 
     /// <summary>A later mapping takes precedence.</summary>
-    private static SortedDictionary<string, string> MergeTexts(params ConfigNode?[] mappings)
+    private static SortedDictionary<string, string> MergeStringMaps(params ConfigNode?[] mappings)
     {
-        var texts = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var valuesByName = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in mappings.OfType<ConfigMapping>().SelectMany(mapping => mapping))
         {
-            texts[name] = GetText(value) ?? "";
+            valuesByName[name] = GetText(value) ?? "";
         }
 
-        return texts;
+        return valuesByName;
     }
 }

@@ -12,12 +12,13 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
     private const int TimelineLength = 28;
 
     private static readonly TimeSpan MaxWarmUp = TimeSpan.FromDays(365);
+    private static readonly TimeSpan DefaultGapSearchMargin = TimeSpan.FromHours(1);
 
     private readonly Dictionary<DateTimeOffset, DataGaps> _gapsByStart = [];
     private HistoryQueries? _queries;
 
     /// <summary>Both versions of a rule often have the same expression.</summary>
-    private ((string, StepGrid) Query, List<RangeSeries> Matrix) _last;
+    private QueryResult? _lastResult;
 
     public async Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken)
     {
@@ -38,17 +39,14 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 
     public async Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken)
     {
-        if (_queries is null || ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
+        if (_queries is not null && ExpressionAnalysis.Analyze(rule.Expression) is { } facts)
         {
-            throw new InvalidOperationException("Only a replayed rule can be diagnosed");
+            var gaps = await FindGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
+            var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression));
+            return await check.RunAsync(facts, hasFired, cancellationToken);
         }
 
-        var gaps = await FindGapsAsync(_queries, budget.Start - TimeSpan.FromHours(1), budget.End, cancellationToken);
-        return await new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression)).RunAsync(
-            facts,
-            hasFired,
-            cancellationToken
-        );
+        throw new InvalidOperationException("Only a replayed rule can be diagnosed");
     }
 
     private async Task<RuleHistory> QueryAndReplayAsync(
@@ -68,12 +66,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             return RuleHistory.CreateUnknown("the expression is too long, or the rule needs too many evaluations");
         }
 
-        var expression = restrict(rule, rule.Expression);
-        var matrix =
-            _last.Query == (expression, grid)
-                ? _last.Matrix
-                : await queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken);
-        _last = ((expression, grid), matrix);
+        var matrix = await QueryOrReuseMatrixAsync(queries, restrict(rule, rule.Expression), grid, cancellationToken);
         if (ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
         {
             return RuleHistory.CreateUnknown("the preview cannot analyze the expression");
@@ -84,12 +77,8 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             return RuleHistory.CreateUnknown("start(), end(), step() and range() have other values in a range query");
         }
 
-        var gaps = await FindGapsAsync(
-            queries,
-            budget.Start - (facts.MayFireWithoutData ? warmUp : TimeSpan.FromHours(1)),
-            budget.End,
-            cancellationToken
-        );
+        var gapSearchMargin = facts.MayFireWithoutData ? warmUp : DefaultGapSearchMargin;
+        var gaps = await FindGapsAsync(queries, budget.Start - gapSearchMargin, budget.End, cancellationToken);
         var replay = new AlertReplay(rule, rules.ExternalLabels, grid, grid.FindStepAfter(budget.Start - offset));
         var isIgnored = facts.MayFireWithoutData ? gaps.MarkAffectedSteps(grid) : new bool[grid.Count];
         foreach (var shard in matrix.GroupBy(series => series.Shard))
@@ -97,8 +86,8 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             replay.Run(shard, isIgnored);
         }
 
-        var firings = Summarize(replay, grid with { Start = grid.Start + offset }, gaps, budget);
-        var failure = FindMissingHistory(rule, facts, replay, gaps, firings.Covered);
+        var firings = SummarizeFirings(replay, grid with { Start = grid.Start + offset }, gaps, budget);
+        var failure = FindMissingHistoryFailure(rule, facts, replay, gaps, firings.Covered);
         var history = new RuleHistory
         {
             Firings = failure is null ? firings : null,
@@ -110,6 +99,23 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         };
         var check = new SelectorCheck(queries, budget, gaps, selector => restrict(rule, selector));
         return await check.ApplyAsync(history, facts, rule, rules, cancellationToken);
+    }
+
+    private async Task<List<RangeSeries>> QueryOrReuseMatrixAsync(
+        HistoryQueries queries,
+        string expression,
+        StepGrid grid,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_lastResult is { } lastResult && lastResult.Expression == expression && lastResult.Grid == grid)
+        {
+            return lastResult.Matrix;
+        }
+
+        var matrix = await queries.EvaluateRuleAsync(expression, grid, new StepRange(0, grid.Count), cancellationToken);
+        _lastResult = new(expression, grid, matrix);
+        return matrix;
     }
 
     private async Task<DataGaps> FindGapsAsync(
@@ -128,12 +134,12 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         return gaps;
     }
 
-    private static ReplayFailure? FindMissingHistory(
+    private static ReplayFailure? FindMissingHistoryFailure(
         AlertRule rule,
         ExpressionFacts facts,
         AlertReplay replay,
         DataGaps gaps,
-        TimeSpan covered
+        TimeSpan timeWithData
     )
     {
         if (gaps.Failure is { } failure && facts.MayFireWithoutData)
@@ -141,31 +147,32 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             return failure with { Reason = $"the search for gaps in the data failed: {failure.Reason}" };
         }
 
-        var isTooShort = covered < rule.Evaluation.Interval || (gaps.Periods.Count > 0 && covered <= rule.Evaluation.For);
+        var gapsPreventFiring = gaps.Periods.Count > 0 && timeWithData <= rule.Evaluation.For;
+        var isTooShort = timeWithData < rule.Evaluation.Interval || gapsPreventFiring;
         return isTooShort && replay.FiredAlerts.Count == 0
             ? new(ReplayFailureKind.NotReplayed, "the server has too little data in this period")
             : null;
     }
 
-    private static FiringSummary Summarize(AlertReplay replay, StepGrid evaluations, DataGaps gaps, QueryBudget budget)
+    private static FiringSummary SummarizeFirings(AlertReplay replay, StepGrid evaluations, DataGaps gaps, QueryBudget budget)
     {
-        var width = (budget.End - budget.Start) / TimelineLength;
-        var duration = evaluations.Step * replay.FiringAlertsByStep.Sum(count => (long)count);
-        return new(
-            replay.Firings,
-            replay.AlreadyFiring,
-            duration,
-            [.. Enumerable.Range(0, TimelineLength).Select(FindPeak)],
-            gaps.MeasureCovered(budget.Start, budget.End)
-        );
-
-        int? FindPeak(int part)
+        var bucketWidth = (budget.End - budget.Start) / TimelineLength;
+        var peaksByBucket = new List<int?>();
+        for (var bucket = 0; bucket < TimelineLength; bucket++)
         {
-            // The last evaluation before a part still applies at its start.
-            var start = budget.Start + (width * part);
-            var peak = replay.FiringAlertsByStep[(evaluations.FindStepAfter(start) - 1)..evaluations.FindStepAfter(start + width)].Max();
-            return peak > 0 || gaps.MeasureCovered(start, start + width) > TimeSpan.Zero ? peak : null;
+            var bucketStart = budget.Start + (bucketWidth * bucket);
+            var bucketEnd = bucketStart + bucketWidth;
+
+            // The last evaluation before a bucket still applies at its start.
+            var firstStep = evaluations.FindStepAfter(bucketStart) - 1;
+            var peakAlertCount = replay.FiringAlertsByStep[firstStep..evaluations.FindStepAfter(bucketEnd)].Max();
+            var hasData = peakAlertCount > 0 || gaps.MeasureCovered(bucketStart, bucketEnd) > TimeSpan.Zero;
+            peaksByBucket.Add(hasData ? peakAlertCount : null);
         }
+
+        var totalFiringTime = evaluations.Step * replay.FiringAlertsByStep.Sum(count => (long)count);
+        var timeWithData = gaps.MeasureCovered(budget.Start, budget.End);
+        return new(replay.Firings, replay.AlreadyFiring, totalFiringTime, [.. peaksByBucket], timeWithData);
     }
 
     private static IEnumerable<string> ListWarnings(AlertRule rule, AlertReplay replay)
@@ -213,4 +220,6 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             yield return $"the counts are sums over {transport.Shards} shards, which evaluate rules separately";
         }
     }
+
+    private sealed record QueryResult(string Expression, StepGrid Grid, List<RangeSeries> Matrix);
 }

@@ -11,75 +11,80 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// known good versions of invalid PrometheusRules.
 /// </summary>
 /// <param name="spec">The spec of the Prometheus that loads the files.</param>
-internal sealed class RuleSetReader(PrometheusManifest document, SpecNode spec)
+internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecNode spec)
 {
-    private readonly Dictionary<ClusterKey, MonitoringManifest> _manifests = document.Objects.ToDictionary(manifest => manifest.Key);
+    private readonly Dictionary<ClusterKey, MonitoringManifest> _manifestsByKey = prometheusManifest.Objects.ToDictionary(manifest =>
+        manifest.Key
+    );
 
     /// <summary>Reads the rules that the Prometheus selects from its own repository, without access to Kubernetes.</summary>
     public static AlertRuleSet ReadOffline(PrometheusManifest manifest)
     {
-        var input = SelectedObjects.CreateInput(manifest.Prometheus, []);
-        return new RuleSetReader(manifest, manifest.Prometheus.Spec).Read(
-            from rule in manifest.Objects
-            where rule.Kind == MonitoringKind.PrometheusRule.Name
-            where MonitorSelection.Evaluate(manifest.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected
-            select ((ClusterKey?)rule.Key, RuleFile.Render(rule, input)),
-            alerting: null
-        );
+        var renderingInput = SelectedObjects.CreateInput(manifest.Prometheus, []);
+        var selectedRules = manifest
+            .Objects.Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
+            .Where(rule => MonitorSelection.Evaluate(manifest.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected);
+        var ruleFiles = selectedRules.Select(rule => ((ClusterKey?)rule.Key, RuleFile.Render(rule, renderingInput)));
+        return new RuleSetReader(manifest, manifest.Prometheus.Spec).ParseRuleFiles(ruleFiles, alerting: null);
     }
 
     public AlertRuleSet Read(PrometheusFiles files)
     {
-        var resources = ListResources(files);
-        return Read(
-            from file in files.Rules.SelectMany(map => map.Files).OrderBy(file => file.Key, StringComparer.Ordinal)
-            where file.Key != RuleFile.MarkerFile
-            select (resources.TryGetValue(file.Key, out var resource) ? resource : (ClusterKey?)null, file.Value),
-            ConfigReader.ReadSection(files.Shards[0].Text, "alerting")
-        );
+        var resourcesByFileName = MapFileNamesToResources(files);
+        var allFiles = files.Rules.SelectMany(configMap => configMap.Files).OrderBy(file => file.Key, StringComparer.Ordinal);
+        var ruleFiles = new List<(ClusterKey? Resource, string Text)>();
+        foreach (var (fileName, yaml) in allFiles.Where(file => file.Key != RuleFile.MarkerFile))
+        {
+            ClusterKey? resource = resourcesByFileName.TryGetValue(fileName, out var ruleKey) ? ruleKey : null;
+            ruleFiles.Add((resource, yaml));
+        }
+
+        return ParseRuleFiles(ruleFiles, ConfigReader.ReadSection(files.Shards[0].Text, "alerting"));
     }
 
     /// <param name="alerting">The rendered section, which includes the relabeling rules from a Secret. Null if it is unknown.</param>
-    private AlertRuleSet Read(IEnumerable<(ClusterKey? Resource, string Text)> files, ConfigMapping? alerting)
+    private AlertRuleSet ParseRuleFiles(IEnumerable<(ClusterKey? Resource, string Text)> files, ConfigMapping? alerting)
     {
-        var destinations =
-            from endpoint in spec["alerting"]["alertmanagers"].Items
-            let ownRules = Relabeling.FromManifest(endpoint["alertRelabelings"]).OfType<ConfigMapping>()
-            select (ReadDestination(endpoint), ConfigReader.ListItems(alerting, "alert_relabel_configs").Concat(ownRules).ToArray());
+        var destinations = new List<(AlertDestination, ConfigMapping[])>();
+        foreach (var endpoint in spec["alerting"]["alertmanagers"].Items)
+        {
+            var endpointRelabelings = Relabeling.FromManifest(endpoint["alertRelabelings"]).OfType<ConfigMapping>();
+            var globalRelabelings = ConfigReader.ListItems(alerting, "alert_relabel_configs");
+            destinations.Add((ReadDestination(endpoint), [.. globalRelabelings, .. endpointRelabelings]));
+        }
+
         var settings = new ServerSettings(
-            ReadDuration("evaluationInterval") ?? TimeSpan.FromSeconds(30),
-            ReadDuration("ruleQueryOffset") ?? default,
-            ListExternalLabels(document.Key, spec).ToImmutableDictionary(),
+            Interval: ReadPositiveDuration("evaluationInterval") ?? TimeSpan.FromSeconds(30),
+            QueryOffset: ReadPositiveDuration("ruleQueryOffset") ?? TimeSpan.Zero,
+            ListExternalLabels(prometheusManifest.Key, spec).ToImmutableDictionary(),
             [.. destinations]
         )
         {
             Caveats = [.. ListCaveats(hasRenderedAlerting: alerting is not null)],
         };
-        return new RuleFileParser(settings).Parse(
-            files.Select(file => new RuleFileText(
-                file.Resource,
-                file.Text,
-                _manifests.GetValueOrDefault(file.Resource ?? default)?.ExpressionLocations
-            ))
-        );
+        var filesWithLocations = files.Select(file => new RuleFileText(file.Resource, file.Text, FindRuleLocations(file.Resource)));
+        return new RuleFileParser(settings).Parse(filesWithLocations);
     }
 
-    private TimeSpan? ReadDuration(string field) =>
+    private RuleLocations? FindRuleLocations(ClusterKey? resource) =>
+        _manifestsByKey.GetValueOrDefault(resource ?? default)?.ExpressionLocations;
+
+    private TimeSpan? ReadPositiveDuration(string field) =>
         PrometheusDuration.TryParse(spec[field].Text, out var duration) && duration > TimeSpan.Zero ? duration : null;
 
     private AlertDestination ReadDestination(SpecNode endpoint) =>
-        new(endpoint["namespace"].NonEmptyText ?? document.Key.Namespace, endpoint["name"].Text ?? "");
+        new(endpoint["namespace"].NonEmptyText ?? prometheusManifest.Key.Namespace, endpoint["name"].Text ?? "");
 
     private IEnumerable<string> ListCaveats(bool hasRenderedAlerting)
     {
         if (!hasRenderedAlerting && spec["additionalAlertRelabelConfigs"].Exists)
         {
-            yield return $"the receivers may differ, because the additionalAlertRelabelConfigs of {document.Key} are unknown";
+            yield return $"the receivers may differ, because the additionalAlertRelabelConfigs of {prometheusManifest.Key} are unknown";
         }
 
         if (spec["additionalAlertManagerConfigs"].Exists)
         {
-            yield return $"the receivers behind the additionalAlertManagerConfigs of {document.Key} are unknown";
+            yield return $"the receivers behind the additionalAlertManagerConfigs of {prometheusManifest.Key} are unknown";
         }
     }
 
@@ -87,14 +92,15 @@ internal sealed class RuleSetReader(PrometheusManifest document, SpecNode spec)
     private static Dictionary<string, string> ListExternalLabels(ClusterKey cluster, SpecNode spec)
     {
         var labels = spec["externalLabels"].SortedFields.ToDictionary(label => label.Key, label => label.Value.Text ?? "");
-        if ((spec["prometheusExternalLabelName"].Text ?? "prometheus") is { Length: > 0 } name)
+        var serverLabelName = spec["prometheusExternalLabelName"].Text ?? "prometheus";
+        if (serverLabelName.Length > 0)
         {
-            labels[name] = $"{cluster.Namespace}/{cluster.Name}";
+            labels[serverLabelName] = $"{cluster.Namespace}/{cluster.Name}";
         }
 
-        if (ZoneShards.GetExternalLabel(spec) is { Length: > 0 } zone)
+        if (ZoneShards.GetExternalLabel(spec) is { Length: > 0 } zoneLabelName)
         {
-            labels[zone] = Sharding.ZonePlaceholder;
+            labels[zoneLabelName] = Sharding.ZonePlaceholder;
         }
 
         labels.Remove(GlobalSection.GetReplicaLabel(spec));
@@ -102,22 +108,25 @@ internal sealed class RuleSetReader(PrometheusManifest document, SpecNode spec)
     }
 
     /// <summary>Maps file names to PrometheusRules by reversing <see cref="RuleFile.AssignFileNames"/>.</summary>
-    private static Dictionary<string, ClusterKey> ListResources(PrometheusFiles files)
+    private static Dictionary<string, ClusterKey> MapFileNamesToResources(PrometheusFiles files)
     {
         var kind = MonitoringKind.PrometheusRule;
-        var rules =
-            from source in files.Sources?.Keys ?? []
-            let parts = source.Split(' ', '/')
-            where parts.Length == 3 && parts[0] == kind.Name
-            orderby parts[1].Length
-            select new ClusterKey(kind.Domain, parts[1], parts[2]);
-        var resources = new Dictionary<string, ClusterKey>();
-        foreach (var rule in rules)
+        var ruleKeys = new List<ClusterKey>();
+        foreach (var source in files.Sources?.Keys ?? [])
         {
-            resources.TryAdd(RuleFile.GetName(rule), rule);
-            resources.TryAdd($"{rule.Namespace}_{rule.Name}.yaml", rule);
+            if (source.Split(' ', '/') is [var kindName, var namespaceName, var name] && kindName == kind.Name)
+            {
+                ruleKeys.Add(new(kind.Domain, namespaceName, name));
+            }
         }
 
-        return resources;
+        var resourcesByFileName = new Dictionary<string, ClusterKey>();
+        foreach (var ruleKey in ruleKeys.OrderBy(key => key.Namespace.Length))
+        {
+            resourcesByFileName.TryAdd(RuleFile.GetName(ruleKey), ruleKey);
+            resourcesByFileName.TryAdd($"{ruleKey.Namespace}_{ruleKey.Name}.yaml", ruleKey);
+        }
+
+        return resourcesByFileName;
     }
 }

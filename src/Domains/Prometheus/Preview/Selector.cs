@@ -26,11 +26,14 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Selec
     public bool IsFallbackFor(Selector other) => FallbackGroup is not null && FallbackGroup == other.FallbackGroup;
 
     /// <summary>A label that the recording rule does not set may have any value, because Thanos adds external labels.</summary>
-    public bool MayRead(RecordingRule recording) =>
-        (Metric is null || Metric == recording.Metric)
-        && Matchers.All(matcher =>
-            matcher.MayMatch(matcher.Label == NameLabel ? recording.Metric : recording.FixedLabels.GetValueOrDefault(matcher.Label))
-        );
+    public bool MayRead(RecordingRule recording)
+    {
+        var maySelectMetric = Metric is null || Metric == recording.Metric;
+        return maySelectMetric && Matchers.All(matcher => matcher.MayMatch(FindRecordedLabelValue(recording, matcher.Label)));
+    }
+
+    private static string? FindRecordedLabelValue(RecordingRule recording, string labelName) =>
+        labelName == NameLabel ? recording.Metric : recording.FixedLabels.GetValueOrDefault(labelName);
 }
 
 internal enum SelectorRole

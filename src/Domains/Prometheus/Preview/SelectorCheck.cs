@@ -23,29 +23,18 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         try
         {
             var selectors = facts.Selectors.Where(selector => !AlertMetrics.Contains(selector.Metric)).ToList();
-            var matched = new List<Selector>();
-            foreach (var selector in selectors)
+            var selectorsWithSeries = await ListSelectorsWithSeriesAsync(selectors, cancellationToken);
+            foreach (var emptySelector in selectors.Except(selectorsWithSeries))
             {
-                if (await HasSeriesAsync(selector.Text, selector.Offset, cancellationToken))
-                {
-                    matched.Add(selector);
-                }
+                var mayBeEmpty = emptySelector.Role == SelectorRole.Optional || selectorsWithSeries.Exists(emptySelector.IsFallbackFor);
+                history = mayBeEmpty
+                    ? WithNote(history, $"the optional selector {emptySelector.Text} has no series")
+                    : await AddEmptySelectorWarningAsync(history, emptySelector, rules, cancellationToken);
             }
 
-            foreach (var selector in selectors.Except(matched))
+            foreach (var selector in selectorsWithSeries)
             {
-                history =
-                    selector.Role == SelectorRole.Optional || matched.Exists(selector.IsFallbackFor)
-                        ? history with
-                        {
-                            Notes = history.Notes.Add($"the optional selector {selector.Text} has no series"),
-                        }
-                        : await ReportEmptyAsync(history, selector, rules, cancellationToken);
-            }
-
-            foreach (var selector in matched)
-            {
-                history = await CheckAgeAsync(history, selector, rule, cancellationToken);
+                history = await AddYoungMetricFindingAsync(history, selector, rule, cancellationToken);
             }
 
             return history;
@@ -53,29 +42,42 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         catch (QueryException error)
         {
             return history.Alerts.IsEmpty
-                ? Withdraw(history, error.Message, error.Failure.Kind)
-                : history with
-                {
-                    Notes = history.Notes.Add($"the selectors were not checked, because {error.Message}"),
-                };
+                ? DiscardFirings(history, error.Message, error.Failure.Kind)
+                : WithNote(history, $"the selectors were not checked, because {error.Message}");
         }
     }
 
-    private async Task<RuleHistory> ReportEmptyAsync(
+    private async Task<List<Selector>> ListSelectorsWithSeriesAsync(List<Selector> selectors, CancellationToken cancellationToken)
+    {
+        var selectorsWithSeries = new List<Selector>();
+        foreach (var selector in selectors)
+        {
+            if (await HasSeriesAsync(selector.Text, selector.Offset, cancellationToken))
+            {
+                selectorsWithSeries.Add(selector);
+            }
+        }
+
+        return selectorsWithSeries;
+    }
+
+    private static RuleHistory WithNote(RuleHistory history, string note) => history with { Notes = history.Notes.Add(note) };
+
+    private async Task<RuleHistory> AddEmptySelectorWarningAsync(
         RuleHistory history,
         Selector selector,
         AlertRuleSet rules,
         CancellationToken cancellationToken
     )
     {
-        var offset = selector.Offset == TimeSpan.Zero ? "" : $" offset {Duration.Format(selector.Offset)}";
+        var offsetSuffix = selector.Offset == TimeSpan.Zero ? "" : $" offset {Duration.Format(selector.Offset)}";
         var metric = selector.Metric;
         var hasOtherSeries =
             metric is not null
             && selector.Text != metric
             && await HasSeriesAsync(Selector.SelectMetric(metric), selector.Offset, cancellationToken);
         var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
-        history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offset}. {fix}"])] };
+        history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offsetSuffix}. {fix}"])] };
         if (metric is null || hasOtherSeries)
         {
             return history;
@@ -87,13 +89,12 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         }
 
         var isRecorded = rules.Recordings.Any(recording => recording.Metric == metric);
-        return isRecorded || (selector.IsRequired && history.Alerts.IsEmpty)
-            ? Withdraw(history, $"the server has no history of {metric}")
-            : history;
+        var preventsFiring = selector.IsRequired && history.Alerts.IsEmpty;
+        return isRecorded || preventsFiring ? DiscardFirings(history, $"the server has no history of {metric}") : history;
     }
 
     /// <summary>A new rule often follows a new exporter, whose metrics are younger than the server's other data.</summary>
-    private async Task<RuleHistory> CheckAgeAsync(
+    private async Task<RuleHistory> AddYoungMetricFindingAsync(
         RuleHistory history,
         Selector selector,
         AlertRule rule,
@@ -108,25 +109,24 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / AgeProbes));
         var grid = StepGrid.Align(budget.Start - selector.Offset, budget.End - selector.Offset, step);
         var presence = await queries.FindPresenceAsync(restrict(Selector.SelectMetric(metric)), grid, cancellationToken);
-        var firstStep = presence.TakeWhile(isPresent => !isPresent).Count();
+        var firstPresentStep = presence.TakeWhile(isPresent => !isPresent).Count();
         var evaluations = grid with { Start = grid.Start + selector.Offset };
-        if (!gaps.MarkAffectedSteps(evaluations).Take(firstStep).Contains(false))
+        var gapsExplainLateStart = gaps.MarkAffectedSteps(evaluations).Take(firstPresentStep).All(isInGap => isInGap);
+        if (gapsExplainLateStart)
         {
             return history;
         }
 
-        return history.Alerts.IsEmpty && budget.End - evaluations[firstStep] <= rule.Evaluation.For
-            ? Withdraw(history, $"the server has too little history of {metric}")
-            : history with
-            {
-                Notes = history.Notes.Add($"{metric} has no samples in the first part of the period"),
-            };
+        var isTooYoungToFire = history.Alerts.IsEmpty && budget.End - evaluations[firstPresentStep] <= rule.Evaluation.For;
+        return isTooYoungToFire
+            ? DiscardFirings(history, $"the server has too little history of {metric}")
+            : WithNote(history, $"{metric} has no samples in the first part of the period");
     }
 
     private async Task<bool> HasSeriesAsync(string selector, TimeSpan offset, CancellationToken cancellationToken) =>
         await queries.CountMetricsAsync(restrict(selector), offset, cancellationToken) > 0;
 
-    private static RuleHistory Withdraw(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
+    private static RuleHistory DiscardFirings(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
         history with
         {
             Firings = null,

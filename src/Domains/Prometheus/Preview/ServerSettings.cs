@@ -16,16 +16,19 @@ internal sealed record ServerSettings(
 
     public AlertRuleSet CreateRuleSet(IEnumerable<AlertRule> rules, IEnumerable<RecordingRule> recordings)
     {
-        var destinations = Destinations.Select(entry =>
-            $"{entry.Destination} {string.Concat(entry.Relabelings.Select(ConfigWriter.Write))}"
-        );
-        return new([.. rules], [.. recordings], [.. Destinations.Select(entry => CreateDelivery(entry.Destination, entry.Relabelings))])
+        var deliveries = new List<AlertDelivery>();
+        var settingTexts = new List<string>();
+        foreach (var (destination, relabelings) in Destinations)
+        {
+            deliveries.Add(CreateDelivery(destination, relabelings));
+            settingTexts.Add($"{destination} {string.Concat(relabelings.Select(ConfigWriter.Write))}");
+        }
+
+        settingTexts.AddRange(ExternalLabels.Select(label => $"{label}"));
+        return new([.. rules], [.. recordings], [.. deliveries])
         {
             ExternalLabels = ExternalLabels,
-            DeliverySettings = string.Join(
-                ',',
-                destinations.Concat(ExternalLabels.Select(label => $"{label}")).Order(StringComparer.Ordinal)
-            ),
+            DeliverySettings = string.Join(',', settingTexts.Order(StringComparer.Ordinal)),
             Caveats = Caveats,
         };
     }
@@ -33,9 +36,14 @@ internal sealed record ServerSettings(
     /// <summary>Adds each external label that the alert lacks. A value with <c>$</c> differs between pods.</summary>
     private AlertLabels AddExternalLabels(AlertLabels labels)
     {
-        foreach (var (name, value) in ExternalLabels.Where(label => !labels.Known.ContainsKey(label.Key) && !labels.IsUnknown(label.Key)))
+        foreach (var (name, value) in ExternalLabels)
         {
-            labels = value.Contains('$', StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
+            var alertHasLabel = labels.Known.ContainsKey(name) || labels.IsUnknown(name);
+            if (!alertHasLabel)
+            {
+                var differsBetweenPods = value.Contains('$', StringComparison.Ordinal);
+                labels = differsBetweenPods ? labels.WithUnknown(name) : labels.With(name, value);
+            }
         }
 
         return labels;
@@ -44,10 +52,22 @@ internal sealed record ServerSettings(
     private AlertDelivery CreateDelivery(AlertDestination destination, ConfigMapping[] rules)
     {
         var relabelings = Array.ConvertAll(rules, rule => new AlertRelabeling(rule));
-        return new(
-            destination,
-            labels =>
-                relabelings.Aggregate((AlertLabels?)AddExternalLabels(labels), (result, rule) => result is null ? null : rule.Apply(result))
-        );
+        return new(destination, labels => RelabelOrDrop(AddExternalLabels(labels), relabelings));
+    }
+
+    private static AlertLabels? RelabelOrDrop(AlertLabels labels, AlertRelabeling[] relabelings)
+    {
+        foreach (var relabeling in relabelings)
+        {
+            var newLabels = relabeling.Apply(labels);
+            if (newLabels is null)
+            {
+                return null;
+            }
+
+            labels = newLabels;
+        }
+
+        return labels;
     }
 }

@@ -17,28 +17,25 @@ internal sealed class ShardQueries(
     private static readonly TimeSpan ResponseGrace = TimeSpan.FromSeconds(2);
 
     /// <summary>The replicas of each shard that have not failed to respond yet.</summary>
-    private readonly List<Queue<ServerAddress>> _replicas = [.. shards.Select(replicas => new Queue<ServerAddress>(replicas))];
+    private readonly List<Queue<ServerAddress>> _responsiveReplicasByShard =
+    [
+        .. shards.Select(replicas => new Queue<ServerAddress>(replicas)),
+    ];
 
-    public int Shards => _replicas.Count;
+    public int Shards => _responsiveReplicasByShard.Count;
 
-    public Task<T[]> QueryAsync<T>(
-        string path,
-        Func<ReadOnlyMemory<byte>, T> parse,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    ) =>
-        Task.WhenAll(
-            Enumerable
-                .Range(0, Shards)
-                .Select(shard =>
-                    QueryRetry.RunAsync(
-                        remaining => QueryShardAsync(shard, path, parse, remaining, cancellationToken),
-                        timeout,
-                        time,
-                        cancellationToken
-                    )
-                )
-        );
+    public Task<T[]> QueryAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Task<T> QueryShardWithRetriesAsync(int shard) =>
+            QueryRetry.RunAsync(
+                remainingTime => QueryShardAsync(shard, path, parse, remainingTime, cancellationToken),
+                timeout,
+                time,
+                cancellationToken
+            );
+
+        return Task.WhenAll(Enumerable.Range(0, Shards).Select(QueryShardWithRetriesAsync));
+    }
 
     private async Task<T> QueryShardAsync<T>(
         int shard,
@@ -49,39 +46,53 @@ internal sealed class ShardQueries(
     )
     {
         var startedAt = time.GetTimestamp();
-        while (_replicas[shard].TryPeek(out var replica))
+        while (_responsiveReplicasByShard[shard].TryPeek(out var replica))
         {
-            var remaining = timeout - time.GetElapsedTime(startedAt);
-            if (remaining <= TimeSpan.Zero)
+            var remainingTime = timeout - time.GetElapsedTime(startedAt);
+            if (remainingTime <= TimeSpan.Zero)
             {
                 throw QueryException.FromStatus($"{cluster}", HttpStatusCode.ServiceUnavailable);
             }
 
-            if (await client.QueryAsync(replica, remaining + ResponseGrace, SendAsync, cancellationToken) is [var result])
+            var response = await client.QueryAsync(
+                replica,
+                remainingTime + ResponseGrace,
+                (session, requestToken) => GetAndParseAsync(session, path, parse, requestToken),
+                cancellationToken
+            );
+            if (response is not null)
             {
-                return result;
+                return response.Body;
             }
 
-            _replicas[shard].Dequeue();
+            _responsiveReplicasByShard[shard].Dequeue();
         }
 
-        var server = Shards == 1 ? $"{cluster}" : $"shard {shard} of {cluster}";
-        throw new QueryException(ReplayFailureKind.ServerError, $"no replica of {server} is ready and reachable");
+        var serverName = Shards == 1 ? $"{cluster}" : $"shard {shard} of {cluster}";
+        throw new QueryException(ReplayFailureKind.ServerError, $"no replica of {serverName} is ready and reachable");
+    }
 
-        async Task<T[]?> SendAsync(ServerSession session, CancellationToken cancellationToken)
+    private async Task<ParsedResponse<T>?> GetAndParseAsync<T>(
+        ServerSession session,
+        string path,
+        Func<ReadOnlyMemory<byte>, T> parse,
+        CancellationToken cancellationToken
+    )
+    {
+        try
         {
-            try
-            {
-                return [parse(await session.GetBytesAsync(path, cancellationToken))];
-            }
-            catch (HttpRequestException error) when (error.StatusCode is { } status)
-            {
-                throw QueryException.FromStatus($"{cluster}", status);
-            }
-            catch (HttpIOException error) when (error.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
-            {
-                throw QueryException.CreateTooLarge();
-            }
+            return new(parse(await session.GetBytesAsync(path, cancellationToken)));
+        }
+        catch (HttpRequestException error) when (error.StatusCode is { } status)
+        {
+            throw QueryException.FromStatus($"{cluster}", status);
+        }
+        catch (HttpIOException error) when (error.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw QueryException.CreateTooLarge();
         }
     }
+
+    /// <summary>Wraps a result that may be a value type, because the client returns null for an unreachable replica.</summary>
+    private sealed record ParsedResponse<T>(T Body);
 }

@@ -8,9 +8,11 @@ internal readonly record struct StepGrid(DateTimeOffset Start, TimeSpan Step, in
     /// <summary>Uses multiples of the step, because the query frontends of Thanos and Mimir can round to them.</summary>
     public static StepGrid Align(DateTimeOffset start, DateTimeOffset end, TimeSpan step)
     {
-        var first = (start - DateTimeOffset.UnixEpoch).Ticks / step.Ticks;
-        var last = (end - DateTimeOffset.UnixEpoch).Ticks / step.Ticks;
-        return new(DateTimeOffset.UnixEpoch.AddTicks(first * step.Ticks), step, (int)Math.Min(last - first + 1, int.MaxValue));
+        var firstStepSinceEpoch = (start - DateTimeOffset.UnixEpoch).Ticks / step.Ticks;
+        var lastStepSinceEpoch = (end - DateTimeOffset.UnixEpoch).Ticks / step.Ticks;
+        var alignedStart = DateTimeOffset.UnixEpoch.AddTicks(firstStepSinceEpoch * step.Ticks);
+        var stepCount = (int)Math.Min(lastStepSinceEpoch - firstStepSinceEpoch + 1, int.MaxValue);
+        return new(alignedStart, step, stepCount);
     }
 
     /// <summary>Returns the first step after a time. Returns <c>Count</c> if there is none.</summary>

@@ -12,17 +12,21 @@ internal sealed class TenantRestriction(ClusterKey cluster, SpecNode activeSpec,
     /// <exception cref="QueryException">The unmerged change would widen its own access to series.</exception>
     public string Apply(AlertRule rule, string expression)
     {
-        if (FindEnforcedLabel(activeSpec, rule) is not { } label)
+        if (FindEnforcedLabel(activeSpec, rule) is not { } enforcedLabel)
         {
             return expression;
         }
 
-        return label == FindEnforcedLabel(proposedSpec, rule)
-            ? ScopedExpression.Rewrite(expression, label, rule.Resource?.Namespace ?? "-")
-            : throw new QueryException(
+        if (enforcedLabel != FindEnforcedLabel(proposedSpec, rule))
+        {
+            throw new QueryException(
                 ReplayFailureKind.NotReplayed,
                 $"the change lifts the enforcedNamespaceLabel restriction of {cluster} for some rules"
             );
+        }
+
+        const string NonexistentNamespace = "-";
+        return ScopedExpression.Rewrite(expression, enforcedLabel, rule.Resource?.Namespace ?? NonexistentNamespace);
     }
 
     private static string? FindEnforcedLabel(SpecNode spec, AlertRule rule) =>

@@ -14,23 +14,38 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     public string MatchQuery => $"({RemoveThresholds(Left)}) and {string.Join(' ', Matching.AsEnumerable())} ({RemoveThresholds(Right)})";
 
     /// <summary>Adds <c>bool</c> to each comparison, which then keeps all series.</summary>
-    public static string RemoveThresholds(IEnumerable<string> side) =>
-        string.Join(
-            ' ',
-            PairWithNext(side)
-                .Select(pair => ExpressionTokens.IsComparison(pair.Token) && pair.Next != "bool" ? $"{pair.Token} bool" : pair.Token)
-        );
+    public static string RemoveThresholds(IEnumerable<string> side)
+    {
+        var tokens = new List<string>();
+        foreach (var (token, nextKeyword) in PairWithNext(side))
+        {
+            tokens.Add(token);
+            if (ExpressionTokens.IsComparison(token) && nextKeyword != "bool")
+            {
+                tokens.Add("bool");
+            }
+        }
+
+        return string.Join(' ', tokens);
+    }
 
     /// <summary><c>topk by</c> is not a condition. It keeps a series of each group, and is the usual way to remove duplicates.</summary>
-    private static bool HasCondition(IEnumerable<string> side) =>
-        PairWithNext(side)
-            .Any(pair =>
-                (pair.Token.ToLowerInvariant(), pair.Next)
-                    is
-                        ("unless" or "absent" or "absent_over_time" or "count_values" or "limit_ratio" or "alerts", _)
-                        or
-                        ("topk" or "bottomk" or "limitk", "(")
-            );
+    private static bool HasCondition(IEnumerable<string> side)
+    {
+        foreach (var (token, nextKeyword) in PairWithNext(side))
+        {
+            var keyword = token.ToLowerInvariant();
+            var isCondition = keyword is "unless" or "absent" or "absent_over_time" or "count_values" or "limit_ratio" or "alerts";
+            var limitsSeries = keyword is "topk" or "bottomk" or "limitk";
+            var isUngroupedLimit = limitsSeries && nextKeyword == "(";
+            if (isCondition || isUngroupedLimit)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private static IEnumerable<(string Token, string Next)> PairWithNext(IEnumerable<string> tokens) =>
         tokens.Zip(tokens.Skip(1).Select(token => token.ToLowerInvariant()).Append(""));
