@@ -93,8 +93,8 @@ internal sealed class PassSchedule(
             triggers.Add(cluster.WaitAsync(_signalCounts.Cluster, cancellation.Token));
         }
 
-        // Wake this cluster on a signal from IChangeControl only if the cluster has a postponed step. Otherwise, each signal would wake every
-        // cluster.
+        // Wake this cluster on a signal from change control only if the cluster has a postponed step. Otherwise, each signal would wake
+        // every cluster.
         if (_isPostponed)
         {
             triggers.Add(changeControlSignal.WaitAsync(_signalCounts.ChangeControl, cancellation.Token));

@@ -1,6 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;

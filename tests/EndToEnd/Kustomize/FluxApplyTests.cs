@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using static GitOpsOperator.EndToEnd.Tests.Kustomize.KustomizeManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Kustomize;

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 

@@ -11,7 +11,7 @@ using GitOpsOperator.Operator.Tests.Outputs.Http;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using k8s;
 using k8s.Models;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

@@ -6,7 +6,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;

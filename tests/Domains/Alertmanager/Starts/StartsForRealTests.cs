@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Pods;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

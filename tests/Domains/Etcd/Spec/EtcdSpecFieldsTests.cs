@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

@@ -9,7 +9,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Certificates;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using k8s;
 using k8s.Models;
 

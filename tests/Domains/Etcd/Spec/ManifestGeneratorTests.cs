@@ -1,4 +1,4 @@
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using Xunit.Sdk;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;

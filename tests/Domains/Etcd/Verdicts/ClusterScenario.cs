@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 

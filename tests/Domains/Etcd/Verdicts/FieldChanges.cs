@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 

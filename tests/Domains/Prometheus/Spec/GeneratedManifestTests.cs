@@ -8,7 +8,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using k8s;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Pods;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

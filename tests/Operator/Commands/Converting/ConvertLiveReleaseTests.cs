@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Manifests;
 using k8s;
 using static GitOpsOperator.Operator.Tests.Commands.Converting.StackSample;
 

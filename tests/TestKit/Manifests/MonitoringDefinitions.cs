@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Builds CRDs for the prometheus-operator kinds. These CRDs accept any spec, so our operator must reject the objects that the upstream

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Spec;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>Generates <c>EtcdCluster</c> manifests from the JSON schema that is published for editors.</summary>
 public static class EtcdManifests

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>The fields that manifests of one kind can have, read from a field table or a JSON schema.</summary>
 /// <param name="structures">The fields of each structure, keyed by the structure's name.</param>

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Generates random valid manifests of one kind. The generator starts from a base manifest and sets random fields to values from

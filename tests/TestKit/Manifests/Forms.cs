@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Value formats that users write but that test authors tend to overlook. The first entry of each list is the typical format. If a format

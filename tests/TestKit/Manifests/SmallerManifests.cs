@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>Shrinks a failing manifest so that the cause of the failure is easier to find.</summary>
 internal static class SmallerManifests

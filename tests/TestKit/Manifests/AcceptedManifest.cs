@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>A manifest that passed validation.</summary>
 /// <param name="Yaml">The text as it would appear in a repository, including any accompanying manifests.</param>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Runs property-based tests on valid manifests. Manifests that have exposed a bug are stored in the <c>Found</c> folder next to this file
@@ -46,7 +46,7 @@ public static class Property
                 (document, error) = Smallest(generator, document, error, broken);
                 Assert.Fail(
                     $"{error}\n\n{Shortened(document.Yaml)}\nTEST_SEED={seed} makes it; all of it is in {Keep(name, document)}. "
-                        + "Once it is mended, keep it in tests/TestKit/Documents/Found."
+                        + "Once it is mended, keep it in tests/TestKit/Manifests/Found."
                 );
             }
         }
@@ -59,7 +59,7 @@ public static class Property
     /// <summary>Returns the stored manifests that are valid and have the generator's kind.</summary>
     public static IEnumerable<(string Path, AcceptedManifest Document)> Found(ManifestGenerator generator)
     {
-        foreach (var path in Directory.EnumerateFiles(Checkout.File("tests", "TestKit", "Documents", "Found"), "*.yaml").Order())
+        foreach (var path in Directory.EnumerateFiles(Checkout.File("tests", "TestKit", "Manifests", "Found"), "*.yaml").Order())
         {
             var text = File.ReadAllText(path);
             if (text.Contains($"kind: {generator.Kind}\n", StringComparison.Ordinal) && generator.Accept(text) is { } document)

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Generates manifests for servers that a test can start as a process. Starting a server takes seconds, so each manifest combines the

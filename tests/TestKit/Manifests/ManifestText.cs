@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using YamlDotNet.Serialization;
 
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>Converts manifests between mutable JSON and YAML with one field on each line.</summary>
 public static partial class ManifestText

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.TestKit.Documents;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>An <c>EtcdCluster</c> manifest that sets every field.</summary>
 public static class EtcdManifestWithEverything
