@@ -3,8 +3,8 @@ using GitOpsOperator.Bench.Fleet;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Bench.Monitoring;
 

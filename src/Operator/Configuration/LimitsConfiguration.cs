@@ -20,8 +20,9 @@ public sealed class LimitsConfiguration
     public long DiskBytes { get; set; }
 
     /// <summary>
-    /// Total memory in bytes for the operator and its <c>git</c> processes. The operator divides this memory among the repositories. If 0,
-    /// the operator uses the container's memory limit. Without a container limit, it uses the machine's memory size.
+    /// Total memory in bytes for the operator and its child processes, such as <c>git</c> and <c>promtool</c>. The operator divides this
+    /// memory among the repositories. If 0, the operator uses the container's memory limit. Without a container limit, it uses the
+    /// machine's memory size.
     /// </summary>
     public long MemoryBytes { get; set; }
 }
