@@ -51,7 +51,7 @@ public sealed record EtcdLive
     /// </summary>
     public string? Namesake { get; init; }
 
-    public SharedObjectsLive Shared { get; init; } = new(null, null, null);
+    public SharedObjectsLive Shared { get; init; } = new(PeerServiceHash: null, ClientServiceHash: null, DisruptionBudgetHash: null);
 
     /// <summary>Whether the API server supports policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
     public bool ServesDisruptionBudgets { get; init; } = true;
@@ -195,10 +195,13 @@ public sealed record EtcdLive
         Members
             .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .SelectMany(status => status.Alarms.Select(name => new MemberAlarm(status.MemberId, name)).Concat(status.OtherAlarms))
+            .SelectMany(ListReportedAlarms)
             .Distinct()
             .OrderBy(alarm => alarm.MemberId)
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
+
+    private static IEnumerable<MemberAlarm> ListReportedAlarms(EndpointStatus status) =>
+        status.Alarms.Select(alarmName => new MemberAlarm(status.MemberId, alarmName)).Concat(status.OtherAlarms);
 
     /// <summary>
     /// True if membership, leadership and health have been stable for the settle time. The settle time is the minimum wait between two
@@ -218,13 +221,14 @@ public sealed record EtcdLive
     /// request updates its size in use. The others do so with their next write, which a NOSPACE alarm prevents. Members at the same
     /// revision store the same keys, so the smallest figure applies to all of them.
     /// </summary>
-    public long GetBytesInUse(EndpointStatus member) =>
-        Voters
+    public long GetBytesInUse(EndpointStatus member)
+    {
+        var votersAtSameRevision = Voters
             .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .Where(voter => voter.Revision > 0 && voter.Revision == member.Revision)
-            .Append(member)
-            .Min(status => status.DbSizeInUseBytes);
+            .Where(voter => voter.Revision > 0 && voter.Revision == member.Revision);
+        return votersAtSameRevision.Append(member).Min(status => status.DbSizeInUseBytes);
+    }
 }
 
 /// <param name="Refusals">The etcd error messages from the voters that did not return a hash, by member index.</param>

@@ -41,7 +41,7 @@ internal static partial class ActivePeers
             return peerIds;
         }
         catch (Exception exception)
-            when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            when ((exception is HttpRequestException or OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
             // The member still responds on its client port, so it is not down. The failed metrics request means only that the member's peer
             // connections are unknown.
@@ -54,11 +54,16 @@ internal static partial class ActivePeers
     /// <returns>The IDs of the connected peers, or null if the text contains no peer metrics.</returns>
     internal static IReadOnlySet<ulong>? Parse(string metrics)
     {
-        var peers = PeerMetricRegex().Matches(metrics);
-        var activeIds = peers
-            .Where(peer => peer.Groups["active"].Value != "0")
-            .Select(peer => ulong.Parse(peer.Groups["id"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
-        return peers.Count == 0 ? null : activeIds.ToHashSet();
+        var peerSamples = PeerMetricRegex().Matches(metrics);
+        if (peerSamples.Count == 0)
+        {
+            return null;
+        }
+
+        return peerSamples
+            .Where(sample => sample.Groups["active"].Value != "0")
+            .Select(sample => ulong.Parse(sample.Groups["id"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+            .ToHashSet();
     }
 
     [GeneratedRegex("""^etcd_network_active_peers\{[^}]*Remote="(?<id>[0-9a-f]{1,16})"[^}]*\} (?<active>\S+)""", RegexOptions.Multiline)]

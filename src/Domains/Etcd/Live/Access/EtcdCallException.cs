@@ -46,24 +46,25 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
     /// <param name="expiredTimeout">The timeout that expired, or null if the call did not time out.</param>
     internal static EtcdCallException FromError(string endpoint, string call, Exception cause, TimeSpan? expiredTimeout)
     {
-        var (failure, detail) = Classify(cause, expiredTimeout);
+        if (expiredTimeout is { } timeout)
+        {
+            return new(endpoint, call, EtcdFailure.TimedOut, $"no response within {timeout.TotalSeconds} s", cause);
+        }
+
+        if (cause is not RpcException rpcError)
+        {
+            return new(endpoint, call, EtcdFailure.Fault, cause.Message, cause);
+        }
+
+        var failure = ClassifyRpcError(rpcError);
+        var detail = failure == EtcdFailure.Fault ? $"{rpcError.StatusCode}: {rpcError.Status.Detail}" : rpcError.Status.Detail;
         return new(endpoint, call, failure, detail, cause);
     }
 
-    private static (EtcdFailure Failure, string Detail) Classify(Exception exception, TimeSpan? expiredTimeout)
+    private static EtcdFailure ClassifyRpcError(RpcException rpcError)
     {
-        if (expiredTimeout is { } limit)
-        {
-            return (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s");
-        }
-
-        if (exception is not RpcException rpc)
-        {
-            return (EtcdFailure.Fault, exception.Message);
-        }
-
-        var detail = rpc.Status.Detail;
-        var failure = rpc.StatusCode switch
+        var detail = rpcError.Status.Detail;
+        return rpcError.StatusCode switch
         {
             StatusCode.DeadlineExceeded => EtcdFailure.TimedOut,
             StatusCode.Unauthenticated or StatusCode.PermissionDenied => EtcdFailure.NeedsUser,
@@ -81,6 +82,5 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
             StatusCode.Unavailable => EtcdFailure.Unreachable,
             _ => EtcdFailure.Fault,
         };
-        return (failure, failure == EtcdFailure.Fault ? $"{rpc.StatusCode}: {detail}" : detail);
     }
 }

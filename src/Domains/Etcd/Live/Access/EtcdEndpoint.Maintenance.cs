@@ -7,13 +7,13 @@ public sealed partial class EtcdEndpoint
 {
     public async Task<DataHash> GetHashAsync(CancellationToken cancellationToken)
     {
-        var hash = await CallAsync(
+        var response = await CallAsync(
             "HashKV",
             token => new Maintenance.MaintenanceClient(_channel).HashKVAsync(new(), CreateOptions(token)),
             cancellationToken,
             LongDeadline
         );
-        return new(hash.Header.Revision, hash.CompactRevision, hash.Hash);
+        return new(response.Header.Revision, response.CompactRevision, response.Hash);
     }
 
     public async Task<bool> HasHistoryAsync(CancellationToken cancellationToken)
@@ -77,16 +77,16 @@ public sealed partial class EtcdEndpoint
     /// </remarks>
     public async Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken)
     {
-        var minor = target.FirstOfMinor.ToString();
-        await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Validate, minor, cancellationToken);
-        await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Enable, minor, cancellationToken);
+        var targetMinorVersion = target.FirstOfMinor.ToString();
+        await SendDowngradeRequestAsync(DowngradeRequest.Types.DowngradeAction.Validate, targetMinorVersion, cancellationToken);
+        await SendDowngradeRequestAsync(DowngradeRequest.Types.DowngradeAction.Enable, targetMinorVersion, cancellationToken);
     }
 
     public async Task CancelDowngradeAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Cancel, "", cancellationToken);
+            await SendDowngradeRequestAsync(DowngradeRequest.Types.DowngradeAction.Cancel, version: "", cancellationToken);
         }
         catch (EtcdCallException exception) when (exception.Detail.EndsWith("no inflight downgrade job", StringComparison.Ordinal))
         {
@@ -94,7 +94,7 @@ public sealed partial class EtcdEndpoint
         }
     }
 
-    private Task<DowngradeResponse> DowngradeAsync(
+    private Task<DowngradeResponse> SendDowngradeRequestAsync(
         DowngradeRequest.Types.DowngradeAction action,
         string version,
         CancellationToken cancellationToken

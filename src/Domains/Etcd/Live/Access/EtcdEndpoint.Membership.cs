@@ -19,16 +19,16 @@ public sealed partial class EtcdEndpoint
     /// </remarks>
     public async Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken)
     {
-        var listsLinearizably = Interlocked.Exchange(ref _listsLinearizably, false);
-        if (!listsLinearizably)
+        var hasLinearizableList = Interlocked.Exchange(ref _listsLinearizably, false);
+        if (!hasLinearizableList)
         {
-            await CatchUpAsync(cancellationToken);
+            await WaitUntilUpToDateAsync(cancellationToken);
         }
 
         return await ListMembersAsync(isLinearizable: true, cancellationToken);
     }
 
-    private async Task CatchUpAsync(CancellationToken cancellationToken)
+    private async Task WaitUntilUpToDateAsync(CancellationToken cancellationToken)
     {
         try
         {

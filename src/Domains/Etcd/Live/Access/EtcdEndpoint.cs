@@ -64,35 +64,46 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
 
     public async Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
-        var status = await CallAsync(
+        var response = await CallAsync(
             "Status",
             token => new Maintenance.MaintenanceClient(_channel).StatusAsync(new(), CreateOptions(token)),
             cancellationToken
         );
-        _listsLinearizably = EtcdVersion.TryParse(status.Version, out var version) && version >= FirstWithLinearizableList;
-        var downgradeVersion = status.DowngradeInfo is { Enabled: true } downgrade ? downgrade.TargetVersion : "";
+        _listsLinearizably = EtcdVersion.TryParse(response.Version, out var version) && version >= FirstWithLinearizableList;
+        return ToEndpointStatus(response);
+    }
+
+    private EndpointStatus ToEndpointStatus(StatusResponse response)
+    {
+        var memberId = response.Header.MemberId;
+        var alarms = ParseAlarms(response.Errors).ToList();
+        var ownAlarmNames = alarms.Where(alarm => alarm.MemberId == memberId).Select(alarm => alarm.Name);
+        var downgradeVersion = response.DowngradeInfo is { Enabled: true } downgrade ? downgrade.TargetVersion : "";
         return new(
-            status.Header.ClusterId,
-            status.Header.MemberId,
-            status.Leader,
-            status.RaftTerm,
-            status.RaftIndex,
-            status.RaftAppliedIndex,
-            status.IsLearner,
+            response.Header.ClusterId,
+            memberId,
+            response.Leader,
+            response.RaftTerm,
+            response.RaftIndex,
+            response.RaftAppliedIndex,
+            response.IsLearner,
             LinearizableRead: false,
-            status.Version,
-            status.DbSize,
-            [.. ParseAlarms(status.Errors).Where(alarm => alarm.MemberId == status.Header.MemberId).Select(alarm => alarm.Name)]
+            response.Version,
+            response.DbSize,
+            [.. ownAlarmNames]
         )
         {
-            DbSizeInUseBytes = status.DbSizeInUse,
-            Revision = status.Header.Revision,
+            DbSizeInUseBytes = response.DbSizeInUse,
+            Revision = response.Header.Revision,
             Certificate = _certificateSerial,
-            OtherAlarms = [.. ParseAlarms(status.Errors).Where(alarm => alarm.MemberId != status.Header.MemberId)],
-            StorageVersion = EtcdVersion.TryParse(status.StorageVersion, out var storage) ? storage : null,
-            DowngradeTarget = EtcdVersion.TryParse(downgradeVersion, out var target) ? target : null,
+            OtherAlarms = [.. alarms.Where(alarm => alarm.MemberId != memberId)],
+            StorageVersion = ParseVersionOrNull(response.StorageVersion),
+            DowngradeTarget = ParseVersionOrNull(downgradeVersion),
         };
     }
+
+    private static EtcdVersion? ParseVersionOrNull(string versionText) =>
+        EtcdVersion.TryParse(versionText, out var version) ? version : null;
 
     public Task ReadLinearizablyAsync(CancellationToken cancellationToken) =>
         ReadHealthKeyAsync(serializable: false, revision: 0, cancellationToken);
@@ -124,13 +135,13 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             RangeEnd = zeroKey,
             CountOnly = true,
         };
-        var range = await CallAsync(
+        var response = await CallAsync(
             "Range",
             token => new KV.KVClient(_channel).RangeAsync(request, CreateOptions(token)),
             cancellationToken,
             LongDeadline
         );
-        return range.Count;
+        return response.Count;
     }
 
     public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) =>
@@ -148,9 +159,9 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     )
     {
         var startedAt = _time.GetTimestamp();
-        var limit = timeout ?? _deadline;
-        using var deadline = new CancellationTokenSource(limit, _time);
-        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        var effectiveTimeout = timeout ?? _deadline;
+        using var timeoutSource = new CancellationTokenSource(effectiveTimeout, _time);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeoutSource.Token);
         try
         {
             using var pendingCall = send(linkedCancellation.Token);
@@ -159,9 +170,10 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             return response;
         }
         catch (Exception exception)
-            when (exception is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            when ((exception is RpcException or OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
-            var callError = EtcdCallException.FromError(Url, call, exception, deadline.IsCancellationRequested ? limit : null);
+            TimeSpan? expiredTimeout = timeoutSource.IsCancellationRequested ? effectiveTimeout : null;
+            var callError = EtcdCallException.FromError(Url, call, exception, expiredTimeout);
             EtcdMetrics.RecordCall(call, callError.Failure.ToString(), _time.GetElapsedTime(startedAt));
             throw callError;
         }

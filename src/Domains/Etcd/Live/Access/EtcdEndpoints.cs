@@ -17,9 +17,9 @@ public sealed class EtcdEndpoints(
     /// <summary>The default timeout for a call to a member. A member that exceeds the timeout is considered unresponsive.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<ClusterKey, EtcdEndpoints> _byCluster = [];
-    private readonly ConcurrentDictionary<string, IEtcdEndpoint> _byUrl = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, EtcdIdentity> _identities = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<ClusterKey, EtcdEndpoints> _endpointsByCluster = [];
+    private readonly ConcurrentDictionary<string, IEtcdEndpoint> _endpointByUrl = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, EtcdIdentity> _identityByUrl = new(StringComparer.Ordinal);
 
     /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
     public EtcdEndpoints(
@@ -32,25 +32,26 @@ public sealed class EtcdEndpoints(
             (url, cancellationToken) => ActivePeers.ReadAsync(url, deadline, time, connect, cancellationToken)
         ) { }
 
-    public EtcdEndpoints ForCluster(ClusterKey cluster) => _byCluster.GetOrAdd(cluster, _ => new(openEndpoint, readActivePeers));
+    public EtcdEndpoints ForCluster(ClusterKey cluster) => _endpointsByCluster.GetOrAdd(cluster, _ => new(openEndpoint, readActivePeers));
 
-    public IEtcdEndpoint GetEndpoint(string url) => _byUrl.GetOrAdd(url, key => openEndpoint(key, _identities.GetValueOrDefault(key)));
+    public IEtcdEndpoint GetEndpoint(string url) =>
+        _endpointByUrl.GetOrAdd(url, key => openEndpoint(key, _identityByUrl.GetValueOrDefault(key)));
 
     /// <param name="identity">The credentials, or null to use plain text.</param>
     public void SetIdentity(string url, EtcdIdentity? identity)
     {
-        if (Equals(_identities.GetValueOrDefault(url), identity))
+        if (Equals(_identityByUrl.GetValueOrDefault(url), identity))
         {
             return;
         }
 
         if (identity is null)
         {
-            _identities.TryRemove(url, out _);
+            _identityByUrl.TryRemove(url, out _);
         }
         else
         {
-            _identities[url] = identity;
+            _identityByUrl[url] = identity;
         }
 
         Close(url);
@@ -66,7 +67,7 @@ public sealed class EtcdEndpoints(
     /// </summary>
     public void Close(string url)
     {
-        if (_byUrl.TryRemove(url, out var endpoint))
+        if (_endpointByUrl.TryRemove(url, out var endpoint))
         {
             endpoint.Dispose();
         }
@@ -74,12 +75,12 @@ public sealed class EtcdEndpoints(
 
     public void Dispose()
     {
-        foreach (var endpoints in _byCluster.Values)
+        foreach (var endpoints in _endpointsByCluster.Values)
         {
             endpoints.Dispose();
         }
 
-        foreach (var url in _byUrl.Keys)
+        foreach (var url in _endpointByUrl.Keys)
         {
             Close(url);
         }

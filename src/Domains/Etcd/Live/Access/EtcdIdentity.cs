@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// The client certificate and the trusted CAs with which the operator connects to a member. Changing the identity requires a new
 /// connection.
 /// </summary>
-public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdIdentity>
+public sealed class EtcdIdentity(KeyPair keyPair, string trust) : IEquatable<EtcdIdentity>
 {
     /// <summary>
     /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
@@ -31,13 +31,13 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
             ClientCertificateContext = ClientCertificate,
         };
 
-    public bool Equals(EtcdIdentity? other) => other is not null && other.Certificate == pair.Certificate && other.Trust == trust;
+    public bool Equals(EtcdIdentity? other) => other is not null && other.Certificate == keyPair.Certificate && other.Trust == trust;
 
     public override bool Equals(object? obj) => Equals(obj as EtcdIdentity);
 
-    public override int GetHashCode() => HashCode.Combine(pair.Certificate, trust);
+    public override int GetHashCode() => HashCode.Combine(keyPair.Certificate, trust);
 
-    internal string Certificate => pair.Certificate;
+    internal string Certificate => keyPair.Certificate;
 
     internal string Trust => trust;
 
@@ -47,7 +47,7 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
 
     private SslStreamCertificateContext LoadClientCertificate() =>
         SslStreamCertificateContext.Create(
-            X509Certificate2.CreateFromPem(pair.Certificate, pair.Key),
+            X509Certificate2.CreateFromPem(keyPair.Certificate, keyPair.Key),
             additionalCertificates: null,
             offline: true
         );

@@ -13,7 +13,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     /// A role without permissions that marks the users whose password the operator has set. etcd does not report whether a user has a
     /// password. Unlike an entry in the cluster record, the role is part of every snapshot. Manifests cannot use a name with a dot.
     /// </summary>
-    private const string PasswordRole = "gitops-operator.password";
+    private const string PasswordMarkerRole = "gitops-operator.password";
 
     /// <summary>The timeout for calls that hash a password. bcrypt is slow by design, especially on a member with a CPU limit.</summary>
     private static readonly TimeSpan HashDeadline = TimeSpan.FromSeconds(15);
@@ -21,9 +21,13 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     public async Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken)
     {
         var status = await SendAsync("AuthStatus", options => client.AuthStatusAsync(new(), options), cancellationToken);
-        return previous is not null && previous.Revision == status.AuthRevision && previous.IsOn == status.Enabled
-            ? previous
-            : new(status.AuthRevision, status.Enabled, await ReadUsersAndRolesAsync(cancellationToken));
+        if (previous is not null && previous.Revision == status.AuthRevision && previous.IsOn == status.Enabled)
+        {
+            return previous;
+        }
+
+        var usersAndRoles = await ReadUsersAndRolesAsync(cancellationToken);
+        return new(status.AuthRevision, status.Enabled, usersAndRoles);
     }
 
     public async Task<AuthLive> ReadWithoutStatusAsync(CancellationToken cancellationToken) =>
@@ -45,7 +49,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken)
     {
-        await AddRoleAsync(role.Name, cancellationToken);
+        await EnsureRoleExistsAsync(role.Name, cancellationToken);
         var livePermissions = (await GetRoleAsync(role.Name, cancellationToken)).Permissions;
         foreach (var permission in role.Permissions.Except(livePermissions))
         {
@@ -79,12 +83,13 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken)
     {
-        if (!(await ListUsersAsync(cancellationToken)).Contains(user.Name))
+        var userNames = await ListUserNamesAsync(cancellationToken);
+        if (!userNames.Contains(user.Name))
         {
             await AddUserAsync(user.Name, password: null, cancellationToken);
         }
 
-        var liveRoles = (await ListUserRolesAsync(user.Name, cancellationToken)).Remove(PasswordRole);
+        var liveRoles = (await ListUserRolesAsync(user.Name, cancellationToken)).Remove(PasswordMarkerRole);
         foreach (var role in user.Roles.Except(liveRoles))
         {
             await GrantRoleAsync(user.Name, role, cancellationToken);
@@ -102,7 +107,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task SetPasswordAsync(string name, string? password, CancellationToken cancellationToken)
     {
-        if (password is not null && await TryRotatePasswordAsync(name, password, cancellationToken))
+        var isRotated = password is not null && await TryRotatePasswordAsync(name, password, cancellationToken);
+        if (isRotated)
         {
             return;
         }
@@ -111,14 +117,14 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         await AddUserAsync(name, password, cancellationToken);
         if (password is not null)
         {
-            await AddRoleAsync(PasswordRole, cancellationToken);
-            await GrantRoleAsync(name, PasswordRole, cancellationToken);
+            await EnsureRoleExistsAsync(PasswordMarkerRole, cancellationToken);
+            await GrantRoleAsync(name, PasswordMarkerRole, cancellationToken);
         }
     }
 
     public async Task RemoveUserAsync(string name, CancellationToken cancellationToken)
     {
-        if ((await ListUsersAsync(cancellationToken)).Contains(name))
+        if ((await ListUserNamesAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("UserDelete", options => client.UserDeleteAsync(new() { Name = name }, options), cancellationToken);
         }
@@ -126,7 +132,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task RemoveRoleAsync(string name, CancellationToken cancellationToken)
     {
-        if ((await ListRolesAsync(cancellationToken)).Contains(name))
+        if ((await ListRoleNamesAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("RoleDelete", options => client.RoleDeleteAsync(new() { Role = name }, options), cancellationToken);
         }
@@ -134,7 +140,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task EnableAsync(CancellationToken cancellationToken)
     {
-        await AddRoleAsync(EtcdAuth.Root, cancellationToken);
+        await EnsureRoleExistsAsync(EtcdAuth.Root, cancellationToken);
         await ApplyAsync(new EtcdUser(EtcdAuth.Root, [EtcdAuth.Root]), cancellationToken);
         await SendAsync("AuthEnable", options => client.AuthEnableAsync(new(), options), cancellationToken);
     }
@@ -145,8 +151,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     /// <summary>Changes a managed password atomically. Returns false if the user must be recreated instead.</summary>
     private async Task<bool> TryRotatePasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
-        var userExists = (await ListUsersAsync(cancellationToken)).Contains(name);
-        var hasManagedPassword = userExists && (await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordRole);
+        var userExists = (await ListUserNamesAsync(cancellationToken)).Contains(name);
+        var hasManagedPassword = userExists && (await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordMarkerRole);
 
         // While authentication is disabled, no login can confirm the change, and recreating the user affects no client.
         if (!hasManagedPassword || !await IsEnabledAsync(cancellationToken))
@@ -166,7 +172,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     {
         try
         {
-            await AcceptsPasswordAsync("", "", cancellationToken);
+            await AcceptsPasswordAsync(name: "", password: "", cancellationToken);
             return true;
         }
         catch (EtcdCallException exception) when (exception.Detail.EndsWith("authentication is not enabled", StringComparison.Ordinal))
@@ -178,27 +184,29 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     private async Task<EtcdAuth> ReadUsersAndRolesAsync(CancellationToken cancellationToken)
     {
         var roles = new List<EtcdRole>();
-        foreach (var role in (await ListRolesAsync(cancellationToken)).Where(role => role != EtcdAuth.Root))
+        var roleNames = await ListRoleNamesAsync(cancellationToken);
+        foreach (var roleName in roleNames.Where(name => name != EtcdAuth.Root))
         {
-            roles.Add(await GetRoleAsync(role, cancellationToken));
+            roles.Add(await GetRoleAsync(roleName, cancellationToken));
         }
 
         var users = new List<EtcdUser>();
-        foreach (var user in (await ListUsersAsync(cancellationToken)).Where(user => user != EtcdAuth.Root))
+        var userNames = await ListUserNamesAsync(cancellationToken);
+        foreach (var userName in userNames.Where(name => name != EtcdAuth.Root))
         {
-            var liveRoles = await ListUserRolesAsync(user, cancellationToken);
-            var password = liveRoles.Contains(PasswordRole) ? EtcdPassword.Unverified : null;
-            users.Add(new(user, [.. liveRoles.Remove(PasswordRole)]) { Password = password });
+            var liveRoles = await ListUserRolesAsync(userName, cancellationToken);
+            var password = liveRoles.Contains(PasswordMarkerRole) ? EtcdPassword.Unverified : null;
+            users.Add(new(userName, [.. liveRoles.Remove(PasswordMarkerRole)]) { Password = password });
         }
 
         // If the marker role was granted a permission manually, report the role, so that the operator deletes and recreates it.
-        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordRole, Permissions: [] }));
+        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordMarkerRole, Permissions: [] }));
     }
 
-    private async Task<IEnumerable<string>> ListRolesAsync(CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<string>> ListRoleNamesAsync(CancellationToken cancellationToken) =>
         (await SendAsync("RoleList", options => client.RoleListAsync(new(), options), cancellationToken)).Roles;
 
-    private async Task<IEnumerable<string>> ListUsersAsync(CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<string>> ListUserNamesAsync(CancellationToken cancellationToken) =>
         (await SendAsync("UserList", options => client.UserListAsync(new(), options), cancellationToken)).Users;
 
     private async Task<ImmutableArray<string>> ListUserRolesAsync(string user, CancellationToken cancellationToken)
@@ -217,9 +225,9 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         return EtcdRole.Create(name, permissions);
     }
 
-    private async Task AddRoleAsync(string name, CancellationToken cancellationToken)
+    private async Task EnsureRoleExistsAsync(string name, CancellationToken cancellationToken)
     {
-        if (!(await ListRolesAsync(cancellationToken)).Contains(name))
+        if (!(await ListRoleNamesAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("RoleAdd", options => client.RoleAddAsync(new() { Name = name }, options), cancellationToken);
         }
@@ -233,12 +241,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             Password = password ?? "",
             Options = new() { NoPassword = password is null },
         };
-        await SendAsync(
-            "UserAdd",
-            options => client.UserAddAsync(request, options),
-            cancellationToken,
-            password is null ? null : HashDeadline
-        );
+        TimeSpan? timeout = password is null ? null : HashDeadline;
+        await SendAsync("UserAdd", options => client.UserAddAsync(request, options), cancellationToken, timeout);
     }
 
     private async Task GrantRoleAsync(string user, string role, CancellationToken cancellationToken) =>
@@ -249,9 +253,9 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         );
 
     private Task<T> SendAsync<T>(
-        string call,
+        string methodName,
         Func<CallOptions, AsyncUnaryCall<T>> send,
         CancellationToken cancellationToken,
         TimeSpan? timeout = null
-    ) => member.CallAsync(call, token => send(new CallOptions(cancellationToken: token)), cancellationToken, timeout);
+    ) => member.CallAsync(methodName, token => send(new CallOptions(cancellationToken: token)), cancellationToken, timeout);
 }

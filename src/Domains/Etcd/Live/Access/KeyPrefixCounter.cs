@@ -16,6 +16,9 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
 
     private const byte Slash = (byte)'/';
 
+    /// <summary>As the start of a range, this key selects the first key. As the end, it selects all remaining keys.</summary>
+    private static readonly byte[] UnboundedKey = [0];
+
     private static ReadOnlySpan<byte> OtherSeparators => ":-._"u8;
 
     /// <summary>
@@ -25,40 +28,44 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
     /// </summary>
     public async Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken)
     {
-        var groups = new List<(KeyRange Keys, long Count)>();
-        byte[] startKey = [0];
-        while (startKey.Length > 0)
+        var prefixCounts = new List<PrefixCount>();
+        var nextKey = await ReadFirstKeyFromAsync(UnboundedKey, cancellationToken);
+        while (nextKey is not null)
         {
-            var response = await ReadRangeAsync(startKey, [0], new() { Limit = 1, KeysOnly = true }, cancellationToken);
-            if (response.Kvs.Count == 0)
-            {
-                break;
-            }
-
-            if (groups.Count == MaxPrefixes)
+            if (prefixCounts.Count == MaxPrefixes)
             {
                 return null;
             }
 
-            var group = KeyRange.FromPrefix(GetPrefix(response.Kvs[0].Key.Span));
-            var end = KeyRange.ToBytes(group.End);
-            var counted = await ReadRangeAsync(KeyRange.ToBytes(group.Key), end, new() { CountOnly = true }, cancellationToken);
-            groups.Add((group, counted.Count));
-            startKey = end is [0] ? [] : end;
+            var prefixRange = KeyRange.FromPrefix(GetPrefix(nextKey.Span));
+            var rangeStart = KeyRange.ToBytes(prefixRange.Key);
+            var rangeEnd = KeyRange.ToBytes(prefixRange.End);
+            var countResponse = await ReadRangeAsync(rangeStart, rangeEnd, new() { CountOnly = true }, cancellationToken);
+            prefixCounts.Add(new(prefixRange, countResponse.Count));
+
+            var isLastPrefix = rangeEnd.Length == 0 || rangeEnd.SequenceEqual(UnboundedKey);
+            nextKey = isLastPrefix ? null : await ReadFirstKeyFromAsync(rangeEnd, cancellationToken);
         }
 
-        return DescribeShares(groups);
+        return DescribeShares(prefixCounts);
     }
 
-    private static string? DescribeShares(List<(KeyRange Keys, long Count)> groups)
+    private async Task<ByteString?> ReadFirstKeyFromAsync(byte[] startKey, CancellationToken cancellationToken)
     {
-        var totalKeys = groups.Sum(group => group.Count);
-        var topPrefixes = groups
-            .Select(group => (group.Keys, Tenths: (int)Math.Round(10.0 * group.Count / totalKeys)))
-            .Where(group => group.Tenths > 0)
-            .OrderByDescending(group => group.Tenths)
-            .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Tenths * 10}% match {group.Keys.Display}"));
-        return string.Join(", ", topPrefixes) is { Length: > 0 } description ? description : null;
+        var response = await ReadRangeAsync(startKey, UnboundedKey, new() { Limit = 1, KeysOnly = true }, cancellationToken);
+        return response.Kvs.Count == 0 ? null : response.Kvs[0].Key;
+    }
+
+    private static string? DescribeShares(List<PrefixCount> prefixCounts)
+    {
+        var totalKeyCount = prefixCounts.Sum(prefix => prefix.KeyCount);
+        var shareDescriptions = prefixCounts
+            .Select(prefix => (prefix.Keys, Percent: 10 * (int)Math.Round(10.0 * prefix.KeyCount / totalKeyCount)))
+            .Where(share => share.Percent > 0)
+            .OrderByDescending(share => share.Percent)
+            .Select(share => string.Create(CultureInfo.InvariantCulture, $"{share.Percent}% match {share.Keys.Display}"))
+            .ToList();
+        return shareDescriptions.Count == 0 ? null : string.Join(", ", shareDescriptions);
     }
 
     /// <summary>
@@ -67,26 +74,47 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
     /// </summary>
     private static ReadOnlySpan<byte> GetPrefix(ReadOnlySpan<byte> key)
     {
-        var maxSlashes = key[0] == Slash ? 3 : 1;
-        var end = 0;
-        for (var slashes = 0; slashes < maxSlashes && key[end..].Contains(Slash); slashes++)
+        const int SlashesInAbsolutePrefix = 3;
+        const int SlashesInRelativePrefix = 1;
+        var maxSlashCount = key[0] == Slash ? SlashesInAbsolutePrefix : SlashesInRelativePrefix;
+        var pathPrefix = TakeThroughSlashes(key, maxSlashCount);
+        if (pathPrefix.Length > 1)
         {
-            end += key[end..].IndexOf(Slash) + 1;
+            return pathPrefix;
         }
 
-        if (end > 1)
-        {
-            return key[..end];
-        }
-
-        return key.IndexOfAny(OtherSeparators) is > 0 and var separator ? key[..(separator + 1)] : key;
+        var separatorIndex = key.IndexOfAny(OtherSeparators);
+        return separatorIndex > 0 ? key[..(separatorIndex + 1)] : key;
     }
 
-    private Task<RangeResponse> ReadRangeAsync(byte[] startKey, byte[] end, RangeRequest range, CancellationToken cancellationToken)
+    private static ReadOnlySpan<byte> TakeThroughSlashes(ReadOnlySpan<byte> key, int maxSlashCount)
     {
-        range.Key = ByteString.CopyFrom(startKey);
-        range.RangeEnd = ByteString.CopyFrom(end);
-        range.Serializable = true;
-        return endpoint.CallAsync("Range", token => client.RangeAsync(range, new CallOptions(cancellationToken: token)), cancellationToken);
+        var prefixLength = 0;
+        for (var slashCount = 0; slashCount < maxSlashCount; slashCount++)
+        {
+            var slashOffset = key[prefixLength..].IndexOf(Slash);
+            if (slashOffset < 0)
+            {
+                break;
+            }
+
+            prefixLength += slashOffset + 1;
+        }
+
+        return key[..prefixLength];
     }
+
+    private Task<RangeResponse> ReadRangeAsync(byte[] startKey, byte[] endKey, RangeRequest request, CancellationToken cancellationToken)
+    {
+        request.Key = ByteString.CopyFrom(startKey);
+        request.RangeEnd = ByteString.CopyFrom(endKey);
+        request.Serializable = true;
+        return endpoint.CallAsync(
+            "Range",
+            token => client.RangeAsync(request, new CallOptions(cancellationToken: token)),
+            cancellationToken
+        );
+    }
+
+    private readonly record struct PrefixCount(KeyRange Keys, long KeyCount);
 }

@@ -12,12 +12,14 @@ public static class EtcdBoot
 
     public static BootLive Read(EtcdNames names, int index, IDictionary<string, string>? data)
     {
-        var initialCluster = GetValue(InitialClusterKey);
-        var isAlone =
+        var initialCluster = GetVariableOrEmpty(data, InitialClusterKey);
+        var listsOnlyItself =
             initialCluster == FormatSingleMember(names, index) || initialCluster == FormatSingleMember(names, index, encrypted: true);
-        var isSealed = GetValue(StateKey) == "existing" && isAlone;
-        return new(isSealed, initialCluster) { Token = GetValue(TokenKey) is { Length: > 0 } token ? token : null };
-
-        string GetValue(string key) => data is not null && data.TryGetValue(key, out var value) ? value : "";
+        var isSealed = GetVariableOrEmpty(data, StateKey) == "existing" && listsOnlyItself;
+        var clusterToken = GetVariableOrEmpty(data, TokenKey);
+        return new(isSealed, initialCluster) { Token = string.IsNullOrEmpty(clusterToken) ? null : clusterToken };
     }
+
+    private static string GetVariableOrEmpty(IDictionary<string, string>? variables, string name) =>
+        variables is not null && variables.TryGetValue(name, out var value) ? value : "";
 }

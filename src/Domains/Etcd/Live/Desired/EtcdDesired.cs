@@ -80,13 +80,23 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             return this;
         }
 
-        var otherVersions = before.Earlier.Prepend(before.Source).Where(earlier => earlier.BlobId != Source.BlobId);
-        return this with { Earlier = [.. otherVersions.DistinctBy(earlier => earlier.BlobId).Take(MaxEarlierVersions)] };
+        var earlierVersions = before
+            .Earlier.Prepend(before.Source)
+            .Where(version => version.BlobId != Source.BlobId)
+            .DistinctBy(version => version.BlobId);
+        return this with { Earlier = [.. earlierVersions.Take(MaxEarlierVersions)] };
     }
 
     /// <summary>Returns the spec with the specified Git blob ID, or null if this operator process has not read that blob.</summary>
-    public EtcdSpec? FindSpec(string blobId) =>
-        !IsFromGit || blobId.Length == 0 ? null : Earlier.Prepend(Source).FirstOrDefault(source => source.BlobId == blobId)?.Spec;
+    public EtcdSpec? FindSpec(string blobId)
+    {
+        if (!IsFromGit || blobId.Length == 0)
+        {
+            return null;
+        }
+
+        return Earlier.Prepend(Source).FirstOrDefault(version => version.BlobId == blobId)?.Spec;
+    }
 
     public EtcdSpec Spec => Source.Spec;
 

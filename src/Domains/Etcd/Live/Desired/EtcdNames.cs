@@ -60,21 +60,24 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The PVC that stores snapshots. The operator deletes this PVC only if a user specifically approves its deletion.</summary>
     public string SnapshotClaim => Cluster.Name + SnapshotsSuffix;
 
-    public static ClusterKey? ParseSnapshotClaim(string @namespace, string claim) =>
-        claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length
-            ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length])
-            : null;
+    public static ClusterKey? ParseSnapshotClaim(string @namespace, string claim)
+    {
+        var isSnapshotClaim = claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length;
+        return isSnapshotClaim ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length]) : null;
+    }
 
     /// <summary>Returns the member's name in etcd, which is also the name of its StatefulSet.</summary>
     public string GetMemberName(int index) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{index}");
 
     public string GetPodName(int index) => $"{GetMemberName(index)}-0";
 
-    public int? ParseMemberIndex(string name) =>
-        int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && GetMemberName(index) == name
-            ? index
-            : null;
+    public int? ParseMemberIndex(string name) => TryParseTrailingIndex(name, out var index) && GetMemberName(index) == name ? index : null;
+
+    private static bool TryParseTrailingIndex(string name, out int index)
+    {
+        var lastSegment = name.AsSpan(name.LastIndexOf('-') + 1);
+        return int.TryParse(lastSegment, NumberStyles.None, CultureInfo.InvariantCulture, out index);
+    }
 
     /// <summary>
     /// Returns the name of the member's PVC. The StatefulSet controller derives this name from the <c>data</c> volume claim template.
@@ -85,9 +88,12 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// Returns true if a PVC could be the data volume of an etcd member or the snapshot PVC of a cluster. Many unrelated PVCs have such
     /// names, so the PVC must also have the cluster label.
     /// </summary>
-    public static bool MayBeClaim(V1ObjectMeta claim) =>
-        (claim.Name.StartsWith("data-", StringComparison.Ordinal) || claim.Name.EndsWith(SnapshotsSuffix, StringComparison.Ordinal))
-        && claim.Labels?.ContainsKey(ObjectLabels.Cluster) == true;
+    public static bool MayBeClaim(V1ObjectMeta claim)
+    {
+        var hasMatchingName =
+            claim.Name.StartsWith("data-", StringComparison.Ordinal) || claim.Name.EndsWith(SnapshotsSuffix, StringComparison.Ordinal);
+        return hasMatchingName && claim.Labels is { } labels && labels.ContainsKey(ObjectLabels.Cluster);
+    }
 
     public string GetBootName(int index) => $"{GetMemberName(index)}-boot";
 
@@ -108,10 +114,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
         string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{index}");
 
     public int? ParseSecretIndex(string name) =>
-        int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && GetMemberSecretName(index) == name
-            ? index
-            : null;
+        TryParseTrailingIndex(name, out var index) && GetMemberSecretName(index) == name ? index : null;
 
     public string GetPodHost(int index) => $"{GetPodName(index)}.{PeerService}.{Cluster.Namespace}.svc";
 
@@ -127,35 +130,43 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public int? ParsePeerIndex(string peerUrl)
     {
-        var encrypted = peerUrl.StartsWith(HttpsPrefix, StringComparison.Ordinal);
-        var prefix = $"{(encrypted ? HttpsPrefix : HttpPrefix)}{Cluster.Name}-";
-        if (!peerUrl.StartsWith(prefix, StringComparison.Ordinal))
+        var isEncrypted = IsEncrypted(peerUrl);
+        var prefixBeforeIndex = $"{GetSchemePrefix(isEncrypted)}{Cluster.Name}-";
+        if (!peerUrl.StartsWith(prefixBeforeIndex, StringComparison.Ordinal))
         {
             return null;
         }
 
-        var rest = peerUrl.AsSpan(prefix.Length);
-        var end = rest.IndexOf('-');
-        if (end <= 0 || !int.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var index))
+        var textFromIndex = peerUrl.AsSpan(prefixBeforeIndex.Length);
+        var indexLength = textFromIndex.IndexOf('-');
+        if (indexLength <= 0 || !int.TryParse(textFromIndex[..indexLength], NumberStyles.None, CultureInfo.InvariantCulture, out var index))
         {
             return null;
         }
 
-        return GetPeerUrl(index, encrypted) == peerUrl ? index : null;
+        return GetPeerUrl(index, isEncrypted) == peerUrl ? index : null;
     }
 
     public static ClusterKey? ParsePeerCluster(string peerUrl)
     {
         var host = Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) ? url.Host : "";
-        if (host.Split('.') is not [_, var service, var @namespace, "svc"] || !service.EndsWith(PeerSuffix, StringComparison.Ordinal))
+        if (host.Split('.') is not [_, var serviceName, var @namespace, "svc"])
         {
             return null;
         }
 
-        var cluster = new ClusterKey("etcd", @namespace, service[..^PeerSuffix.Length]);
-        return new EtcdNames(cluster).ParsePeerIndex(peerUrl) is null ? null : cluster;
+        if (!serviceName.EndsWith(PeerSuffix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var cluster = new ClusterKey("etcd", @namespace, serviceName[..^PeerSuffix.Length]);
+        var isMemberUrl = new EtcdNames(cluster).ParsePeerIndex(peerUrl) is not null;
+        return isMemberUrl ? cluster : null;
     }
 
-    private string FormatUrl(int index, int port, bool encrypted) =>
-        string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? HttpsPrefix : HttpPrefix)}{GetPodHost(index)}:{port}");
+    private string FormatUrl(int index, int port, bool isEncrypted) =>
+        string.Create(CultureInfo.InvariantCulture, $"{GetSchemePrefix(isEncrypted)}{GetPodHost(index)}:{port}");
+
+    private static string GetSchemePrefix(bool isEncrypted) => isEncrypted ? HttpsPrefix : HttpPrefix;
 }

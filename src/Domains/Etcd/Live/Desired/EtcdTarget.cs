@@ -46,11 +46,20 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     public long ComputeQuota(EtcdSpec spec) => EtcdVolumeSizing.GetQuota(spec, Defaults.FitsQuota);
 
     /// <summary>Compares by value. <c>Equals</c> compares the collections in <see cref="Transport"/> by reference.</summary>
-    public bool HasSameValues(EtcdTarget other) =>
-        Transport.Moving.SetEquals(other.Transport.Moving)
-        && Transport.Addresses.Count == other.Transport.Addresses.Count
-        && Transport.Addresses.All(other.Transport.Addresses.Contains)
-        && this == other with { Transport = other.Transport with { Addresses = Transport.Addresses, Moving = Transport.Moving } };
+    public bool HasSameValues(EtcdTarget other)
+    {
+        var hasSameCollections =
+            Transport.Moving.SetEquals(other.Transport.Moving)
+            && Transport.Addresses.Count == other.Transport.Addresses.Count
+            && Transport.Addresses.All(other.Transport.Addresses.Contains);
+        if (!hasSameCollections)
+        {
+            return false;
+        }
+
+        var transportWithSharedCollections = other.Transport with { Addresses = Transport.Addresses, Moving = Transport.Moving };
+        return this == other with { Transport = transportWithSharedCollections };
+    }
 
     public EtcdTarget WithDefaults(EtcdDefaults defaults) => Defaults == defaults ? this : this with { Defaults = defaults };
 

@@ -59,30 +59,39 @@ public sealed record EtcdTransport
     {
         var peerMode = spec.Tls?.Peers ?? TlsMode.Disabled;
         var clientMode = spec.Tls?.Clients ?? TlsMode.Disabled;
-        var members = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();
-        var addresses = GetEncryptionByMember(live, members);
-        var anyEncrypted = addresses.ContainsValue(true);
-        if (peerMode == TlsMode.Disabled && clientMode == TlsMode.Disabled && !anyEncrypted)
+        var currentMembers = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();
+        var isEncryptedByIndex = GetEncryptionByMember(live, currentMembers);
+        var hasEncryptedPeerUrl = isEncryptedByIndex.ContainsValue(true);
+        if (peerMode == TlsMode.Disabled && clientMode == TlsMode.Disabled && !hasEncryptedPeerUrl)
         {
             return Plain;
         }
 
         // Changing a peer URL updates the etcd member list, which requires a quorum.
-        var canMove = live.Membership is not null;
+        var canSwitchUrls = live.Membership is not null;
+
         // A member without certificates cannot connect to a peer that uses TLS.
-        var canEncryptAll = peerMode == TlsMode.Required && members.All(RunsWithCertificates);
+        var canEncryptAll = peerMode == TlsMode.Required && currentMembers.All(RunsWithCertificates);
+        var indexesToSwitch = ImmutableHashSet<int>.Empty;
+        foreach (var (index, isEncrypted) in isEncryptedByIndex)
+        {
+            var mustSwitch = isEncrypted ? peerMode != TlsMode.Required : canEncryptAll;
+            if (canSwitchUrls && mustSwitch)
+            {
+                indexesToSwitch = indexesToSwitch.Add(index);
+            }
+        }
+
         return new()
         {
             Trust = live.Certificates?.Authority?.Bundle ?? "",
             TrustedKeys = live.Certificates?.Authority?.Trusted ?? TrustSet.Empty,
-            HasPeerCertificates = peerMode != TlsMode.Disabled || anyEncrypted,
+            HasPeerCertificates = peerMode != TlsMode.Disabled || hasEncryptedPeerUrl,
             Clients = clientMode,
-            Addresses = addresses,
+            Addresses = isEncryptedByIndex,
             NewAreEncrypted = canEncryptAll,
-            Moving = [.. addresses.Where(address => canMove && MustSwitch(address.Value)).Select(address => address.Key)],
+            Moving = indexesToSwitch,
         };
-
-        bool MustSwitch(bool isEncrypted) => isEncrypted ? peerMode != TlsMode.Required : canEncryptAll;
     }
 
     private static bool RunsWithCertificates(MemberLive member) =>
@@ -94,9 +103,15 @@ public sealed record EtcdTransport
     /// </summary>
     public static MemberIndexes? ListEncryptedMembers(EtcdLive live)
     {
-        var addresses = GetEncryptionByMember(live, live.Members);
-        var usesTls = live.Record?.Accepted?.Spec.Tls is not null || addresses.ContainsValue(true);
-        return usesTls ? new([.. addresses.Where(address => address.Value).Select(address => address.Key).Order()]) : null;
+        var isEncryptedByIndex = GetEncryptionByMember(live, live.Members);
+        var usesTls = live.Record?.Accepted?.Spec.Tls is not null || isEncryptedByIndex.ContainsValue(true);
+        if (!usesTls)
+        {
+            return null;
+        }
+
+        var encryptedIndexes = isEncryptedByIndex.Keys.Where(index => isEncryptedByIndex[index]);
+        return new([.. encryptedIndexes.Order()]);
     }
 
     private static ImmutableDictionary<int, bool> GetEncryptionByMember(EtcdLive live, IEnumerable<MemberLive> members) =>
@@ -114,7 +129,8 @@ public sealed record EtcdTransport
     {
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
-        var entry = member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(listed => names.ParsePeerIndex(listed.PeerUrl) == member.Index);
+        var entry =
+            member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
         if (entry is not null)
         {
             return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == tlsUrl;

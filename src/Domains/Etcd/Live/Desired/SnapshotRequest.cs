@@ -41,8 +41,15 @@ public static partial class SnapshotRequest
     /// Returns the requested snapshot file name, or null if the name is missing or invalid. The name is validated because it becomes part
     /// of a path.
     /// </summary>
-    internal static string? ReadFileName(V1ConfigMap? request) =>
-        request?.Data is { } data && data.TryGetValue(FileKey, out var file) && FileNameRegex().IsMatch(file) ? file : null;
+    internal static string? ReadFileName(V1ConfigMap? request)
+    {
+        if (request?.Data is null || !request.Data.TryGetValue(FileKey, out var fileName))
+        {
+            return null;
+        }
+
+        return FileNameRegex().IsMatch(fileName) ? fileName : null;
+    }
 
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,60})\.db\z", RegexOptions.CultureInvariant)]
     private static partial Regex FileNameRegex();

@@ -24,12 +24,23 @@ public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
     /// Returns the manifest's users as far as they can be applied now. If a user's Secret is unusable, the user's roles are still updated,
     /// but a new user is not created.
     /// </summary>
-    public IEnumerable<EtcdUser> ListApplicableUsers(EtcdAuth desired) =>
-        from user in desired.Users
-        let isUsable = FindPasswordError(user) is null
-        let liveUser = FindUser(user.Name)
-        where isUsable || liveUser is not null
-        select isUsable ? user : user with { Password = liveUser!.Password };
+    public IEnumerable<EtcdUser> ListApplicableUsers(EtcdAuth desired)
+    {
+        foreach (var user in desired.Users)
+        {
+            if (FindPasswordError(user) is null)
+            {
+                yield return user;
+            }
+            else if (FindUser(user.Name) is { } liveUser)
+            {
+                yield return user with
+                {
+                    Password = liveUser.Password,
+                };
+            }
+        }
+    }
 }
 
 /// <param name="Reason">The cause of the error, as a sentence without a period.</param>

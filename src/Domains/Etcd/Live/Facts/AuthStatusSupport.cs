@@ -18,26 +18,32 @@ internal static class AuthStatusSupport
     /// </summary>
     public static bool IsSafe(EtcdLive live) => !HasOldMember(live) && AreVersionsProven(live);
 
-    private static bool AreVersionsProven(EtcdLive live) =>
-        live.Record is { HasAuth: true, Intent: not EtcdIntent.Update { From: { Major: 3, Minor: 4 } } }
-        || ListReportedVersions(live).All(version => version is not null);
+    private static bool AreVersionsProven(EtcdLive live)
+    {
+        var isUpgradingFrom34 = live.Record?.Intent is EtcdIntent.Update { From: { Major: 3, Minor: 4 } };
+        var isProvenByRecord = live.Record is { HasAuth: true } && !isUpgradingFrom34;
+        return isProvenByRecord || ListReportedVersions(live).All(version => version is not null);
+    }
 
     /// <summary>Returns true if a member reports etcd 3.4, or if an unresponsive member has an image of that release.</summary>
     public static bool HasOldMember(EtcdLive live) =>
-        ListReportedVersions(live).Concat(ListImageVersions(live)).Any(version => version is { } knownVersion && knownVersion < MinVersion);
+        ListReportedVersions(live)
+            .Concat(ListImageVersionsOfUnresponsiveMembers(live))
+            .Any(version => version is { } knownVersion && knownVersion < MinVersion);
 
     public static bool HasNewMember(EtcdLive live) =>
         ListReportedVersions(live).Any(version => version is { } knownVersion && knownVersion >= MinVersion);
 
     /// <summary>Returns the version of each entry in the etcd member list, or null for a member that reports no version.</summary>
-    private static IEnumerable<EtcdVersion?> ListReportedVersions(EtcdLive live) =>
-        live
-            .Members.Where(member => member.Entry is not null)
-            .Select(MemberHealth.GetVersion)
-            .Concat(live.ForeignVoters.Select(member => ParseVersion(member.Status?.Version)))
-            .Concat(live.UnknownEntries.Select(_ => (EtcdVersion?)null));
+    private static IEnumerable<EtcdVersion?> ListReportedVersions(EtcdLive live)
+    {
+        var memberVersions = live.Members.Where(member => member.Entry is not null).Select(MemberHealth.GetVersion);
+        var foreignVoterVersions = live.ForeignVoters.Select(voter => ParseVersion(voter.Status?.Version));
+        var unknownVersions = Enumerable.Repeat<EtcdVersion?>(null, live.UnknownEntries.Length);
+        return memberVersions.Concat(foreignVoterVersions).Concat(unknownVersions);
+    }
 
-    private static IEnumerable<EtcdVersion?> ListImageVersions(EtcdLive live) =>
+    private static IEnumerable<EtcdVersion?> ListImageVersionsOfUnresponsiveMembers(EtcdLive live) =>
         live
             .Members.Where(member => member.Entry is not null && MemberHealth.GetVersion(member) is null)
             .SelectMany(member => new[] { member.Pod?.Image, member.StatefulSet?.Image })

@@ -55,13 +55,25 @@ public sealed record CertificatesLive
     /// once, so it would reject a certificate from the new CA. Null if the members use the current CA, or must switch to it now.
     /// </summary>
     [JsonIgnore]
-    public string? OverlapSigner =>
-        Authority is { Error: null, MustLeaveFormer: false, Former: { } previousCa } authority
-        && authority.Replaced.ContainsKey(previousCa)
-        && !authority.Leaving.Contains(previousCa)
-        && Members.Values.All(certificate => certificate.Issuer == previousCa || certificate.Serial.Length == 0)
-            ? previousCa
-            : null;
+    public string? OverlapSigner
+    {
+        get
+        {
+            if (Authority is not { Error: null, MustLeaveFormer: false, Former: { } previousCa })
+            {
+                return null;
+            }
+
+            var isInOverlapPeriod = Authority.Replaced.ContainsKey(previousCa) && !Authority.Leaving.Contains(previousCa);
+            if (!isInOverlapPeriod)
+            {
+                return null;
+            }
+
+            var hasSignedAllMembers = Members.Values.All(certificate => certificate.Issuer == previousCa || certificate.Serial.Length == 0);
+            return hasSignedAllMembers ? previousCa : null;
+        }
+    }
 }
 
 /// <summary>The CA that signs the cluster's certificates.</summary>
@@ -131,20 +143,21 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     [JsonIgnore]
     public DateTimeOffset? ObservedAt { get; init; }
 
-    internal AuthorityLive Without(IReadOnlyCollection<string> keys)
+    internal AuthorityLive Without(IReadOnlyCollection<string> removedKeyIds)
     {
-        var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
-        var remaining = Trusted
-            .Keys.Zip(certificates, (key, pem) => (Key: key, Pem: pem))
-            .Where(entry => !keys.Contains(entry.Key))
+        var certificatePems = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
+        var remainingCas = Trusted
+            .Keys.Zip(certificatePems, (keyId, pem) => (KeyId: keyId, Pem: pem))
+            .Where(ca => !removedKeyIds.Contains(ca.KeyId))
             .ToArray();
+        var isFormerCaRemoved = Former is not null && removedKeyIds.Contains(Former);
         return this with
         {
-            Trusted = new([.. remaining.Select(entry => entry.Key)]),
-            Bundle = string.Concat(remaining.Select(entry => entry.Pem + EndOfCertificate)),
+            Trusted = new([.. remainingCas.Select(ca => ca.KeyId)]),
+            Bundle = string.Concat(remainingCas.Select(ca => ca.Pem + EndOfCertificate)),
             Leaving = TrustSet.Empty,
-            Replaced = Replaced.RemoveRange(keys),
-            Former = Former is { } previousCa && keys.Contains(previousCa) ? null : Former,
+            Replaced = Replaced.RemoveRange(removedKeyIds),
+            Former = isFormerCaRemoved ? null : Former,
         };
     }
 }

@@ -9,27 +9,33 @@ public static class MemberHealth
 {
     public static MemberState GetState(MemberLive member)
     {
-        if (!IsUnresponsiveForLong(member))
+        if (IsUnresponsiveForLong(member))
         {
-            return IsUnresponsive(member) ? MemberState.Starting : MemberState.Responding;
+            return ClassifyLongOutage(member);
         }
 
+        return IsUnresponsive(member) ? MemberState.Starting : MemberState.Responding;
+    }
+
+    private static MemberState ClassifyLongOutage(MemberLive member)
+    {
         if (IsReadyButUnreachable(member))
         {
             return MemberState.Unreachable;
         }
 
+        var hasNoProcess = HasNoProcess(member);
         if (GetNodeNotReadyReason(member) is not null)
         {
-            return HasNoProcess(member) ? MemberState.Unscheduled : MemberState.NodeLost;
+            return hasNoProcess ? MemberState.Unscheduled : MemberState.NodeLost;
         }
 
         if (GetNotRunningReason(member) is not null)
         {
-            return HasNoProcess(member) ? MemberState.CannotStart : MemberState.Stopping;
+            return hasNoProcess ? MemberState.CannotStart : MemberState.Stopping;
         }
 
-        return HasNoProcess(member) ? MemberState.Crashing : MemberState.Hung;
+        return hasNoProcess ? MemberState.Crashing : MemberState.Hung;
     }
 
     /// <summary>Returns true if the member has been down for a long time and certainly has no process, so a restart is safe.</summary>
@@ -37,9 +43,12 @@ public static class MemberHealth
         GetState(member) is MemberState.Unscheduled or MemberState.CannotStart or MemberState.Crashing;
 
     /// <summary>Returns true if the member has been down for a long time because of Kubernetes, and may still have its data.</summary>
-    public static bool IsUnrunnable(MemberLive member) =>
-        GetState(member) is MemberState.Unscheduled or MemberState.NodeLost or MemberState.CannotStart or MemberState.Stopping
-        && !IsWiped(member);
+    public static bool IsUnrunnable(MemberLive member)
+    {
+        var isBlockedByKubernetes =
+            GetState(member) is MemberState.Unscheduled or MemberState.NodeLost or MemberState.CannotStart or MemberState.Stopping;
+        return isBlockedByKubernetes && !IsWiped(member);
+    }
 
     /// <summary>Returns true if the member has been unresponsive for a long time and its pod is not ready either.</summary>
     public static bool IsDown(MemberLive member) =>
@@ -85,11 +94,8 @@ public static class MemberHealth
 
     /// <summary>Returns whether the member is starting, and is still within the time limit for loading its database.</summary>
     public static bool IsLoading(MemberLive member) =>
-        member
-            is {
-                Endpoint: EndpointLive.Unreachable { BeyondGrace: false, CannotStart: false },
-                Pod: { IsStarting: true, WaitingReason: null, NodeNotReadyReason: null }
-            };
+        member.Endpoint is EndpointLive.Unreachable { BeyondGrace: false, CannotStart: false }
+        && member.Pod is { IsStarting: true, WaitingReason: null, NodeNotReadyReason: null };
 
     public static bool IsReadyButUnreachable(MemberLive member) =>
         IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
@@ -136,16 +142,28 @@ public static class MemberHealth
     /// unscheduled, or if its container is waiting or crashing. Returns false for a ready pod. Also returns false for a pod on an
     /// unresponsive node, because the process may still be running there.
     /// </summary>
-    public static bool HasNoProcess(MemberLive member) =>
-        IsUnresponsive(member)
-        && member.Pod switch
+    public static bool HasNoProcess(MemberLive member)
+    {
+        if (!IsUnresponsive(member))
         {
-            null => true,
-            { Terminating: true } or { Ready: true } or { Phase: PodPhase.Unknown } => false,
-            { Node: not null, NodeNotReadyReason: not null } => false,
-            { Phase: PodPhase.Pending } => true,
-            var pod => pod.WaitingReason is not null || pod.NodeNotReadyReason is not null || pod.Problem is not null,
-        };
+            return false;
+        }
+
+        if (member.Pod is not { } pod)
+        {
+            return true;
+        }
+
+        var isOnUnreadyNode = pod.Node is not null && pod.NodeNotReadyReason is not null;
+        var mayStillRun = pod.Terminating || pod.Ready || pod.Phase == PodPhase.Unknown || isOnUnreadyNode;
+        if (mayStillRun)
+        {
+            return false;
+        }
+
+        var hasKnownObstacle = pod.WaitingReason is not null || pod.NodeNotReadyReason is not null || pod.Problem is not null;
+        return pod.Phase == PodPhase.Pending || hasKnownObstacle;
+    }
 
     public static bool HasObjects(MemberLive member) =>
         member.StatefulSet is not null || member.Boot is not null || member.Pod is not null || member.Claim is not null;

@@ -27,7 +27,7 @@ public sealed record MemberLive(int Index)
     /// <summary>The member's PVC. Always null for ephemeral storage.</summary>
     public ClaimLive? Claim { get; init; }
 
-    public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(false);
+    public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(BeyondGrace: false);
 
     /// <summary>Whether the member's StatefulSet is missing and Kubernetes rejected the attempt to recreate it.</summary>
     public bool IsSetRefused { get; init; }

@@ -3,8 +3,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Calculates etcd's quorum, which is a majority of the voters.</summary>
 public static class Quorum
 {
-    public static int GetMajority(int voters) => (voters / 2) + 1;
+    public static int GetMajority(int voterCount) => (voterCount / 2) + 1;
 
     /// <summary>Returns how many more voters can fail before writes stop. The result is negative if quorum is already lost.</summary>
-    public static int GetFaultTolerance(int voters, int healthy) => healthy - GetMajority(voters);
+    public static int GetFaultTolerance(int voterCount, int healthy) => healthy - GetMajority(voterCount);
 }

@@ -24,8 +24,17 @@ internal static class SchedulerMessage
     ];
 
     /// <param name="message">The complete message. The scheduler sorts its reasons as strings, so the decisive one can be last.</param>
-    public static SchedulingCauses Classify(string? message) =>
-        Phrases
-            .Where(entry => message?.Contains(entry.Phrase, StringComparison.OrdinalIgnoreCase) == true)
-            .Aggregate(SchedulingCauses.None, (causes, entry) => causes | entry.Cause);
+    public static SchedulingCauses Classify(string? message)
+    {
+        var causes = SchedulingCauses.None;
+        foreach (var (phrase, cause) in Phrases)
+        {
+            if (message is not null && message.Contains(phrase, StringComparison.OrdinalIgnoreCase))
+            {
+                causes |= cause;
+            }
+        }
+
+        return causes;
+    }
 }

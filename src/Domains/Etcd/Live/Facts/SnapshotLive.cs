@@ -98,43 +98,73 @@ public sealed record SnapshotLive(
     internal static SnapshotLive Read(V1Pod pod)
     {
         var containers = new ToolContainers(pod);
-        var server = containers.Find(ServingContainer);
-        var verifier = containers.Find(VerifyingContainer);
-        var verification = verifier?.State?.Terminated is { ExitCode: 0, Message: { } json } ? ReadVerification(json) : null;
+        var testServer = containers.Find(ServingContainer);
+        var verification = ReadVerification(containers);
         var isDone = verification is not null || containers.HasEndedWithRestore;
         var failedContainer = containers.FindFailed();
-        var causes = EtcdPod.ReadSchedulingCauses(pod);
-        var waitingReason = isDone ? null : EtcdPod.DescribeUnscheduled(pod) ?? containers.FindWaitingReason();
-        var error = failedContainer?.State.Terminated is { } termination
-            ? $"{failedContainer.Name}: {termination.Message?.Trim() ?? termination.Reason}"
-            : pod.Status?.Message;
-        var reportedBytes = containers.Find("check")?.State?.Terminated?.Message;
-        var restoreSeconds = GetRunSeconds(containers.Find(RestoringContainer));
-        var runningContainer = containers.InitContainers.FirstOrDefault(status => status.State?.Running is not null);
+        var schedulingCauses = EtcdPod.ReadSchedulingCauses(pod);
+        var waitingReason = isDone ? null : FindWaitingReason(pod, containers);
         return new(
             pod.Metadata.Uid,
             pod.GetAnnotation(FileAnnotation),
             GetState(pod, isDone, hasFailed: failedContainer is not null),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            error
+            FindErrorMessage(pod, failedContainer)
         )
         {
             Location = pod.GetAnnotation(PathAnnotation),
             Object = verification?.Object,
-            Bytes = long.TryParse(reportedBytes, CultureInfo.InvariantCulture, out var bytes) ? bytes : null,
+            Bytes = ReadFileSize(containers),
             Store = verification?.Store,
-            Served = verification?.TestRestore is { } test ? test with { Seconds = test.Seconds + restoreSeconds } : null,
-            IsNotServed = server?.State?.Terminated is not null || EtcdPod.CannotStart(server),
+            Served = AddRestoreDuration(verification?.TestRestore, containers),
+            IsNotServed = testServer?.State?.Terminated is not null || EtcdPod.CannotStart(testServer),
             RestoredBy = pod.GetAnnotation(ImageAnnotation),
             Commit = pod.GetAnnotation(CommitAnnotation),
             Taken = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
-            Running = runningContainer is { State.Running.StartedAt: { } startedAt } ? new(runningContainer.Name, startedAt) : null,
+            Running = FindRunningTool(containers),
             WaitingReason = waitingReason,
-            SchedulingCauses = causes,
+            SchedulingCauses = schedulingCauses,
             IsProvisioning = waitingReason is not null && !containers.HasStartError,
             IsScratchRequestTooLarge =
-                causes.HasFlag(SchedulingCauses.InsufficientEphemeralStorage) && pod.GetAnnotation(ScratchAnnotation) is not null,
+                schedulingCauses.HasFlag(SchedulingCauses.InsufficientEphemeralStorage) && pod.GetAnnotation(ScratchAnnotation) is not null,
         };
+    }
+
+    private static string? FindWaitingReason(V1Pod pod, ToolContainers containers) =>
+        EtcdPod.DescribeUnscheduled(pod) ?? containers.FindWaitingReason();
+
+    private static string? FindErrorMessage(V1Pod pod, V1ContainerStatus? failedContainer)
+    {
+        if (failedContainer?.State.Terminated is { } termination)
+        {
+            var cause = termination.Message?.Trim() ?? termination.Reason;
+            return $"{failedContainer.Name}: {cause}";
+        }
+
+        return pod.Status?.Message;
+    }
+
+    private static long? ReadFileSize(ToolContainers containers)
+    {
+        var reportedBytes = containers.Find("check")?.State?.Terminated?.Message;
+        return long.TryParse(reportedBytes, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
+    }
+
+    private static TestRestoreResult? AddRestoreDuration(TestRestoreResult? testRestore, ToolContainers containers)
+    {
+        if (testRestore is null)
+        {
+            return null;
+        }
+
+        var restoreSeconds = GetRunSeconds(containers.Find(RestoringContainer));
+        return testRestore with { Seconds = testRestore.Seconds + restoreSeconds };
+    }
+
+    private static RunningTool? FindRunningTool(ToolContainers containers)
+    {
+        var runningContainer = containers.InitContainers.FirstOrDefault(status => status.State?.Running is not null);
+        return runningContainer is { State.Running.StartedAt: { } startedAt } ? new(runningContainer.Name, startedAt) : null;
     }
 
     private static SnapshotState GetState(V1Pod pod, bool isDone, bool hasFailed)
@@ -157,8 +187,13 @@ public sealed record SnapshotLive(
         };
     }
 
-    // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
-    private static SnapshotVerification? ReadVerification(string json) => StoredJson.TryDeserialize<SnapshotVerification>(json);
+    private static SnapshotVerification? ReadVerification(ToolContainers containers)
+    {
+        var termination = containers.Find(VerifyingContainer)?.State?.Terminated;
+
+        // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
+        return termination is { ExitCode: 0, Message: { } json } ? StoredJson.TryDeserialize<SnapshotVerification>(json) : null;
+    }
 
     private static int GetRunSeconds(V1ContainerStatus? container) =>
         container?.State?.Terminated is { StartedAt: { } start, FinishedAt: { } end } ? (int)(end - start).TotalSeconds : 0;

@@ -23,22 +23,22 @@ internal sealed class ToolContainers(V1Pod pod)
         SnapshotLive.VerifyingContainer
     );
 
-    private readonly IList<V1ContainerStatus> _allInit = pod.Status?.InitContainerStatuses ?? [];
-    private readonly IList<V1ContainerStatus> _allMain = pod.Status?.ContainerStatuses ?? [];
+    private readonly IList<V1ContainerStatus> _allInitStatuses = pod.Status?.InitContainerStatuses ?? [];
+    private readonly IList<V1ContainerStatus> _allMainStatuses = pod.Status?.ContainerStatuses ?? [];
 
     /// <summary>The operator's init containers, in the order in which they run.</summary>
-    public IEnumerable<V1ContainerStatus> InitContainers => _allInit.Where(IsOwn);
+    public IEnumerable<V1ContainerStatus> InitContainers => _allInitStatuses.Where(IsOperatorContainer);
 
-    private IEnumerable<V1ContainerStatus> MainContainers => _allMain.Where(IsOwn);
+    private IEnumerable<V1ContainerStatus> MainContainers => _allMainStatuses.Where(IsOperatorContainer);
 
     /// <summary>True if the pod starts no test server and its last command, the restore, has succeeded.</summary>
     public bool HasEndedWithRestore =>
         MainContainers.Any(status => status is { Name: SnapshotLive.RestoringContainer, State.Terminated.ExitCode: 0 });
 
     /// <summary>True if Kubernetes reports an error that prevents any container from starting, including an injected container.</summary>
-    public bool HasStartError => _allInit.Concat(_allMain).Any(EtcdPod.CannotStart);
+    public bool HasStartError => _allInitStatuses.Concat(_allMainStatuses).Any(EtcdPod.CannotStart);
 
-    public V1ContainerStatus? Find(string name) => _allInit.Concat(_allMain).FirstOrDefault(status => status.Name == name);
+    public V1ContainerStatus? Find(string name) => _allInitStatuses.Concat(_allMainStatuses).FirstOrDefault(status => status.Name == name);
 
     /// <summary>
     /// Returns the container whose exit prevents the pod from finishing its work. An injected init container counts, because the later
@@ -51,37 +51,55 @@ internal sealed class ToolContainers(V1Pod pod)
             return server;
         }
 
-        var requiredContainers = _allInit.Where(status => !PodContainers.IsNativeSidecar(pod, status)).Concat(MainContainers);
+        var requiredContainers = _allInitStatuses.Where(status => !PodContainers.IsNativeSidecar(pod, status)).Concat(MainContainers);
         return requiredContainers.FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
     }
 
     public string? FindWaitingReason()
     {
-        var ownStatus = new V1PodStatus
+        var statusWithoutInjectedContainers = new V1PodStatus
         {
             Phase = pod.Status?.Phase,
             InitContainerStatuses = [.. InitContainers],
             ContainerStatuses = [.. MainContainers],
         };
-        var reason = EtcdPod.DescribeNotStarted(new V1Pod { Spec = pod.Spec, Status = ownStatus });
-        if (reason is null || InitContainers.Concat(MainContainers).Any(EtcdPod.CannotStart))
+        var waitingReason = EtcdPod.DescribeNotStarted(new V1Pod { Spec = pod.Spec, Status = statusWithoutInjectedContainers });
+        if (waitingReason is null)
         {
-            return reason;
+            return null;
         }
 
-        if (_allInit.Concat(_allMain).FirstOrDefault(EtcdPod.CannotStart) is { } failedContainer)
+        var hasOperatorContainerError = InitContainers.Concat(MainContainers).Any(EtcdPod.CannotStart);
+        if (hasOperatorContainerError)
+        {
+            return waitingReason;
+        }
+
+        return DescribeBlockingInjectedContainer() ?? waitingReason;
+    }
+
+    private string? DescribeBlockingInjectedContainer()
+    {
+        if (_allInitStatuses.Concat(_allMainStatuses).FirstOrDefault(EtcdPod.CannotStart) is { } failedContainer)
         {
             return $"the injected container {failedContainer.Name} cannot start: {failedContainer.State.Waiting.Reason}";
         }
 
-        return _allInit.FirstOrDefault(DelaysLaterContainers) is { } blockingContainer
-            ? $"the pod is waiting for the injected init container {blockingContainer.Name}"
-            : reason;
+        var blockingContainer = _allInitStatuses.FirstOrDefault(DelaysLaterContainers);
+        return blockingContainer is null ? null : $"the pod is waiting for the injected init container {blockingContainer.Name}";
     }
 
     /// <summary>The kubelet waits for an ordinary init container to exit, and for a native sidecar to pass its startup probe.</summary>
-    private bool DelaysLaterContainers(V1ContainerStatus status) =>
-        status.State?.Running is not null && !(PodContainers.IsNativeSidecar(pod, status) && status.Started == true);
+    private bool DelaysLaterContainers(V1ContainerStatus status)
+    {
+        if (status.State?.Running is null)
+        {
+            return false;
+        }
 
-    private static bool IsOwn(V1ContainerStatus status) => Names.Contains(status.Name);
+        var isStartedSidecar = PodContainers.IsNativeSidecar(pod, status) && status.Started is true;
+        return !isStartedSidecar;
+    }
+
+    private static bool IsOperatorContainer(V1ContainerStatus status) => Names.Contains(status.Name);
 }

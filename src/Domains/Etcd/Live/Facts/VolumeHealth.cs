@@ -30,10 +30,12 @@ public static class VolumeHealth
     /// Returns the problem with a member's PVC, or null if there is none. PVCs and pods have separate watches, so the PVC of a new member
     /// can appear after its pod. A PVC therefore counts as missing only if the member has started before.
     /// </summary>
-    public static VolumeProblem? FindProblem(MemberLive member) =>
-        member is { Claim: not null } or { StatefulSet.ClaimSize: not null, Boot.Sealed: true, Pod.Phase: PodPhase.Running }
-            ? FindProblem(member.Claim)
-            : null;
+    public static VolumeProblem? FindProblem(MemberLive member)
+    {
+        var hasStartedWithClaim = member is { StatefulSet.ClaimSize: not null, Boot.Sealed: true, Pod.Phase: PodPhase.Running };
+        var shouldHaveClaim = member.Claim is not null || hasStartedWithClaim;
+        return shouldHaveClaim ? FindProblem(member.Claim) : null;
+    }
 
     /// <summary>Returns true if the member's data lasts only as long as its current pod.</summary>
     public static bool IsEndangered(MemberLive member) =>

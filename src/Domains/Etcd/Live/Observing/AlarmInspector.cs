@@ -6,26 +6,45 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal sealed class AlarmInspector
 {
-    private readonly SlowQueryCache<MemberHashes> _hashes = new();
-    private readonly SlowQueryCache<string?> _prefixes = new();
+    private readonly SlowQueryCache<MemberHashes> _hashCache = new();
+    private readonly SlowQueryCache<string?> _prefixCache = new();
     private HashedVoter[] _hashedVoters = [];
 
     /// <summary>Adds the data hashes during a <c>CORRUPT</c> alarm, and the use of space during a <c>NOSPACE</c> alarm.</summary>
     public async Task<EtcdLive> InspectAsync(EtcdLive live, MemberQueries queries, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (live.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
+        live = await AddHashesIfCorruptAsync(live, queries, time, cancellationToken);
+        return await AddSpaceUsageIfFullAsync(live, queries, time, cancellationToken);
+    }
+
+    private async Task<EtcdLive> AddHashesIfCorruptAsync(
+        EtcdLive live,
+        MemberQueries queries,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!live.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
         {
-            DiscardOutdatedHashes(live);
-            live = live with { Hashes = await _hashes.GetAsync(() => queries.GetHashesAsync(live, cancellationToken), time) };
-        }
-        else
-        {
-            _hashes.Clear();
+            _hashCache.Clear();
+            return live;
         }
 
+        DiscardOutdatedHashes(live);
+        var hashes = await _hashCache.GetAsync(() => queries.GetHashesAsync(live, cancellationToken), time);
+        return live with { Hashes = hashes };
+    }
+
+    private async Task<EtcdLive> AddSpaceUsageIfFullAsync(
+        EtcdLive live,
+        MemberQueries queries,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
         if (!live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace))
         {
-            _prefixes.Clear();
+            _prefixCache.Clear();
             return live;
         }
 
@@ -34,7 +53,7 @@ internal sealed class AlarmInspector
             return live with { HasHistory = true };
         }
 
-        var prefixes = await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
+        var prefixes = await _prefixCache.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
         return live with { LargestKeyPrefixes = prefixes };
     }
 
@@ -49,7 +68,7 @@ internal sealed class AlarmInspector
         ];
         if (!voters.SequenceEqual(_hashedVoters))
         {
-            _hashes.Clear();
+            _hashCache.Clear();
             _hashedVoters = voters;
         }
     }

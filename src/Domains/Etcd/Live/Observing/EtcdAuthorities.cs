@@ -14,9 +14,9 @@ internal sealed class EtcdAuthorities
 {
     private readonly EtcdNames _names;
     private readonly EtcdTls? _tls;
-    private readonly ExternalSecrets? _external;
+    private readonly ExternalSecrets? _externalSecrets;
     private readonly DateTimeOffset _now;
-    private readonly V1Secret? _ownSecret;
+    private readonly V1Secret? _caSecret;
     private readonly LoadedAuthority? _storedCa;
 
     /// <param name="ownSecret">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
@@ -25,9 +25,9 @@ internal sealed class EtcdAuthorities
     public EtcdAuthorities(EtcdNames names, V1Secret? ownSecret, EtcdTls? tls, ExternalSecrets? external, DateTimeOffset now)
     {
         _names = names;
-        _ownSecret = ownSecret;
+        _caSecret = ownSecret;
         _tls = tls;
-        _external = external;
+        _externalSecrets = external;
         _now = now;
         _storedCa = ownSecret is null ? null : LoadedAuthority.Load(ownSecret, now);
         Signer = external is null ? _storedCa : LoadIssuer(external, now);
@@ -36,37 +36,35 @@ internal sealed class EtcdAuthorities
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
     public LoadedAuthority? Signer { get; }
 
-    private V1Secret? SignerSecret => _external is null ? _ownSecret : _external.Issuer?.Secret;
+    private V1Secret? SignerSecret => _externalSecrets is null ? _caSecret : _externalSecrets.Issuer?.Secret;
 
     public StoredAuthority? Stored =>
-        _storedCa is { Error: null, KeyId: var key, Pem: var pem }
-            ? new(key, pem, _ownSecret!.GetAnnotation(EtcdNames.RotationAnnotation))
+        _storedCa is { Error: null, KeyId: var keyId, Pem: var pem }
+            ? new(keyId, pem, _caSecret!.GetAnnotation(EtcdNames.RotationAnnotation))
             : null;
 
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
     public AuthorityLive? Read(TrustInUse trust)
     {
-        var authority = ReadSigner(trust);
-        if (trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former).Pem is not { } pem)
+        var authority = ReadCurrentAuthority(trust);
+        var (_, previousCaPem) = trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former);
+        if (authority is null || previousCaPem is null)
         {
             return authority;
         }
 
-        using var previousCa = X509Certificate2.CreateFromPem(pem);
-        var isUsableForDay = _now >= previousCa.NotBefore && _now.AddDays(1) <= previousCa.NotAfter;
-        return authority! with { MustLeaveFormer = _tls?.Certificates is not null || !isUsableForDay };
+        using var previousCa = X509Certificate2.CreateFromPem(previousCaPem);
+        var isValidForAnotherDay = _now >= previousCa.NotBefore && _now.AddDays(1) <= previousCa.NotAfter;
+        return authority with { MustLeaveFormer = _tls?.Certificates is not null || !isValidForAnotherDay };
     }
 
-    private AuthorityLive? ReadSigner(TrustInUse trust)
+    private AuthorityLive? ReadCurrentAuthority(TrustInUse trust)
     {
-        if (_external is { Issuer: { } issuer })
+        if (_externalSecrets is not null)
         {
-            return Signer is null ? WithSigningError(trust, issuer.Error) : ReadWithSigner(trust, Signer, _storedCa?.KeyId);
-        }
-
-        if (_external is not null)
-        {
-            return ReadExternal(trust, _external);
+            return _externalSecrets.Issuer is { } issuer
+                ? ReadFromIssuer(trust, issuer.Error)
+                : ReadFromProvidedCertificates(trust, _externalSecrets);
         }
 
         if (_tls is null)
@@ -74,14 +72,17 @@ internal sealed class EtcdAuthorities
             return ReadWhileDisablingTls(trust);
         }
 
-        if (_ownSecret is null)
-        {
-            return ReadWithoutSecret(trust);
-        }
+        return _caSecret is null ? ReadWithoutSecret(trust) : ReadFromCaSecret(trust, _caSecret);
+    }
 
-        var previousKeyId = CertificateSecret.ReadPreviousCa(_ownSecret) is { } previousCa ? GetKeyId(previousCa) : null;
+    private AuthorityLive ReadFromIssuer(TrustInUse trust, string? readError) =>
+        Signer is null ? BuildAuthorityWithoutSigner(trust, readError) : ReadWithSigner(trust, Signer, previousKeyId: _storedCa?.KeyId);
+
+    private AuthorityLive ReadFromCaSecret(TrustInUse trust, V1Secret caSecret)
+    {
+        var previousKeyId = CertificateSecret.ReadPreviousCa(caSecret) is { } previousCa ? GetKeyId(previousCa) : null;
         var authority = ReadWithSigner(trust, _storedCa!, previousKeyId);
-        return authority with { Rotation = _ownSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation };
+        return authority with { Rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation };
     }
 
     private static LoadedAuthority? LoadIssuer(ExternalSecrets external, DateTimeOffset now) =>
@@ -98,7 +99,7 @@ internal sealed class EtcdAuthorities
             return null;
         }
 
-        return WithSigningError(trust, AuthorityLive.NotNamed) with
+        return BuildAuthorityWithoutSigner(trust, AuthorityLive.NotNamed) with
         {
             Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
@@ -112,20 +113,27 @@ internal sealed class EtcdAuthorities
         }
 
         var possibleIssuers = trust.KnownCas.Where(ca => trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId));
-        var isLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, "etcd", _names.Cluster.Name));
-        var authority = WithSigningError(trust, isLost ? $"Secret {_names.Authority} is missing" : null);
-        return isLost ? authority with { Rotation = trust.History?.Rotation } : authority with { IsAbsent = true };
+        var isGeneratedCaLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, "etcd", _names.Cluster.Name));
+        if (isGeneratedCaLost)
+        {
+            return BuildAuthorityWithoutSigner(trust, $"Secret {_names.Authority} is missing") with { Rotation = trust.History?.Rotation };
+        }
+
+        return BuildAuthorityWithoutSigner(trust, error: null) with
+        {
+            IsAbsent = true,
+        };
     }
 
     private AuthorityLive ReadWithSigner(TrustInUse trust, LoadedAuthority signer, string? previousKeyId)
     {
         if (signer.Pem == "")
         {
-            return WithSigningError(trust, signer.Error);
+            return BuildAuthorityWithoutSigner(trust, signer.Error);
         }
 
         var isPostdated = _now < signer.NotBefore && !signer.WasValidWhenStored;
-        return CombineWithPrevious(trust, [(signer.KeyId, signer.Pem)]) with
+        return BuildAuthorityWithPreviousCas(trust, [(signer.KeyId, signer.Pem)]) with
         {
             Error = signer.Error,
             Expires = signer.NotAfter,
@@ -138,81 +146,111 @@ internal sealed class EtcdAuthorities
     /// <summary>
     /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
     /// </summary>
-    private AuthorityLive ReadExternal(TrustInUse trust, ExternalSecrets external)
+    private AuthorityLive ReadFromProvidedCertificates(TrustInUse trust, ExternalSecrets external)
     {
-        var member = ValidateCertificate(external.Member!.Value, isServer: true);
-        var client = ValidateCertificate(external.Client!.Value, isServer: false);
-        if ((member.Error ?? client.Error) is { } error)
+        var (memberCaPem, memberError) = ValidateCertificate(external.Member!.Value, isServer: true);
+        var (clientCaPem, clientError) = ValidateCertificate(external.Client!.Value, isServer: false);
+        var error = memberError ?? clientError;
+        if (error is not null)
         {
-            return WithSigningError(trust, error);
+            return BuildAuthorityWithoutSigner(trust, error);
         }
 
-        using var signer = X509Certificate2.CreateFromPem(member.Authority);
-        var currentCas = TrustBundle.Read(member.Authority).Concat(TrustBundle.Read(client.Authority)).DistinctBy(ca => ca.KeyId);
-        return CombineWithPrevious(trust, [.. currentCas]) with
+        using var memberCa = X509Certificate2.CreateFromPem(memberCaPem);
+        var currentCas = TrustBundle.Read(memberCaPem).Concat(TrustBundle.Read(clientCaPem)).DistinctBy(ca => ca.KeyId);
+        return BuildAuthorityWithPreviousCas(trust, [.. currentCas]) with
         {
-            Expires = signer.NotAfter,
-            Renews = CertificateAuthority.ComputeRenewalTime(signer.NotBefore, signer.NotAfter),
+            Expires = memberCa.NotAfter,
+            Renews = CertificateAuthority.ComputeRenewalTime(memberCa.NotBefore, memberCa.NotAfter),
             Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
     }
 
-    private (string? Authority, string? Error) ValidateCertificate((V1Secret? Secret, string? Error) result, bool isServer) =>
-        result.Secret is { } secret ? ExternalCertificateValidator.Check(secret, isServer, _now) : (null, result.Error);
+    private (string? Authority, string? Error) ValidateCertificate((V1Secret? Secret, string? Error) secretRead, bool isServer) =>
+        secretRead.Secret is { } secret ? ExternalCertificateValidator.Check(secret, isServer, _now) : (null, secretRead.Error);
 
     /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
-    private AuthorityLive WithSigningError(TrustInUse trust, string? error) => CombineWithPrevious(trust, []) with { Error = error };
+    private AuthorityLive BuildAuthorityWithoutSigner(TrustInUse trust, string? error) =>
+        BuildAuthorityWithPreviousCas(trust, []) with
+        {
+            Error = error,
+        };
 
     /// <param name="currentCas">
     /// The current signing CA. For externally provided certificates, the CAs that issued those certificates. Empty if no CA is usable.
     /// </param>
-    private AuthorityLive CombineWithPrevious(TrustInUse trust, IReadOnlyList<(string KeyId, string Pem)> currentCas)
+    private AuthorityLive BuildAuthorityWithPreviousCas(TrustInUse trust, IReadOnlyList<(string KeyId, string Pem)> currentCas)
     {
-        var otherCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
         var hasCurrentCa = currentCas.Count > 0;
-        var previousCas = otherCas.Where(ca => hasCurrentCa ? IsTrusted(trust, ca.KeyId) : !IsRetired(trust, ca.KeyId)).ToArray();
-        var replacedAt = previousCas
-            .Where(ca => hasCurrentCa || trust.History?.Replaced?.ContainsKey(ca.KeyId) == true)
+        var previousCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
+        var stillTrustedCas = previousCas.Where(ca => RemainsTrusted(trust, ca.KeyId, hasCurrentCa)).ToArray();
+        var retiredKeyIds = previousCas.Except(stillTrustedCas).Select(ca => ca.KeyId);
+        var replacedAtByKeyId = stillTrustedCas
+            .Where(ca => hasCurrentCa || HasRecordedReplacement(trust, ca.KeyId))
             .ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
+
+        (string KeyId, string Pem)[] trustedCas = [.. currentCas, .. stillTrustedCas];
+        var currentKeyId = hasCurrentCa ? currentCas[0].KeyId : "";
+        var trustedKeys = new TrustSet([.. trustedCas.Select(ca => ca.KeyId)]);
+        var authority = new AuthorityLive(currentKeyId, trustedKeys, JoinPem(trustedCas)) { Retired = new([.. retiredKeyIds]) };
+        return WithOverlapPeriods(authority, replacedAtByKeyId);
+    }
+
+    private AuthorityLive WithOverlapPeriods(AuthorityLive authority, ImmutableSortedDictionary<string, DateTimeOffset> replacedAtByKeyId)
+    {
         var overlap = _tls?.EffectiveOverlap ?? EtcdTls.DefaultDuration;
-        var expiredKeys = replacedAt.Where(ca => ca.Value + overlap <= _now).Select(ca => ca.Key).ToArray();
-        (string KeyId, string Pem)[] trustedCas = [.. currentCas, .. previousCas];
-        return new(currentCas.Select(ca => ca.KeyId).FirstOrDefault(""), new([.. trustedCas.Select(ca => ca.KeyId)]), JoinPem(trustedCas))
+        var expiredKeyIds = replacedAtByKeyId.Keys.Where(keyId => replacedAtByKeyId[keyId] + overlap <= _now).ToArray();
+        var ongoingOverlapStarts = replacedAtByKeyId.RemoveRange(expiredKeyIds).Values.ToArray();
+        return authority with
         {
-            Replaced = replacedAt,
-            ObservedAt = replacedAt.IsEmpty ? null : _now,
-            Leaving = new([.. expiredKeys]),
-            Retired = new([.. otherCas.Except(previousCas).Select(ca => ca.KeyId)]),
-            OverlapEnds = replacedAt.Count == expiredKeys.Length ? null : replacedAt.RemoveRange(expiredKeys).Values.Min() + overlap,
+            Replaced = replacedAtByKeyId,
+            ObservedAt = replacedAtByKeyId.IsEmpty ? null : _now,
+            Leaving = new([.. expiredKeyIds]),
+            OverlapEnds = ongoingOverlapStarts.Length == 0 ? null : ongoingOverlapStarts.Min() + overlap,
         };
     }
 
-    private static bool IsRetired(TrustInUse trust, string key) =>
-        trust.History?.Retired?.Contains(key) == true && !trust.Issuers.Contains(key);
+    private bool RemainsTrusted(TrustInUse trust, string keyId, bool hasCurrentCa) =>
+        hasCurrentCa ? IsTrusted(trust, keyId) : !IsRetired(trust, keyId);
+
+    private static bool HasRecordedReplacement(TrustInUse trust, string keyId) => trust.History?.Replaced?.ContainsKey(keyId) == true;
+
+    private static bool IsRetired(TrustInUse trust, string keyId) =>
+        trust.History?.Retired is { } retiredKeyIds && retiredKeyIds.Contains(keyId) && !trust.Issuers.Contains(keyId);
 
     /// <summary>
     /// Returns true if a previous CA is still trusted. The trust history annotation normally decides this, but Secrets from the operator's
     /// first release lack the annotation. Without the annotation, a previous CA is trusted if the signing CA's Secret lists the previous
     /// CA. A previous CA is also trusted while certificates that it signed may still be in use.
     /// </summary>
-    private bool IsTrusted(TrustInUse trust, string key) =>
-        trust.History is not null
-            ? !IsRetired(trust, key)
-            : trust.Issuers.Contains(key) || IsListed(SignerSecret, key) || (_external is not null && !trust.AreLoaded);
-
-    private static bool IsListed(V1Secret? secret, string key) =>
-        secret is not null && TrustBundle.Read(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey)).Any(ca => ca.KeyId == key);
-
-    private DateTimeOffset GetReplacementTime(TrustInUse trust, string key)
+    private bool IsTrusted(TrustInUse trust, string keyId)
     {
-        if (trust.History?.Replaced?.TryGetValue(key, out var replacedAt) == true)
+        if (trust.History is not null)
+        {
+            return !IsRetired(trust, keyId);
+        }
+
+        var mayUseOldCertificates = _externalSecrets is not null && !trust.AreLoaded;
+        return trust.Issuers.Contains(keyId) || IsInTrustBundle(SignerSecret, keyId) || mayUseOldCertificates;
+    }
+
+    private static bool IsInTrustBundle(V1Secret? secret, string keyId) =>
+        secret is not null && TrustBundle.Read(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey)).Any(ca => ca.KeyId == keyId);
+
+    private DateTimeOffset GetReplacementTime(TrustInUse trust, string keyId)
+    {
+        if (trust.History?.Replaced is { } replacedAtByKeyId && replacedAtByKeyId.TryGetValue(keyId, out var replacedAt))
         {
             return replacedAt;
         }
 
-        return _external is null && _storedCa is { Error: null } ownCa && IsListed(_ownSecret, key)
-            ? ownCa.NotBefore + CertificateAuthority.ClockSkew
-            : _now;
+        if (_externalSecrets is null && _storedCa is { Error: null } && IsInTrustBundle(_caSecret, keyId))
+        {
+            var storedCaCreatedAt = _storedCa.NotBefore + CertificateAuthority.ClockSkew;
+            return storedCaCreatedAt;
+        }
+
+        return _now;
     }
 
     private static string GetKeyId(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(ca => ca.KeyId).FirstOrDefault("");

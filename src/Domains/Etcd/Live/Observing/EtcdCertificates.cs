@@ -45,47 +45,63 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     )
     {
         var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, external, now);
-        var members = ReadMemberCertificates(authorities.Signer, getPresentedSerial);
-        var clients = ReadCertificate(names.ClientCertificate, authorities.Signer);
-        var operatorCertificate = ReadCertificate(names.OperatorCertificate, authorities.Signer);
-        if (operatorCertificate is not null)
+        var certificates = new CertificatesLive
         {
-            // The operator reads its certificate for each connection, so a new certificate takes effect immediately.
-            operatorCertificate = operatorCertificate with
-            {
-                IsLoaded = true,
-                Rotation = TrustHistory.Read(FindOwnedSecret(names.OperatorCertificate)!)?.Rotation,
-            };
-        }
-
-        var users = ReadUserCertificates(authorities.Signer);
-        CertificateLive[] certificates =
-        [
-            .. members.Values.Concat(users.Values).Append(clients).Append(operatorCertificate).OfType<CertificateLive>(),
-        ];
-        var trust = new TrustInUse(
-            ListKnownCas(trustBundles),
-            [.. certificates.Select(certificate => certificate.Issuer)],
-            certificates.All(certificate => certificate.IsLoaded),
-            TrustSecrets.Select(TrustHistory.Read).FirstOrDefault(history => history is not null)
-        );
+            Members = ReadMemberCertificates(authorities.Signer, getPresentedSerial),
+            Clients = ReadCertificate(names.ClientCertificate, authorities.Signer),
+            Operator = ReadOperatorCertificate(authorities.Signer),
+            Users = ReadUserCertificates(authorities.Signer),
+        };
+        var trust = ReadTrustInUse(trustBundles, certificates);
         var authority = authorities.Read(trust);
-        var validExternal = authority is { Error: null } ? external : null;
-        return new()
+        var validExternalSecrets = authority is { Error: null } ? external : null;
+        return certificates with
         {
             Authority = authority,
-            OfSuccessor = successor is { Tls: { } successorTls }
-                ? new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successor.Value.External, now).Read(trust)
-                : null,
+            OfSuccessor = ReadSuccessorAuthority(successor?.Tls, successor?.External, trust),
             Stored = authorities.Stored,
-            ProvidedForMembers = validExternal?.Member?.Secret is { } member ? ReadCertificate(member) : null,
-            ProvidedForOperator = validExternal?.Client?.Secret is { } client ? ReadCertificate(client) : null,
-            Members = members,
-            Clients = clients,
-            Users = users,
-            Operator = operatorCertificate,
+            ProvidedForMembers = ReadProvidedCertificate(validExternalSecrets?.Member?.Secret),
+            ProvidedForOperator = ReadProvidedCertificate(validExternalSecrets?.Client?.Secret),
         };
     }
+
+    private CertificateLive? ReadOperatorCertificate(LoadedAuthority? signer)
+    {
+        if (FindOwnedSecret(names.OperatorCertificate) is not { } secret)
+        {
+            return null;
+        }
+
+        // The operator reads its certificate for each connection, so a new certificate takes effect immediately.
+        return ReadCertificate(secret, signer) with
+        {
+            IsLoaded = true,
+            Rotation = TrustHistory.Read(secret)?.Rotation,
+        };
+    }
+
+    private TrustInUse ReadTrustInUse(IReadOnlyCollection<string> trustBundles, CertificatesLive certificates)
+    {
+        CertificateLive[] allCertificates = [.. certificates.Members.Values, .. certificates.ClientCertificates];
+        return new(
+            ListKnownCas(trustBundles),
+            Issuers: [.. allCertificates.Select(certificate => certificate.Issuer)],
+            AreLoaded: allCertificates.All(certificate => certificate.IsLoaded),
+            History: TrustSecrets.Select(TrustHistory.Read).FirstOrDefault(history => history is not null)
+        );
+    }
+
+    private AuthorityLive? ReadSuccessorAuthority(EtcdTls? successorTls, ExternalSecrets? successorSecrets, TrustInUse trust)
+    {
+        if (successorTls is null)
+        {
+            return null;
+        }
+
+        return new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successorSecrets, now).Read(trust);
+    }
+
+    private CertificateLive? ReadProvidedCertificate(V1Secret? secret) => secret is null ? null : ReadCertificate(secret);
 
     private IEnumerable<string> SecretNames =>
         secrets.ListByPrefix(names.Cluster.Namespace, $"{names.Cluster.Name}-").Select(secret => secret.Key.Name);
@@ -109,10 +125,18 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     public EtcdIdentity? FindIdentity() =>
         FindOwnedSecret(names.OperatorCertificate) is { } secret ? Identities.GetValue(secret, ReadIdentity) : null;
 
-    private static EtcdIdentity? ReadIdentity(V1Secret secret) =>
-        CertificateSecret.ReadKeyPair(secret) is { } pair && CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) is { } trust
-            ? new(pair, trust)
-            : null;
+    private static EtcdIdentity? ReadIdentity(V1Secret secret)
+    {
+        if (CertificateSecret.ReadKeyPair(secret) is not { } keyPair)
+        {
+            return null;
+        }
+
+        var trustBundle = ReadTrustBundle(secret);
+        return trustBundle is null ? null : new(keyPair, trustBundle);
+    }
+
+    private static string? ReadTrustBundle(V1Secret secret) => CertificateSecret.ReadText(secret, CertificateSecret.TrustKey);
 
     /// <summary>The Secrets that contain a copy of the trust bundle, in the order in which the operator writes them.</summary>
     private IEnumerable<V1Secret> TrustSecrets =>
@@ -127,12 +151,13 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// </summary>
     private (string KeyId, string Pem)[] ListKnownCas(IReadOnlyCollection<string> trustBundles)
     {
-        var bundles =
-            trustBundles.Count > 0
-                ? trustBundles.OrderByDescending(bundle => bundle.Length)
-                : TrustSecrets.Select(secret => CertificateSecret.ReadText(secret, CertificateSecret.TrustKey)).OfType<string>().Take(1);
-        return [.. bundles.SelectMany(bundle => ParsedBundles.GetValue(bundle, TrustBundle.Read)).DistinctBy(ca => ca.KeyId)];
+        var memberBundlesLongestFirst = trustBundles.OrderByDescending(bundle => bundle.Length);
+        var bundles = trustBundles.Count > 0 ? memberBundlesLongestFirst : ListBundlesInSecrets().Take(1);
+        var cas = bundles.SelectMany(bundle => ParsedBundles.GetValue(bundle, TrustBundle.Read));
+        return [.. cas.DistinctBy(ca => ca.KeyId)];
     }
+
+    private IEnumerable<string> ListBundlesInSecrets() => TrustSecrets.Select(ReadTrustBundle).OfType<string>();
 
     /// <param name="signer">The CA that would sign the next certificate, or null if the operator cannot sign certificates.</param>
     private CertificateLive? ReadCertificate(string name, LoadedAuthority? signer, string? presentedSerial = null) =>
@@ -142,18 +167,21 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     {
         if (StoredCertificate.Read(secret) is not { } certificate)
         {
-            return new("", "", "", TrustSet.Empty) { IsDue = true };
+            return new(Serial: "", Issuer: "", Names: "", TrustSet.Empty) { IsDue = true };
         }
 
+        var isLoaded = presentedSerial is null ? HasSyncDelayElapsed(secret) : presentedSerial == certificate.Serial;
         return new(certificate.Serial, certificate.Issuer, certificate.Names, certificate.Trusted)
         {
             Expires = certificate.NotAfter,
             Renews = CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter),
             IsDue = IsRenewalDue(certificate, signer),
             IsAnonymous = certificate is { HasCommonName: false, Names.Length: 0 },
-            IsLoaded = presentedSerial is not null ? presentedSerial == certificate.Serial : now >= GetWriteTime(secret) + SecretSyncDelay,
+            IsLoaded = isLoaded,
         };
     }
+
+    private bool HasSyncDelayElapsed(V1Secret secret) => now >= GetWriteTime(secret) + SecretSyncDelay;
 
     /// <summary>
     /// Returns true if the certificate should be renewed. An expired certificate is always renewed. Otherwise, a renewal is skipped if the
@@ -180,10 +208,16 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// Returns the time at which the operator last wrote a Secret, according to the operator's clock. Secrets from the operator's first
     /// release do not record this time. For those Secrets, the API server's timestamp is used.
     /// </summary>
-    private DateTimeOffset GetWriteTime(V1Secret secret) =>
-        TrustHistory.Read(secret) is { WrittenAt: var writtenAt } && writtenAt <= now
-            ? writtenAt
-            : EtcdObjects.FindDataWriteTime(secret.Metadata) ?? secret.Metadata.CreationTimestamp ?? DateTimeOffset.MinValue;
+    private DateTimeOffset GetWriteTime(V1Secret secret)
+    {
+        if (TrustHistory.Read(secret) is { } history && history.WrittenAt <= now)
+        {
+            return history.WrittenAt;
+        }
+
+        var apiServerTime = EtcdObjects.FindDataWriteTime(secret.Metadata) ?? secret.Metadata.CreationTimestamp;
+        return apiServerTime ?? DateTimeOffset.MinValue;
+    }
 
     /// <summary>
     /// Returns the named Secret, or null if the Secret does not belong to this etcd cluster. For example, a Prometheus cluster could own a

@@ -56,55 +56,55 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     /// <summary>The indexes of all members that have at least one Kubernetes object.</summary>
     public ImmutableSortedSet<int> Indexes =>
         field ??= [
-            .. ListIndexes(_statefulSets, "", "", IsOwned),
-            .. ListIndexes(_pods, "", "-0", IsOwned),
-            .. ListIndexes(_claims, "data-", "-0", IsOwned),
-            .. ListIndexes(_configMaps, "", "-boot", IsOwned),
+            .. ListMemberIndexes(_statefulSets, prefix: "", suffix: "", IsOwned),
+            .. ListMemberIndexes(_pods, prefix: "", suffix: "-0", IsOwned),
+            .. ListMemberIndexes(_claims, prefix: "data-", suffix: "-0", IsOwned),
+            .. ListMemberIndexes(_configMaps, prefix: "", suffix: "-boot", IsOwned),
         ];
 
     /// <summary>
     /// Returns the objects whose names conflict with this cluster's objects and that the operator does not own. The names of removed
     /// members are ignored, because the operator never reuses those names.
     /// </summary>
-    /// <param name="ownIndexes">
+    /// <param name="memberIndexes">
     /// The indexes of the members that are in the etcd member list or have an object that the operator owns.
     /// </param>
-    public ImmutableArray<string> ListForeignObjects(int nextIndex, IReadOnlySet<int> ownIndexes)
+    public ImmutableArray<string> ListForeignObjects(int nextIndex, IReadOnlySet<int> memberIndexes)
     {
-        var conflicts = ImmutableArray.CreateBuilder<string>();
-        AddSharedConflict(_configMaps, "ConfigMap", _names.Record);
-        AddSharedConflict(_services, "Service", _names.PeerService);
-        AddSharedConflict(_services, "Service", _names.ClientService);
-        AddSharedConflict(_budgets, "PodDisruptionBudget", _names.DisruptionBudget);
-        if (_policies is not null)
-        {
-            AddSharedConflict(_policies, "NetworkPolicy", _names.NetworkPolicy);
-        }
+        bool IsCurrentOrFutureMember(int index) => index >= nextIndex || memberIndexes.Contains(index);
 
-        AddMemberConflicts(_statefulSets, "StatefulSet", "", "", _names.GetMemberName);
-        AddMemberConflicts(_configMaps, "ConfigMap", "", "-boot", _names.GetBootName);
-        AddMemberConflicts(_claims, "PersistentVolumeClaim", "data-", "-0", _names.GetClaimName);
-        AddMemberConflicts(_pods, "Pod", "", "-0", _names.GetPodName);
-        return conflicts.ToImmutable();
-
-        void AddSharedConflict<T>(ObjectsByName<T> objects, string kind, string name)
-            where T : class, IKubernetesObject<V1ObjectMeta>
-        {
-            if (objects.TryGetValue(new(cluster.Namespace, name), out var item) && !IsOwned(item))
-            {
-                conflicts.Add($"{kind}/{name}");
-            }
-        }
-
-        void AddMemberConflicts<T>(ObjectsByName<T> objects, string kind, string prefix, string suffix, Func<int, string> name)
-            where T : class, IKubernetesObject<V1ObjectMeta> =>
-            conflicts.AddRange(
-                ListIndexes(objects, prefix, suffix, item => !IsOwned(item))
-                    .Where(index => index >= nextIndex || ownIndexes.Contains(index))
-                    .Order()
-                    .Select(index => $"{kind}/{name(index)}")
-            );
+        string?[] sharedObjects =
+        [
+            FindForeignObject(_configMaps, "ConfigMap", _names.Record),
+            FindForeignObject(_services, "Service", _names.PeerService),
+            FindForeignObject(_services, "Service", _names.ClientService),
+            FindForeignObject(_budgets, "PodDisruptionBudget", _names.DisruptionBudget),
+            FindForeignObject(_policies, "NetworkPolicy", _names.NetworkPolicy),
+        ];
+        var setIndexes = ListForeignIndexes(_statefulSets, prefix: "", suffix: "").Where(IsCurrentOrFutureMember);
+        var bootIndexes = ListForeignIndexes(_configMaps, prefix: "", suffix: "-boot").Where(IsCurrentOrFutureMember);
+        var claimIndexes = ListForeignIndexes(_claims, prefix: "data-", suffix: "-0").Where(IsCurrentOrFutureMember);
+        var podIndexes = ListForeignIndexes(_pods, prefix: "", suffix: "-0").Where(IsCurrentOrFutureMember);
+        return
+        [
+            .. sharedObjects.OfType<string>(),
+            .. setIndexes.Select(index => $"StatefulSet/{_names.GetMemberName(index)}"),
+            .. bootIndexes.Select(index => $"ConfigMap/{_names.GetBootName(index)}"),
+            .. claimIndexes.Select(index => $"PersistentVolumeClaim/{_names.GetClaimName(index)}"),
+            .. podIndexes.Select(index => $"Pod/{_names.GetPodName(index)}"),
+        ];
     }
+
+    private string? FindForeignObject<T>(ObjectsByName<T>? objects, string kind, string name)
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var isForeign = objects is not null && objects.TryGetValue(new(cluster.Namespace, name), out var resource) && !IsOwned(resource);
+        return isForeign ? $"{kind}/{name}" : null;
+    }
+
+    private IOrderedEnumerable<int> ListForeignIndexes<T>(ObjectsByName<T> objects, string prefix, string suffix)
+        where T : class, IKubernetesObject<V1ObjectMeta> =>
+        ListMemberIndexes(objects, prefix, suffix, resource => !IsOwned(resource)).Order();
 
     public string? Namesake
     {
@@ -122,32 +122,32 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     public StatefulSetLive? ReadStatefulSet(int index)
     {
-        if (FindOwned(_statefulSets, _names.GetMemberName(index)) is not { } set)
+        if (FindOwned(_statefulSets, _names.GetMemberName(index)) is not { } statefulSet)
         {
             return null;
         }
 
         var claimOwners = FindOwned(_claims, _names.GetClaimName(index))?.OwnerReferences() ?? [];
-        var ownsClaim = claimOwners.Any(reference => reference.Uid == set.Uid());
+        var ownsClaim = claimOwners.Any(reference => reference.Uid == statefulSet.Uid());
         return new(
-            set.Metadata.Uid,
-            GetSpecHash(set),
-            VoterRole: HasVoterRole(set.Spec.Template.Metadata),
-            Terminating: set.Metadata.DeletionTimestamp is not null
+            statefulSet.Metadata.Uid,
+            GetSpecHash(statefulSet),
+            VoterRole: HasVoterRole(statefulSet.Spec.Template.Metadata),
+            Terminating: statefulSet.Metadata.DeletionTimestamp is not null
         )
         {
-            DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-            Image = EtcdPod.GetImage(set.Spec.Template.Spec),
-            IsScaledToZero = set.Spec.Replicas == 0,
+            DesiredHash = statefulSet.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            Image = EtcdPod.GetImage(statefulSet.Spec.Template.Spec),
+            IsScaledToZero = statefulSet.Spec.Replicas == 0,
             // The controller removes the PVC's owner reference only some time after the policy has changed.
-            DeletesClaim = set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete" || ownsClaim,
-            ClaimSize = ClaimRequest.GetSize(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
-            StorageClass = set.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
-            HasPeerCertificates = EtcdPod.HasPeerCertificates(set.Spec.Template.Spec),
-            Clients = EtcdPod.GetClientTlsMode(set.Spec.Template.Spec),
-            Trusted = TrustSet.Parse(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
-            TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
-            Trust = GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
+            DeletesClaim = statefulSet.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete" || ownsClaim,
+            ClaimSize = ClaimRequest.GetSize(statefulSet.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+            StorageClass = statefulSet.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
+            HasPeerCertificates = EtcdPod.HasPeerCertificates(statefulSet.Spec.Template.Spec),
+            Clients = EtcdPod.GetClientTlsMode(statefulSet.Spec.Template.Spec),
+            Trusted = TrustSet.Parse(GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
+            TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
+            Trust = GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
         };
     }
 
@@ -155,16 +155,16 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     public IReadOnlyCollection<string> TrustBundles =>
         [
             .. Indexes
-                .SelectMany(index =>
-                    new[]
-                    {
-                        FindOwned(_statefulSets, _names.GetMemberName(index))?.Spec.Template.Metadata,
-                        FindOwned(_pods, _names.GetPodName(index))?.Metadata,
-                    }
-                )
+                .SelectMany(GetTemplateAndPodMetadata)
                 .Select(metadata => GetAnnotation(metadata, EtcdNames.TrustAnnotation))
                 .OfType<string>()
                 .Distinct(),
+        ];
+
+    private V1ObjectMeta?[] GetTemplateAndPodMetadata(int index) =>
+        [
+            FindOwned(_statefulSets, _names.GetMemberName(index))?.Spec.Template.Metadata,
+            FindOwned(_pods, _names.GetPodName(index))?.Metadata,
         ];
 
     internal static string? GetAnnotation(V1ObjectMeta? metadata, string name) =>
@@ -177,20 +177,32 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     public ClaimLive? SnapshotClaim => ReadClaim(_names.SnapshotClaim);
 
-    private ClaimLive? ReadClaim(string name) =>
-        FindOwned(_claims, name) is { } claim
-            ? new(claim.Metadata.Uid, Terminating: claim.Metadata.DeletionTimestamp is not null)
-            {
-                IsLost = claim.Status?.Phase == "Lost",
-                Size = ClaimRequest.GetSize(claim),
-                Capacity = ClaimRequest.GetCapacity(claim),
-                StorageClass = claim.Spec?.StorageClassName,
-                ExpansionError =
-                    ClaimRequest.FindExpansionError(claim) is { } error && ClaimRequest.GetSize(claim) is { } size
-                        ? new(error, size)
-                        : null,
-            }
-            : null;
+    private ClaimLive? ReadClaim(string name)
+    {
+        if (FindOwned(_claims, name) is not { } claim)
+        {
+            return null;
+        }
+
+        return new(claim.Metadata.Uid, Terminating: claim.Metadata.DeletionTimestamp is not null)
+        {
+            IsLost = claim.Status?.Phase == "Lost",
+            Size = ClaimRequest.GetSize(claim),
+            Capacity = ClaimRequest.GetCapacity(claim),
+            StorageClass = claim.Spec?.StorageClassName,
+            ExpansionError = ReadExpansionError(claim),
+        };
+    }
+
+    private static ExpansionError? ReadExpansionError(V1PersistentVolumeClaim claim)
+    {
+        if (ClaimRequest.FindExpansionError(claim) is { } reason && ClaimRequest.GetSize(claim) is { } requestedSize)
+        {
+            return new(reason, requestedSize);
+        }
+
+        return null;
+    }
 
     public string? RequestedSnapshot => SnapshotRequest.ReadFileName(FindOwned(_configMaps, _names.SnapshotRequest));
 
@@ -204,9 +216,9 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         FindOwned(_pods, _names.GetPodName(index)) is { } pod ? EtcdPod.Read(pod, FindSealTime(index)) : null;
 
     /// <summary>
-    /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <c>BootLive.Sealed</c>). The time comes
-    /// from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed. Without this
-    /// time, the operator cannot determine whether a container started before the ConfigMap was sealed.
+    /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <see cref="BootLive.Sealed"/>). The
+    /// time comes from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed.
+    /// Without this time, the operator cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
     private DateTime? FindSealTime(int index) =>
         FindOwned(_configMaps, _names.GetBootName(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed
@@ -217,35 +229,49 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     /// Returns the time at which the operator last wrote the data of a ConfigMap or Secret, according to the managed fields. A patch counts
     /// if it reverted the data, but not if it only added annotations.
     /// </summary>
-    internal static DateTime? FindDataWriteTime(V1ObjectMeta metadata) =>
-        metadata
-            .ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager)
-            .Where(entry => entry.Operation != "Update" || $"{entry.FieldsV1}".Contains("\"f:data\"", StringComparison.Ordinal))
-            .Max(entry => entry.Time);
+    internal static DateTime? FindDataWriteTime(V1ObjectMeta metadata)
+    {
+        var operatorWrites = metadata.ManagedFields?.Where(write => write.Manager == ObjectLabels.FieldManager);
+        return operatorWrites?.Where(IsDataWrite).Max(write => write.Time);
+    }
+
+    private static bool IsDataWrite(V1ManagedFieldsEntry write)
+    {
+        const string DataFieldKey = "\"f:data\"";
+        var isPatch = write.Operation == "Update";
+        return !isPatch || $"{write.FieldsV1}".Contains(DataFieldKey, StringComparison.Ordinal);
+    }
 
     internal static bool HasVoterRole(V1ObjectMeta? metadata) =>
         metadata?.Labels is { } labels && labels.TryGetValue(ObjectLabels.Role, out var role) && role == EtcdNames.VoterRole;
 
-    private bool IsOwned(IKubernetesObject<V1ObjectMeta> item) =>
-        Ownership.IsOwned(item.Metadata, _ownerLabel) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
+    private bool IsOwned(IKubernetesObject<V1ObjectMeta> resource) =>
+        Ownership.IsOwned(resource.Metadata, _ownerLabel) && (resource.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
 
     private T? FindOwned<T>(ObjectsByName<T> objects, string name)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        objects.TryGetValue(new(cluster.Namespace, name), out var item) && IsOwned(item) ? item : null;
+        objects.TryGetValue(new(cluster.Namespace, name), out var resource) && IsOwned(resource) ? resource : null;
 
-    private IEnumerable<int> ListIndexes<T>(ObjectsByName<T> objects, string prefix, string suffix, Predicate<T> predicate)
+    private IEnumerable<int> ListMemberIndexes<T>(ObjectsByName<T> objects, string prefix, string suffix, Predicate<T> predicate)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var namePrefix = $"{prefix}{cluster.Name}-";
-        foreach (var (key, item) in objects.ListByPrefix(cluster.Namespace, namePrefix))
+        foreach (var (key, resource) in objects.ListByPrefix(cluster.Namespace, namePrefix))
         {
             var matchesPattern = key.Name.EndsWith(suffix, StringComparison.Ordinal) && key.Name.Length > namePrefix.Length + suffix.Length;
-            if (matchesPattern && _names.ParseMemberIndex(key.Name[prefix.Length..^suffix.Length]) is { } index && predicate(item))
+            if (!matchesPattern)
+            {
+                continue;
+            }
+
+            var memberName = key.Name[prefix.Length..^suffix.Length];
+            if (_names.ParseMemberIndex(memberName) is { } index && predicate(resource))
             {
                 yield return index;
             }
         }
     }
 
-    internal static string? GetSpecHash(IKubernetesObject<V1ObjectMeta>? item) => item?.GetAnnotation(ObjectLabels.SpecHashAnnotation);
+    internal static string? GetSpecHash(IKubernetesObject<V1ObjectMeta>? resource) =>
+        resource?.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 }

@@ -1,33 +1,62 @@
+using k8s.Models;
+
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 public sealed partial class EtcdObserver
 {
     private async Task<EtcdLive> QueryAuthAlarmsAndPeersAsync(
         EtcdLive live,
-        EtcdRecord? record,
         MemberQueries queries,
         EtcdHistory history,
         CancellationToken cancellationToken
     )
     {
-        var mayUseAuth = record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null };
-        if (mayUseAuth)
-        {
-            var previousAuth = history.AuthClusterId == record?.ClusterId ? history.Auth : null;
-            history.Auth = await queries.GetAuthAsync(live, previousAuth, cancellationToken);
-            history.AuthClusterId = record?.ClusterId;
-            live = live with { Auth = await VerifyPasswordsAsync(live, queries, history, cancellationToken) };
-        }
-
+        live = await AddAuthStateAsync(live, queries, history, cancellationToken);
         live = await history.Alarms.InspectAsync(live, queries, time, cancellationToken);
-        if (history.MeasurePendingAddition(live, time) is not { } pendingFor || pendingFor < options.Settle)
+        return await AddMissingConnectionsAsync(live, queries, history, cancellationToken);
+    }
+
+    private async Task<EtcdLive> AddAuthStateAsync(
+        EtcdLive live,
+        MemberQueries queries,
+        EtcdHistory history,
+        CancellationToken cancellationToken
+    )
+    {
+        var record = live.Record;
+        var mayUseAuth = record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null };
+        if (!mayUseAuth)
         {
             return live;
         }
 
-        var pairs = await queries.FindMissingConnectionsAsync(live, cancellationToken);
-        bool IsRestartDue() => pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1);
-        return live with { MissingConnections = pairs.IsEmpty ? null : new(pairs, IsRestartDue()) };
+        var previousAuth = history.AuthClusterId == record?.ClusterId ? history.Auth : null;
+        history.Auth = await queries.GetAuthAsync(live, previousAuth, cancellationToken);
+        history.AuthClusterId = record?.ClusterId;
+        return live with { Auth = await VerifyPasswordsAsync(live, queries, history, cancellationToken) };
+    }
+
+    private async Task<EtcdLive> AddMissingConnectionsAsync(
+        EtcdLive live,
+        MemberQueries queries,
+        EtcdHistory history,
+        CancellationToken cancellationToken
+    )
+    {
+        var additionPendingFor = history.MeasurePendingAddition(live, time);
+        if (additionPendingFor is null || additionPendingFor < options.Settle)
+        {
+            return live;
+        }
+
+        var missingConnections = await queries.FindMissingConnectionsAsync(live, cancellationToken);
+        if (missingConnections.IsEmpty)
+        {
+            return live with { MissingConnections = null };
+        }
+
+        var restartDelay = options.Reconnect.GetDelay(live.Record!.Reconnects + 1);
+        return live with { MissingConnections = new(missingConnections, RestartIsDue: additionPendingFor >= restartDelay) };
     }
 
     /// <summary>
@@ -40,22 +69,18 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        if (history.Auth is not { } state)
+        if (history.Auth is not { } liveAuth)
         {
             return null;
         }
 
+        Task<(V1Secret? Secret, string? Error)> ReadSecretAsync(string secretName, V1Secret? previousSecret) =>
+            secrets.ReadAsync(live.Cluster.Namespace, secretName, cancellationToken, previousSecret);
+
+        var acceptedAuth = live.Record?.Accepted?.Spec.Auth;
         return await queries.CallUsersAsync(
             live,
-            users =>
-                history.Passwords.VerifyAsync(
-                    state,
-                    live.Record?.Accepted?.Spec.Auth,
-                    users,
-                    (name, previous) => secrets.ReadAsync(live.Cluster.Namespace, name, cancellationToken, previous),
-                    time.GetUtcNow(),
-                    cancellationToken
-                )
+            users => history.Passwords.VerifyAsync(liveAuth, acceptedAuth, users, ReadSecretAsync, time.GetUtcNow(), cancellationToken)
         );
     }
 }

@@ -12,20 +12,36 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        var readings = live.Members.Select(async member =>
-        {
-            var withRefusal = await WithPodRefusalAsync(live.Cluster, member, observation.History, cancellationToken);
-            var response = observation.Responses.GetValueOrDefault(member.Index);
-            var node = await ReadNodeIfUnresponsiveAsync(member.Pod, responds: response is not null, cancellationToken);
-            return (Member: withRefusal, Response: response, Node: node);
-        });
+        var readings = await Task.WhenAll(
+            live.Members.Select(member => ReadMemberAsync(live.Cluster, member, observation, cancellationToken))
+        );
 
         // The history is not thread-safe, so only the requests run in parallel.
-        var members =
-            from reading in await Task.WhenAll(readings)
-            let memberLimits = live.Record?.Defragmenting == reading.Member.Index ? limits.ExtendForDefragmentation() : limits
-            select EvaluateMember(reading.Member, reading.Response, reading.Node, observation.History, memberLimits);
-        return live with { Members = [.. members] };
+        var evaluatedMembers = new List<MemberLive>();
+        foreach (var (member, response, node) in readings)
+        {
+            var isDefragmenting = live.Record?.Defragmenting == member.Index;
+            var memberLimits = isDefragmenting ? limits.ExtendForDefragmentation() : limits;
+            evaluatedMembers.Add(EvaluateMember(member, response, node, observation.History, memberLimits));
+        }
+
+        return live with
+        {
+            Members = [.. evaluatedMembers],
+        };
+    }
+
+    private async Task<MemberReading> ReadMemberAsync(
+        ClusterKey cluster,
+        MemberLive member,
+        Observation observation,
+        CancellationToken cancellationToken
+    )
+    {
+        var memberWithRefusal = await WithPodRefusalAsync(cluster, member, observation.History, cancellationToken);
+        var response = observation.Responses.GetValueOrDefault(member.Index);
+        var node = await ReadNodeIfUnresponsiveAsync(member.Pod, responds: response is not null, cancellationToken);
+        return new(memberWithRefusal, response, node);
     }
 
     private async Task<MemberLive> WithPodRefusalAsync(
@@ -36,13 +52,13 @@ public sealed partial class EtcdObserver
     )
     {
         var isPodMissing = history.Pods.IsPodMissing(member, options.Settle, time);
-        if (!isPodMissing || member.StatefulSet is not { } set)
+        if (!isPodMissing || member.StatefulSet is null)
         {
             return member;
         }
 
-        var refusal = await refusals.ReadAsync(cluster.Namespace, set.Uid, cancellationToken);
-        return member with { StatefulSet = set with { PodRefusal = refusal } };
+        var refusal = await refusals.ReadAsync(cluster.Namespace, member.StatefulSet.Uid, cancellationToken);
+        return member with { StatefulSet = member.StatefulSet with { PodRefusal = refusal } };
     }
 
     /// <summary>
@@ -54,25 +70,29 @@ public sealed partial class EtcdObserver
 
     private MemberLive EvaluateMember(MemberLive member, EndpointLive? response, NodeState? node, EtcdHistory history, WaitLimits limits)
     {
-        var startedSealed = history.Pods.TrackStartedSealed(member.Index, member.Boot, member.Pod);
-        var isUnscheduledForLong = member.Pod is not null && history.Pods.IsUnscheduledForLong(member.Index, member.Pod, time);
-        var pod = member.Pod is { } livePod
-            ? livePod with
-            {
-                DataLost = livePod.DataLost && startedSealed,
-                IsStarting = history.Pods.TrackStarting(member.Index, livePod, responds: response is not null),
-                IsUnscheduledForLong = isUnscheduledForLong,
-                IsAwaitingNode = livePod.IsAwaitingNode && !isUnscheduledForLong,
-                StuckOn = history.Pods.IsStuck(member.Index, livePod, time) ? livePod.Node : null,
-                NodeNotReadyReason = livePod.NodeNotReadyReason ?? node?.NotReadyReason,
-                Outage = node?.Outage,
-            }
-            : null;
-        history.RecordTemplate(member.Index, member.StatefulSet);
-        return member with
+        var hasStartedSealed = history.Pods.TrackStartedSealed(member.Index, member.Boot, member.Pod);
+        var pod = member.Pod;
+        if (pod is not null)
         {
-            Pod = pod,
-            Endpoint = history.ApplyGracePeriod(member.Index, response, EtcdRun.FromPod(pod, node?.Since), limits, time),
-        };
+            var isUnscheduledForLong = history.Pods.IsUnscheduledForLong(member.Index, pod, time);
+            var isStarting = history.Pods.TrackStarting(member.Index, pod, responds: response is not null);
+            var isStuckTerminating = history.Pods.IsStuck(member.Index, pod, time);
+            pod = pod with
+            {
+                DataLost = pod.DataLost && hasStartedSealed,
+                IsStarting = isStarting,
+                IsUnscheduledForLong = isUnscheduledForLong,
+                IsAwaitingNode = pod.IsAwaitingNode && !isUnscheduledForLong,
+                StuckOn = isStuckTerminating ? pod.Node : null,
+                NodeNotReadyReason = pod.NodeNotReadyReason ?? node?.NotReadyReason,
+                Outage = node?.Outage,
+            };
+        }
+
+        history.RecordTemplate(member.Index, member.StatefulSet);
+        var endpoint = history.ApplyGracePeriod(member.Index, response, EtcdRun.FromPod(pod, node?.Since), limits, time);
+        return member with { Pod = pod, Endpoint = endpoint };
     }
+
+    private sealed record MemberReading(MemberLive Member, EndpointLive? Response, NodeState? Node);
 }

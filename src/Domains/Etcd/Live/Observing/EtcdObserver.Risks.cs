@@ -10,43 +10,60 @@ public sealed partial class EtcdObserver
 
     private NodeZones Zones => field ??= new(nodes, time);
 
-    private async Task<EtcdLive> WithZonesAndRescueErrorAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
+    private async Task<EtcdLive> AddZonesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
-        var members = live.Members;
-        var canTolerateFailure = members.Length >= 3;
+        const int MinMembersToTolerateFailure = 3;
+        if (live.Members.Length < MinMembersToTolerateFailure)
+        {
+            return live;
+        }
+
+        var membersWithZones = new List<MemberLive>();
         foreach (var member in live.Members)
         {
-            if (canTolerateFailure && member.Pod is { Node: { } node } pod && await Zones.FindAsync(node, cancellationToken) is { } zone)
-            {
-                members = members.Replace(member, member with { Pod = pod with { Zone = zone } });
-            }
+            membersWithZones.Add(await AddZoneAsync(member, cancellationToken));
         }
 
         return live with
         {
-            Members = members,
-            RescueSnapshotError = FindRescueSnapshotError(live, history),
+            Members = [.. membersWithZones],
         };
+    }
+
+    private async Task<MemberLive> AddZoneAsync(MemberLive member, CancellationToken cancellationToken)
+    {
+        if (member.Pod?.Node is not { } nodeName)
+        {
+            return member;
+        }
+
+        var zoneName = await Zones.FindAsync(nodeName, cancellationToken);
+        return zoneName is null ? member : member with { Pod = member.Pod with { Zone = zoneName } };
     }
 
     private string? FindRescueSnapshotError(EtcdLive live, EtcdHistory history)
     {
-        if (live.Record?.Rescue is not { HasSnapshotEnded: false, Snapshot: var file })
+        if (live.Record?.Rescue is not { HasSnapshotEnded: false, Snapshot: var rescueFileName })
         {
             return null;
         }
 
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
-        var isAwaitedFile = live.Snapshot?.File == file || live.Snapshot?.File == live.RequestedSnapshot;
+        var isAwaitedFile = live.Snapshot?.File == rescueFileName || live.Snapshot?.File == live.RequestedSnapshot;
         if (live.Snapshot is not { State: SnapshotState.InProgress } || !isAwaitedFile)
         {
-            return history.Refusals.FindSnapshotError(file);
+            return history.Refusals.FindSnapshotError(rescueFileName);
         }
 
         var podName = new EtcdNames(live.Cluster).SnapshotPod;
-        var bytes = live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes) ?? 0;
-        var limit = RescueSnapshotTime + (RescueSnapshotTimePerGibibyte * (bytes / (double)(1 << 30)));
-        var age = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, podName)?.Metadata.CreationTimestamp;
-        return age > limit ? $"pod {podName} did not finish in time" : null;
+        var podAge = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, podName)?.Metadata.CreationTimestamp;
+        return podAge > ComputeRescueTimeLimit(live) ? $"pod {podName} did not finish in time" : null;
+    }
+
+    private static TimeSpan ComputeRescueTimeLimit(EtcdLive live)
+    {
+        const double BytesPerGibibyte = 1 << 30;
+        var databaseBytes = live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes) ?? 0;
+        return RescueSnapshotTime + (RescueSnapshotTimePerGibibyte * (databaseBytes / BytesPerGibibyte));
     }
 }

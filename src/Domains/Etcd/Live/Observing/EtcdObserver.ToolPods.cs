@@ -18,10 +18,13 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        var nodeName = pod is { State: SnapshotState.InProgress, Terminating: false } ? objects.FindNode(name) : null;
-        if (nodeName is not null && await nodes.ReadAsync(nodeName, cancellationToken) is { Uid: not null, NotReadyReason: { } reason })
+        if (pod is { State: SnapshotState.InProgress, Terminating: false } && objects.FindNode(name) is { } nodeName)
         {
-            pod = pod! with { WaitingReason = reason, IsProvisioning = false };
+            var node = await nodes.ReadAsync(nodeName, cancellationToken);
+            if (node is { Uid: not null, NotReadyReason: { } notReadyReason })
+            {
+                pod = pod with { WaitingReason = notReadyReason, IsProvisioning = false };
+            }
         }
 
         return history.Pods.MarkIfStuck(name, pod, limits, time);

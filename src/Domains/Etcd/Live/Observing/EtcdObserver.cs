@@ -61,13 +61,10 @@ public sealed partial class EtcdObserver(
         var queries = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
         var pods = objects.Indexes.ToDictionary(index => index, objects.ReadPod);
-        var certificates = view.Secrets is { } secretCache
+        var certificateReader = view.Secrets is { } secretCache
             ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
             : null;
-        foreach (var (index, pod) in pods)
-        {
-            endpoints.SetIdentity(names.GetClientUrl(index), pod is { ServesTls: true } ? certificates?.FindIdentity() : null);
-        }
+        SetClientIdentities(endpoints, names, pods, certificateReader);
 
         var runningIndexes = objects.Indexes.Where(index => pods[index] is { Phase: PodPhase.Running });
         var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
@@ -75,15 +72,16 @@ public sealed partial class EtcdObserver(
         var live = await ReadRecordAndMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
         var runningUrls = runningIndexes.Select(index => names.GetClientUrl(index));
         CloseStaleConnections(endpoints, history, runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
-        var managesSecrets = certificates is not null;
-        var successorSecrets = await RefreshExternalSecretsAsync(live, history, managesSecrets, cancellationToken);
+        var managesSecrets = certificateReader is not null;
+        await RefreshExternalSecretsAsync(live, history, managesSecrets, cancellationToken);
+        var successorSecrets = managesSecrets ? await ReadSuccessorSecretsAsync(live, cancellationToken) : null;
 
         live = ReadObjects(live, observation, pods);
         var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, live.Record));
-        live = TrackRecord(live, objects.Record, history);
+        live = TrackRecordDeletionAndWriters(live, objects.Record, history);
         live = live with
         {
-            Certificates = certificates?.Read(
+            Certificates = certificateReader?.Read(
                 objects.TrustBundles,
                 live.Record?.Accepted?.Spec.Tls,
                 history.ExternalSecrets,
@@ -93,17 +91,45 @@ public sealed partial class EtcdObserver(
         };
         live = await ObserveSnapshotsAsync(live, observation, cancellationToken);
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
-        live = await WithZonesAndRescueErrorAsync(TrackDueWork(live, history), history, cancellationToken);
-
-        foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsLoaded) ?? [])
-        {
-            // A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.
-            endpoints.Close(names.GetClientUrl(index));
-        }
+        live = TrackDueWork(live, history);
+        live = await AddZonesAsync(live, cancellationToken);
+        live = live with { RescueSnapshotError = FindRescueSnapshotError(live, history) };
+        CloseConnectionsAwaitingNewCertificate(endpoints, names, live.Certificates);
 
         var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
         live = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
-        return await QueryAuthAlarmsAndPeersAsync(live, live.Record, queries, history, cancellationToken);
+        return await QueryAuthAlarmsAndPeersAsync(live, queries, history, cancellationToken);
+    }
+
+    private static void SetClientIdentities(
+        EtcdEndpoints endpoints,
+        EtcdNames names,
+        Dictionary<int, PodLive?> pods,
+        EtcdCertificates? certificates
+    )
+    {
+        foreach (var (index, pod) in pods)
+        {
+            var identity = pod is { ServesTls: true } ? certificates?.FindIdentity() : null;
+            endpoints.SetIdentity(names.GetClientUrl(index), identity);
+        }
+    }
+
+    /// <summary>A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.</summary>
+    private static void CloseConnectionsAwaitingNewCertificate(EtcdEndpoints endpoints, EtcdNames names, CertificatesLive? certificates)
+    {
+        if (certificates is null)
+        {
+            return;
+        }
+
+        foreach (var (index, certificate) in certificates.Members)
+        {
+            if (!certificate.IsLoaded)
+            {
+                endpoints.Close(names.GetClientUrl(index));
+            }
+        }
     }
 
     private async Task<EtcdLive> ReadRecordAndMembershipAsync(
@@ -119,8 +145,14 @@ public sealed partial class EtcdObserver(
         var (record, recordError) = objects.Record is { } configMap ? history.ReadRecord(configMap) : (null, null);
         var endpoints = allEndpoints.ForCluster(names.Cluster);
         var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, names.Cluster.Namespace);
-        var isNew = objects.Indexes.IsEmpty && mayStartImport;
-        var (import, foreignLists) = await foreignQueries.QueryAsync(record, requestedImport, isNew, membership, cancellationToken);
+        var canStartImport = objects.Indexes.IsEmpty && mayStartImport;
+        var (import, foreignLists) = await foreignQueries.QueryAsync(
+            record,
+            requestedImport,
+            canStartImport,
+            membership,
+            cancellationToken
+        );
         import = import is null ? null : history.ApplyGracePeriod(import, grace, time);
         membership = ForeignMemberQueries.FindAgreedMembership(membership, foreignLists);
         var needsLocalList = membership is null && record is { Encrypted: not null };
@@ -142,19 +174,7 @@ public sealed partial class EtcdObserver(
     {
         var objects = observation.Objects;
         var history = observation.History;
-        var members =
-            from index in objects.Indexes
-            let set = objects.ReadStatefulSet(index)
-            let claim = objects.ReadClaim(index)
-            select new MemberLive(index)
-            {
-                StatefulSet = set,
-                Boot = objects.ReadBoot(index),
-                Pod = pods[index],
-                Claim = history.Refusals.WithExpansionError(claim),
-                IsSetRefused = history.Refusals.IsSetRefused(index, set),
-                DefragmentationError = history.Refusals.FindDefragmentationError(index, claim),
-            };
+        var members = objects.Indexes.Select(index => ReadMemberObjects(index, pods[index], objects, history.Refusals));
         live = MemberListComparison.WithAuthoritativeList(live with { Members = [.. members] }, live.Membership);
         var indexes = live.Members.Select(member => member.Index).ToHashSet();
         history.ForgetAllBut(indexes);
@@ -168,7 +188,22 @@ public sealed partial class EtcdObserver(
         };
     }
 
-    private EtcdLive TrackRecord(EtcdLive live, V1ConfigMap? configMap, EtcdHistory history)
+    private static MemberLive ReadMemberObjects(int index, PodLive? pod, EtcdObjects objects, RefusalCache recentRefusals)
+    {
+        var statefulSet = objects.ReadStatefulSet(index);
+        var claim = objects.ReadClaim(index);
+        return new(index)
+        {
+            StatefulSet = statefulSet,
+            Boot = objects.ReadBoot(index),
+            Pod = pod,
+            Claim = recentRefusals.WithExpansionError(claim),
+            IsSetRefused = recentRefusals.IsSetRefused(index, statefulSet),
+            DefragmentationError = recentRefusals.FindDefragmentationError(index, claim),
+        };
+    }
+
+    private EtcdLive TrackRecordDeletionAndWriters(EtcdLive live, V1ConfigMap? configMap, EtcdHistory history)
     {
         var version = configMap?.Metadata.ResourceVersion;
         var writer = configMap?.GetAnnotation(EtcdRecordStore.WriterAnnotation);
@@ -192,7 +227,7 @@ public sealed partial class EtcdObserver(
         );
         var restoreLimits = new WaitLimits(grace, EstimateRestoreBytes(live.Record));
         var restorePod = await ObserveToolPodAsync(names.RestorePod, objects.Restore, objects, history, restoreLimits, cancellationToken);
-        var restoredAt = objects.Restore is { State: SnapshotState.Verified } verified ? verified.Taken : null;
+        var restoredAt = objects.Restore is { State: SnapshotState.Verified } verifiedRestore ? verifiedRestore.Taken : null;
         return live with
         {
             Snapshot = snapshotPod,
@@ -213,7 +248,12 @@ public sealed partial class EtcdObserver(
             return requestedFile;
         }
 
-        var dueFile = BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history));
+        var dueFile = BackupSchedule.FindDueSnapshot(
+            record,
+            objects.Snapshot?.File,
+            time.GetUtcNow(),
+            IsSnapshotClaimDeleted(objects, history)
+        );
         return dueFile ?? requestedFile;
     }
 
@@ -225,24 +265,36 @@ public sealed partial class EtcdObserver(
             RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot),
         };
 
-    /// <returns>The TLS settings and Secrets of the restored cluster that will replace this cluster, if there is one.</returns>
-    private async Task<(EtcdTls? Tls, ExternalSecrets? External)?> RefreshExternalSecretsAsync(
+    private async Task RefreshExternalSecretsAsync(
         EtcdLive live,
         EtcdHistory history,
         bool managesSecrets,
         CancellationToken cancellationToken
     )
     {
+        if (!managesSecrets)
+        {
+            history.ExternalSecrets = null;
+            return;
+        }
+
         var tls = live.Record?.Accepted?.Spec.Tls;
-        history.ExternalSecrets = managesSecrets
-            ? await ReadExternalSecretsAsync(live.Cluster.Namespace, tls, history.ExternalSecrets, cancellationToken)
-            : null;
-        if (!managesSecrets || live.Record?.Successor is not { Accepted.Spec.Tls: var successorTls })
+        history.ExternalSecrets = await ReadExternalSecretsAsync(live.Cluster.Namespace, tls, history.ExternalSecrets, cancellationToken);
+    }
+
+    /// <returns>The TLS settings and Secrets of the restored cluster that will replace this cluster, if there is one.</returns>
+    private async Task<(EtcdTls? Tls, ExternalSecrets? External)?> ReadSuccessorSecretsAsync(
+        EtcdLive live,
+        CancellationToken cancellationToken
+    )
+    {
+        if (live.Record?.Successor is not { Accepted.Spec: { } successorSpec })
         {
             return null;
         }
 
-        return (successorTls, await ReadExternalSecretsAsync(live.Cluster.Namespace, successorTls, previous: null, cancellationToken));
+        var externalSecrets = await ReadExternalSecretsAsync(live.Cluster.Namespace, successorSpec.Tls, previous: null, cancellationToken);
+        return (successorSpec.Tls, externalSecrets);
     }
 
     private async Task<ExternalSecrets?> ReadExternalSecretsAsync(
@@ -252,25 +304,37 @@ public sealed partial class EtcdObserver(
         CancellationToken cancellationToken
     )
     {
-        if (tls?.Issuer is { } issuer)
+        if (tls?.Issuer is { } issuerSecretName)
         {
-            return new(await secrets.ReadAsync(@namespace, issuer, cancellationToken, previous?.Issuer?.Secret));
+            var issuerSecret = await secrets.ReadAsync(@namespace, issuerSecretName, cancellationToken, previous?.Issuer?.Secret);
+            return new(issuerSecret);
         }
 
-        return tls?.Certificates is { } certificates
-            ? new(
-                Issuer: null,
-                await secrets.ReadAsync(@namespace, certificates.MemberSecret, cancellationToken, previous?.Member?.Secret),
-                await secrets.ReadAsync(@namespace, certificates.ClientSecret, cancellationToken, previous?.Client?.Secret)
-            )
-            : null;
+        if (tls?.Certificates is { } providedCertificates)
+        {
+            var memberSecret = await secrets.ReadAsync(
+                @namespace,
+                providedCertificates.MemberSecret,
+                cancellationToken,
+                previous?.Member?.Secret
+            );
+            var clientSecret = await secrets.ReadAsync(
+                @namespace,
+                providedCertificates.ClientSecret,
+                cancellationToken,
+                previous?.Client?.Secret
+            );
+            return new(Issuer: null, memberSecret, clientSecret);
+        }
+
+        return null;
     }
 
     /// <summary>
     /// Returns true if the snapshot PVC is missing and was presumably deleted. Returns false if the PVC was never created because the
     /// snapshot could not be started.
     /// </summary>
-    private static bool IsClaimDeleted(EtcdObjects objects, EtcdHistory history) =>
+    private static bool IsSnapshotClaimDeleted(EtcdObjects objects, EtcdHistory history) =>
         objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;
 
     /// <summary>
@@ -285,7 +349,12 @@ public sealed partial class EtcdObserver(
     /// <inheritdoc cref="EtcdLive.KeptElsewhere"/>
     public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
     {
-        if (restore?.Claim is null || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
+        if (restore?.Claim is null)
+        {
+            return null;
+        }
+
+        if (EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
         {
             return null;
         }
@@ -296,10 +365,10 @@ public sealed partial class EtcdObserver(
             return null;
         }
 
-        var objects = new EtcdObjects(view, sourceCluster, owner);
-        var record = objects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
+        var sourceObjects = new EtcdObjects(view, sourceCluster, owner);
+        var record = sourceObjects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
         var snapshots = record is null ? [] : KeptSnapshot.ListAll(record);
-        return snapshots.FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(objects.SnapshotClaim));
+        return snapshots.FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(sourceObjects.SnapshotClaim));
     }
 
     private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)

@@ -52,27 +52,28 @@ internal static class EtcdPod
     /// The extra time that a kubelet gets to report a pod's termination after the pod's termination grace period has ended. After this
     /// time, the kubelet is considered unavailable.
     /// </summary>
-    private static readonly TimeSpan EndTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TerminationReportTimeout = TimeSpan.FromMinutes(1);
 
     /// <param name="sealedAt">
-    /// The time at which the member's boot ConfigMap was sealed (see <c>BootLive.Sealed</c>), according to the API server's clock. Null if
-    /// the ConfigMap is not sealed or the time is unknown.
+    /// The time at which the member's boot ConfigMap was sealed (see <see cref="BootLive.Sealed"/>), according to the API server's
+    /// clock. Null if the ConfigMap is not sealed or the time is unknown.
     /// </param>
     public static PodLive Read(V1Pod pod, DateTime? sealedAt)
     {
         var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == ContainerName);
-        var ready = PodMessages.IsReady(pod);
-        var message = container?.State?.Terminated?.Message ?? container?.LastState?.Terminated?.Message;
-        var node = pod.Spec?.NodeName is { Length: > 0 } name ? name : null;
+        var isReady = PodMessages.IsReady(pod);
+        var terminationMessage = container?.State?.Terminated?.Message ?? container?.LastState?.Terminated?.Message;
+        var nodeName = string.IsNullOrEmpty(pod.Spec?.NodeName) ? null : pod.Spec.NodeName;
+        var containerError = isReady ? null : FindContainerError(container, GetImage(pod.Spec));
         return new(
             pod.Metadata.Uid,
             ParsePhase(pod.Status?.Phase),
-            ready,
+            isReady,
             container?.RestartCount ?? 0,
             EtcdObjects.HasVoterRole(pod.Metadata),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            DataLost: !ready && sealedAt is { } sealTime && ReportsDataLoss(pod, container, sealTime),
-            message
+            DataLost: !isReady && sealedAt is { } sealTime && ReportsDataLoss(pod, container, sealTime),
+            terminationMessage
         )
         {
             CreatedAt = pod.Metadata.CreationTimestamp,
@@ -82,24 +83,36 @@ internal static class EtcdPod
             HasPeerCertificates = HasPeerCertificates(pod.Spec),
             Trusted = TrustSet.Parse(pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation)),
             ServesTls = GetClientTlsMode(pod.Spec) != TlsMode.Disabled,
-            Problem = ready ? null : FindError(container, GetImage(pod.Spec)),
-            WasOomKilled = (container?.State?.Terminated ?? container?.LastState?.Terminated) is { Reason: "OOMKilled" },
-            IsStarting = !ready && container?.State?.Running is not null,
-            TerminationTimeout = pod.Metadata.DeletionTimestamp is null
-                ? null
-                : TimeSpan.FromSeconds(pod.Metadata.DeletionGracePeriodSeconds ?? 0) + EndTimeout,
-            Node = node,
+            Problem = containerError,
+            WasOomKilled = FindLastTermination(container) is { Reason: "OOMKilled" },
+            IsStarting = !isReady && container?.State?.Running is not null,
+            TerminationTimeout = GetTerminationTimeout(pod),
+            Node = nodeName,
             NodeNotReadyReason = DescribeUnscheduled(pod),
             SchedulingCauses = ReadSchedulingCauses(pod),
             WaitingReason = FindWaitingReason(pod, container),
             // A new node does not help a pod that only its volume keeps from being scheduled.
             IsAwaitingNode = FindSchedulingFailure(pod) is not null && ReadSchedulingCauses(pod) != SchedulingCauses.Volume,
             IsImageUnavailable = container?.State?.Waiting?.Reason?.Contains("Image", StringComparison.Ordinal) == true,
-            MissingConfigMap = container?.State?.Waiting?.Message?.Split('"') is ["configmap ", var configMap, " not found"]
-                ? configMap
-                : null,
+            MissingConfigMap = ParseMissingConfigMapName(container?.State?.Waiting?.Message),
         };
     }
+
+    private static V1ContainerStateTerminated? FindLastTermination(V1ContainerStatus? container) =>
+        container?.State?.Terminated ?? container?.LastState?.Terminated;
+
+    private static TimeSpan? GetTerminationTimeout(V1Pod pod)
+    {
+        if (pod.Metadata.DeletionTimestamp is null)
+        {
+            return null;
+        }
+
+        return TimeSpan.FromSeconds(pod.Metadata.DeletionGracePeriodSeconds ?? 0) + TerminationReportTimeout;
+    }
+
+    private static string? ParseMissingConfigMapName(string? kubeletMessage) =>
+        kubeletMessage?.Split('"') is ["configmap ", var configMapName, " not found"] ? configMapName : null;
 
     public static string? GetImage(V1PodSpec? spec) => FindContainer(spec)?.Image;
 
@@ -107,12 +120,13 @@ internal static class EtcdPod
 
     public static TlsMode GetClientTlsMode(V1PodSpec? spec)
     {
-        if (FindArgument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
+        var listenUrls = FindArgument(spec, ListenClients) ?? "";
+        if (!listenUrls.Contains("https:", StringComparison.Ordinal))
         {
             return TlsMode.Disabled;
         }
 
-        return addresses.Contains("http:", StringComparison.Ordinal) ? TlsMode.Allowed : TlsMode.Required;
+        return listenUrls.Contains("http:", StringComparison.Ordinal) ? TlsMode.Allowed : TlsMode.Required;
     }
 
     private static V1Container? FindContainer(V1PodSpec? spec) =>
@@ -128,11 +142,21 @@ internal static class EtcdPod
     /// Returns true if a crashing container reported data loss. Only the container's latest run is checked, because an error from a
     /// previous run may no longer apply.
     /// </summary>
-    private static bool ReportsDataLoss(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
-        pod.Metadata.DeletionTimestamp is null
-        && FindCrash(container) is { Message: { } message, StartedAt: { } startedAt }
-        && startedAt >= sealedAt + ClockResolution
-        && DataLossMessages.Any(text => message.Contains(text, StringComparison.Ordinal));
+    private static bool ReportsDataLoss(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt)
+    {
+        if (pod.Metadata.DeletionTimestamp is not null)
+        {
+            return false;
+        }
+
+        if (FindCrash(container) is not { Message: { } crashMessage, StartedAt: { } startedAt })
+        {
+            return false;
+        }
+
+        var hasStartedAfterSeal = startedAt >= sealedAt + ClockResolution;
+        return hasStartedAfterSeal && DataLossMessages.Any(lossMessage => crashMessage.Contains(lossMessage, StringComparison.Ordinal));
+    }
 
     private static V1ContainerStateTerminated? FindCrash(V1ContainerStatus? container) =>
         container?.State switch
@@ -149,13 +173,20 @@ internal static class EtcdPod
             return "its pod is terminating";
         }
 
-        var hasStarted = container?.State?.Running is not null || FindCrash(container) is not null;
-        return ParsePhase(pod.Status?.Phase) switch
+        var phase = ParsePhase(pod.Status?.Phase);
+        if (phase == PodPhase.Ended)
         {
-            PodPhase.Ended => $"its pod has terminated: {Truncate(pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported")}",
-            PodPhase.Unknown => "the kubelet is not reporting the pod's status",
-            _ => hasStarted ? null : DescribeStartDelay(container?.State?.Waiting, GetImage(pod.Spec)),
-        };
+            var cause = pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported";
+            return $"its pod has terminated: {Truncate(cause)}";
+        }
+
+        if (phase == PodPhase.Unknown)
+        {
+            return "the kubelet is not reporting the pod's status";
+        }
+
+        var hasStarted = container?.State?.Running is not null || FindCrash(container) is not null;
+        return hasStarted ? null : DescribeStartDelay(container?.State?.Waiting, GetImage(pod.Spec));
     }
 
     private static string DescribeStartDelay(V1ContainerStateWaiting? waiting, string? image) =>
@@ -188,12 +219,14 @@ internal static class EtcdPod
             return DescribeNotStarted(pod, failedContainer);
         }
 
-        if (ParsePhase(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0)
+        var hasPodStarted = ParsePhase(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0;
+        if (hasPodStarted)
         {
             return null;
         }
 
-        if (statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } nextContainer)
+        var nextContainer = statuses.FirstOrDefault(status => status.State?.Terminated is null);
+        if (nextContainer is null)
         {
             return "the kubelet has not started the pod yet";
         }
@@ -201,9 +234,11 @@ internal static class EtcdPod
         return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? DescribeNotStarted(pod, nextContainer) : null;
     }
 
-    private static string DescribeNotStarted(V1Pod pod, V1ContainerStatus container) =>
-        "its container has not started: "
-        + DescribeWaiting(container.State.Waiting, container.Image is { Length: > 0 } image ? image : GetImage(pod, container.Name));
+    private static string DescribeNotStarted(V1Pod pod, V1ContainerStatus container)
+    {
+        var image = string.IsNullOrEmpty(container.Image) ? GetImage(pod, container.Name) : container.Image;
+        return $"its container has not started: {DescribeWaiting(container.State.Waiting, image)}";
+    }
 
     private static string? GetImage(V1Pod pod, string container) =>
         (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).FirstOrDefault(candidate => candidate.Name == container)?.Image;
@@ -230,9 +265,9 @@ internal static class EtcdPod
     private static V1PodCondition? FindSchedulingFailure(V1Pod pod) =>
         pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" });
 
-    private static string? FindError(V1ContainerStatus? container, string? image)
+    private static string? FindContainerError(V1ContainerStatus? container, string? image)
     {
-        var termination = container?.State?.Terminated ?? container?.LastState?.Terminated;
+        var termination = FindLastTermination(container);
         if (termination is not null)
         {
             return string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {termination.ExitCode}");

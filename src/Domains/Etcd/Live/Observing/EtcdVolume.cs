@@ -13,22 +13,31 @@ public static class EtcdVolume
     /// <param name="original">The storage settings with which the PVC was created.</param>
     public static bool CanKeep(ClaimLive? claim, MemberStorage original, MemberStorage desired)
     {
-        if (original is not MemberStorage.Persistent before || desired is not MemberStorage.Persistent after)
+        if (original is MemberStorage.Persistent originalVolume && desired is MemberStorage.Persistent desiredVolume)
         {
-            return original == desired;
+            var actualSize = claim?.Capacity ?? claim?.Size;
+            var fitsDesiredSize = originalVolume.Size <= desiredVolume.Size || actualSize <= desiredVolume.Size;
+            return HasDesiredStorageClass(claim, originalVolume, desiredVolume) && fitsDesiredSize;
         }
 
-        var actualSize = claim?.Capacity ?? claim?.Size;
-        var fitsNewSize = before.Size <= after.Size || actualSize <= after.Size;
-        return HasStorageClass(claim, before, after) && fitsNewSize;
+        return original == desired;
     }
 
     /// <summary>
     /// Returns true if a PVC has the desired storage class. A PVC can have a class that the manifest never specified, because Kubernetes
     /// assigns the default class at creation time.
     /// </summary>
-    private static bool HasStorageClass(ClaimLive? claim, MemberStorage.Persistent before, MemberStorage.Persistent after) =>
-        after.StorageClassName is { } desiredClass && claim?.StorageClass is { } liveClass
-            ? liveClass == desiredClass
-            : before.StorageClassName == after.StorageClassName;
+    private static bool HasDesiredStorageClass(
+        ClaimLive? claim,
+        MemberStorage.Persistent originalVolume,
+        MemberStorage.Persistent desiredVolume
+    )
+    {
+        if (desiredVolume.StorageClassName is { } desiredClass && claim?.StorageClass is { } liveClass)
+        {
+            return liveClass == desiredClass;
+        }
+
+        return originalVolume.StorageClassName == desiredVolume.StorageClassName;
+    }
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.References;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -11,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// which cluster is queried. The cluster record is not trusted for this purpose, because any user who can edit ConfigMaps could point the
 /// record at another cluster.
 /// </summary>
-/// <param name="addresses">
+/// <param name="clientUrlsByMemberId">
 /// The client URLs by member ID. The URLs come from the manifest's import endpoint or from the operator's own members. The dictionary is
 /// kept between observations.
 /// </param>
@@ -19,18 +20,14 @@ internal sealed class ForeignMemberQueries(
     EtcdEndpoints endpoints,
     MemberQueries queries,
     SecretReader secrets,
-    Dictionary<ulong, string> addresses,
+    Dictionary<ulong, string> clientUrlsByMemberId,
     string @namespace
 )
 {
     /// <param name="request">The import that the manifest requests, or null if the manifest requests no import.</param>
     /// <param name="isNew">True if the cluster has no Kubernetes objects yet.</param>
     /// <param name="ownMembership">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
-    /// <returns>
-    /// The state of the imported members, and the etcd member list from each member that has a quorum. The state is null if no import is in
-    /// progress.
-    /// </returns>
-    public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> QueryAsync(
+    public async Task<ImportObservation> QueryAsync(
         EtcdRecord? record,
         RequestedImport? request,
         bool isNew,
@@ -38,71 +35,92 @@ internal sealed class ForeignMemberQueries(
         CancellationToken cancellationToken
     )
     {
-        if (record?.Import is { } import)
+        if (record?.Import is { } recordedImport)
         {
-            return request?.From.Endpoint == import.From.Endpoint
-                ? await QueryActiveImportAsync(request, import.Members, ownMembership, cancellationToken)
-                : CreateUnqueried(import.Members, $"spec.importFrom in Git no longer points to {import.From.Endpoint}");
+            var isStillRequested = request?.From.Endpoint == recordedImport.From.Endpoint;
+            if (!isStillRequested)
+            {
+                return CreateFailedObservation(
+                    recordedImport.Members,
+                    $"spec.importFrom in Git no longer points to {recordedImport.From.Endpoint}"
+                );
+            }
+
+            return await QueryActiveImportAsync(request!, recordedImport.Members, ownMembership, cancellationToken);
         }
 
-        addresses.Clear();
-        var canStart = record is null ? isNew : record.Deleted is not null;
-        return request is not null && canStart ? await QueryNewImportAsync(request, cancellationToken) : (null, []);
+        clientUrlsByMemberId.Clear();
+        var canStartImport = record is null ? isNew : record.Deleted is not null;
+        if (request is null || !canStartImport)
+        {
+            return new(Import: null, MemberLists: []);
+        }
+
+        return await QueryNewImportAsync(request, cancellationToken);
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryNewImportAsync(
-        RequestedImport request,
-        CancellationToken cancellationToken
-    )
+    private async Task<ImportObservation> QueryNewImportAsync(RequestedImport request, CancellationToken cancellationToken)
     {
         if (!request.MayCall(request.From.Endpoint))
         {
-            return (new([]) { IsQueriedAfterMerge = true }, []);
+            return new(new ImportLive(Members: []) { IsQueriedAfterMerge = true }, MemberLists: []);
         }
 
-        var (identity, error) = await LoadIdentityAsync(request.From, cancellationToken);
-        var list = error is null ? await ListMembersAsync(request.From.Endpoint, identity, cancellationToken) : (null, error);
-        if (list.Membership is not { } membership)
+        var (identity, identityError) = await LoadIdentityAsync(request.From, cancellationToken);
+        if (identityError is not null)
         {
-            return CreateUnqueried([], list.Error);
+            return CreateFailedObservation(members: [], identityError);
+        }
+
+        var (membership, listError) = await ListMembersAsync(request.From.Endpoint, identity, cancellationToken);
+        if (membership is null)
+        {
+            return CreateFailedObservation(members: [], listError);
         }
 
         StoreAddresses(membership);
         return await QueryMembersAsync(request, [.. membership.Entries.Select(ToForeignMember)], identity, cancellationToken);
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryActiveImportAsync(
+    private async Task<ImportObservation> QueryActiveImportAsync(
         RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         MembershipLive? ownMembership,
         CancellationToken cancellationToken
     )
     {
-        var (identity, error) = await LoadIdentityAsync(request.From, cancellationToken);
-        if (error is not null)
+        var (identity, identityError) = await LoadIdentityAsync(request.From, cancellationToken);
+        if (identityError is not null)
         {
-            return CreateUnqueried(members, error);
+            return CreateFailedObservation(members, identityError);
         }
 
         StoreAddresses(ownMembership);
-        if (members.All(member => addresses.ContainsKey(member.Id)))
+        var areAllAddressesKnown = members.All(member => clientUrlsByMemberId.ContainsKey(member.Id));
+        var discoveryError = areAllAddressesKnown ? null : await DiscoverAddressesAsync(request, identity, cancellationToken);
+        var observation = await QueryMembersAsync(request, members, identity, cancellationToken);
+        var import = observation.Import!;
+        return observation with { Import = import with { Error = import.Error ?? discoveryError } };
+    }
+
+    /// <returns>The reason why the import endpoint did not provide the addresses, or null if it did.</returns>
+    private async Task<string?> DiscoverAddressesAsync(RequestedImport request, EtcdIdentity? identity, CancellationToken cancellationToken)
+    {
+        if (!request.MayCall(request.From.Endpoint))
         {
-            return await QueryMembersAsync(request, members, identity, cancellationToken);
+            return DescribeForbiddenUrl(request.From.Endpoint);
         }
 
-        var list = request.MayCall(request.From.Endpoint)
-            ? await ListMembersAsync(request.From.Endpoint, identity, cancellationToken)
-            : (null, DescribeForbiddenUrl(request.From.Endpoint));
-        StoreAddresses(list.Membership);
-        var (import, lists) = await QueryMembersAsync(request, members, identity, cancellationToken);
-        return (import with { Error = import.Error ?? list.Error }, lists);
+        var (membership, listError) = await ListMembersAsync(request.From.Endpoint, identity, cancellationToken);
+        StoreAddresses(membership);
+        return listError;
     }
 
     private void StoreAddresses(MembershipLive? list)
     {
         foreach (var entry in list?.Entries ?? [])
         {
-            addresses[entry.Id] = entry.ClientUrls;
+            clientUrlsByMemberId[entry.Id] = entry.ClientUrls;
         }
     }
 
@@ -128,26 +146,34 @@ internal sealed class ForeignMemberQueries(
         }
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryMembersAsync(
+    private async Task<ImportObservation> QueryMembersAsync(
         RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
     )
     {
-        var liveMembers = await GetEndpointsAsync(request, members, identity, cancellationToken);
-        var lists = liveMembers
+        var liveMembers = await QueryMemberEndpointsAsync(request, members, identity, cancellationToken);
+        var import = new ImportLive(liveMembers) { Error = FindForbiddenUrlError(request, members) };
+        var healthyMembersLeaderFirst = liveMembers
             .Where(member => member.IsHealthy)
-            .OrderByDescending(member => member.Status!.LeaderId == member.Id)
-            .Select(member => queries.GetMembershipAtAsync(member.Url, cancellationToken));
-        // A member may advertise addresses that are reachable only from certain networks. It is sufficient that the operator may connect to
-        // one address of each member.
-        var forbiddenUrl = members
-            .Where(member => !ListUrls(member).Any(url => request.MayCall(url)))
-            .SelectMany(ListUrls)
-            .FirstOrDefault();
-        var import = new ImportLive(liveMembers) { Error = forbiddenUrl is null ? null : DescribeForbiddenUrl(forbiddenUrl) };
-        return (import, [.. await Task.WhenAll(lists)]);
+            .OrderByDescending(member => member.Status!.LeaderId == member.Id);
+        var memberLists = await Task.WhenAll(
+            healthyMembersLeaderFirst.Select(member => queries.GetMembershipAtAsync(member.Url, cancellationToken))
+        );
+        return new(import, [.. memberLists]);
+    }
+
+    /// <summary>
+    /// A member may advertise addresses that are reachable only from certain networks. It is sufficient that the operator may connect to
+    /// one address of each member.
+    /// </summary>
+    private string? FindForbiddenUrlError(RequestedImport request, IReadOnlyList<ForeignMember> members)
+    {
+        bool HasAllowedUrl(ForeignMember member) => ListClientUrls(member).Any(url => request.MayCall(url));
+
+        var forbiddenUrl = members.Where(member => !HasAllowedUrl(member)).SelectMany(ListClientUrls).FirstOrDefault();
+        return forbiddenUrl is null ? null : DescribeForbiddenUrl(forbiddenUrl);
     }
 
     /// <summary>
@@ -155,75 +181,99 @@ internal sealed class ForeignMemberQueries(
     /// member may advertise a Service address that routes to any member. Each address is queried once. The queries run in parallel, so that
     /// timeouts do not add up.
     /// </summary>
-    private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
+    private async Task<ImmutableArray<ForeignMemberLive>> QueryMemberEndpointsAsync(
         RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
     )
     {
-        var urls = members
-            .SelectMany(ListUrls)
-            .Where(url => request.MayCall(url))
-            .CountBy(url => url)
-            .OrderBy(url => url.Value)
-            .Select(url => url.Key)
+        var allowedUrls = members.SelectMany(ListClientUrls).Where(url => request.MayCall(url));
+        var urlsLeastSharedFirst = allowedUrls
+            .GroupBy(url => url)
+            .OrderBy(sameUrls => sameUrls.Count())
+            .Select(sameUrls => sameUrls.Key)
             .ToArray();
-        var responses = await Task.WhenAll(
-            urls.Select(async url =>
-            {
-                endpoints.SetIdentity(url, identity);
-                return (Url: url, Endpoint: await queries.QueryEndpointAsync(url, cancellationToken));
-            })
-        );
-        return [.. members.Select(member => FindResponse(member) ?? CreateUnqueried(member))];
+        var responses = await Task.WhenAll(urlsLeastSharedFirst.Select(url => QueryUrlAsync(url, identity, cancellationToken)));
+        return [.. members.Select(member => MatchResponse(member, responses))];
+    }
 
-        ForeignMemberLive? FindResponse(ForeignMember member) =>
-            responses
-                .Where(response => response.Endpoint is not null && ListUrls(member).Contains(response.Url))
-                .Select(response => new ForeignMemberLive(member, response.Url, response.Endpoint!))
-                .FirstOrDefault(response => response.Endpoint is EndpointLive.Closed || response.Status?.MemberId == member.Id);
+    private async Task<UrlResponse> QueryUrlAsync(string url, EtcdIdentity? identity, CancellationToken cancellationToken)
+    {
+        endpoints.SetIdentity(url, identity);
+        return new(url, await queries.QueryEndpointAsync(url, cancellationToken));
+    }
+
+    private ForeignMemberLive MatchResponse(ForeignMember member, UrlResponse[] responses)
+    {
+        foreach (var (url, endpoint) in responses)
+        {
+            var mayComeFromMember = endpoint switch
+            {
+                EndpointLive.Reachable reachable => reachable.Status.MemberId == member.Id,
+                EndpointLive.Closed => true,
+                _ => false,
+            };
+            if (mayComeFromMember && ListClientUrls(member).Contains(url))
+            {
+                return new(member, url, endpoint!);
+            }
+        }
+
+        return CreateUnreachableMember(member);
     }
 
     private static string DescribeForbiddenUrl(string url) =>
         $"this repository is not allowed to import from {url}. To allow the URL, add it to repositories.allow.importFrom in "
         + "the operator's configuration";
 
-    private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) CreateUnqueried(IEnumerable<ForeignMember> members, string? error) =>
-        (new([.. members.Select(CreateUnqueried)]) { Error = error }, []);
+    private ImportObservation CreateFailedObservation(IEnumerable<ForeignMember> members, string? error) =>
+        new(new ImportLive([.. members.Select(CreateUnreachableMember)]) { Error = error }, MemberLists: []);
 
-    private ForeignMemberLive CreateUnqueried(ForeignMember member) =>
-        new(member, ListUrls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(false));
+    private ForeignMemberLive CreateUnreachableMember(ForeignMember member) =>
+        new(member, ListClientUrls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(BeyondGrace: false));
 
     /// <summary>Returns a member's valid client URLs. A member can advertise arbitrary strings, so invalid URLs are ignored.</summary>
-    private IEnumerable<string> ListUrls(ForeignMember member) =>
-        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(BackupFields.IsServerUrl);
+    private IEnumerable<string> ListClientUrls(ForeignMember member) =>
+        (clientUrlsByMemberId.GetValueOrDefault(member.Id) ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Where(BackupFields.IsServerUrl);
 
     private static ForeignMember ToForeignMember(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
 
     private async Task<(EtcdIdentity? Identity, string? Error)> LoadIdentityAsync(ExternalEtcd source, CancellationToken cancellationToken)
     {
-        if (source.Secret is not { } name)
+        if (source.Secret is not { } secretName)
         {
-            return (null, null);
+            return (Identity: null, Error: null);
         }
 
-        var result = await secrets.ReadAsync(@namespace, name, cancellationToken);
-        if (result.Secret is not { } secret)
+        var (secret, readError) = await secrets.ReadAsync(@namespace, secretName, cancellationToken);
+        if (secret is null)
         {
-            return (null, result.Error);
+            return (Identity: null, readError);
         }
 
+        var certificateError = FindCertificateError(secret);
+        if (certificateError is not null)
+        {
+            return (Identity: null, certificateError);
+        }
+
+        var trustBundle = CertificateSecret.ReadText(secret, CertificateSecret.TrustKey);
+        if (trustBundle is null)
+        {
+            return (Identity: null, $"Secret {secret.Metadata.Name} has no {CertificateSecret.TrustKey}");
+        }
+
+        return (new EtcdIdentity(CertificateSecret.ReadKeyPair(secret)!, trustBundle), Error: null);
+    }
+
+    private static string? FindCertificateError(V1Secret secret)
+    {
         var (certificate, error) = CertificateSecret.LoadCertificate(secret);
         certificate?.Dispose();
-        if (error is not null)
-        {
-            return (null, error);
-        }
-
-        return CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) is { } trust
-            ? (new(CertificateSecret.ReadKeyPair(secret)!, trust), null)
-            : (null, $"Secret {secret.Metadata.Name} has no {CertificateSecret.TrustKey}");
+        return error;
     }
 
     /// <summary>
@@ -234,7 +284,13 @@ internal sealed class ForeignMemberQueries(
     public static MembershipLive? FindAgreedMembership(MembershipLive? ownMembership, ImmutableArray<MembershipLive?> foreignLists)
     {
         MembershipLive[] lists = [.. foreignLists.Prepend(ownMembership).OfType<MembershipLive>()];
-        var listsDiffer = lists.DistinctBy(MemberListComparison.ComputeKey).Skip(1).Any();
-        return listsDiffer ? null : lists.FirstOrDefault();
+        var distinctListCount = lists.DistinctBy(MemberListComparison.ComputeKey).Count();
+        return distinctListCount == 1 ? lists[0] : null;
     }
+
+    private sealed record UrlResponse(string Url, EndpointLive? Endpoint);
 }
+
+/// <param name="Import">The state of the imported members, or null if no import is in progress.</param>
+/// <param name="MemberLists">The etcd member list from each member that has a quorum.</param>
+internal sealed record ImportObservation(ImportLive? Import, ImmutableArray<MembershipLive?> MemberLists);

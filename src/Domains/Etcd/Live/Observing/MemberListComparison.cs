@@ -15,47 +15,79 @@ internal static class MemberListComparison
         IReadOnlyList<(int Index, MembershipLive? List)> responses
     )
     {
-        var list = responses.Select(response => response.List).FirstOrDefault(candidate => candidate is not null);
-        var mismatches = responses.Where(response => !IsSame(response.List, list)).OrderBy(response => response.Index);
-        return (list, [.. mismatches.Select(response => new OtherListLive(response.Index, response.List))]);
+        var authoritativeList = responses.Select(response => response.List).FirstOrDefault(list => list is not null);
+        var mismatches = responses.Where(response => !AreListsEqual(response.List, authoritativeList)).OrderBy(response => response.Index);
+        return (authoritativeList, [.. mismatches.Select(response => new OtherListLive(response.Index, response.List))]);
     }
 
     public static EtcdLive WithAuthoritativeList(EtcdLive live, MembershipLive? list)
     {
-        var names = new EtcdNames(live.Cluster);
-        var knownIndexes = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
+        var indexesWithObjects = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
+        var entryByIndex = new Dictionary<int, MemberEntry>();
+        var unknownEntries = new List<MemberEntry>();
+        foreach (var entry in list?.Entries ?? [])
+        {
+            if (FindAssignedIndex(live, entry, indexesWithObjects) is { } index)
+            {
+                entryByIndex.TryAdd(index, entry);
+            }
+            else if (!live.ForeignVoters.Any(voter => voter.Id == entry.Id))
+            {
+                unknownEntries.Add(entry);
+            }
+        }
 
-        // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
-        bool IsAssigned(int index) => knownIndexes.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue);
-        int? FindAssignedIndex(MemberEntry entry) => names.ParsePeerIndex(entry.PeerUrl) is { } index && IsAssigned(index) ? index : null;
-        var entries = (list?.Entries ?? []).ToLookup(FindAssignedIndex);
-        var indexes = knownIndexes.Union(entries.Select(group => group.Key).OfType<int>()).Order();
-        var members = indexes.Select(index => live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index));
+        var members = new List<MemberLive>();
+        foreach (var index in indexesWithObjects.Union(entryByIndex.Keys).Order())
+        {
+            var member = live.Members.FirstOrDefault(candidate => candidate.Index == index) ?? new MemberLive(index);
+            members.Add(member with { Entry = entryByIndex.GetValueOrDefault(index) });
+        }
+
         return live with
         {
             Membership = list,
-            Members = [.. members.Select(member => member with { Entry = entries[member.Index].FirstOrDefault() })],
-            UnknownEntries = [.. entries[null].Where(entry => live.ForeignVoters.All(foreign => foreign.Id != entry.Id))],
+            Members = [.. members],
+            UnknownEntries = [.. unknownEntries],
             Import = list is null || live.Import is null ? live.Import : WithoutUnlistedMembers(live.Import, list),
         };
     }
 
-    private static ImportLive WithoutUnlistedMembers(ImportLive import, MembershipLive list) =>
-        import with
+    private static int? FindAssignedIndex(EtcdLive live, MemberEntry entry, HashSet<int> indexesWithObjects)
+    {
+        if (new EtcdNames(live.Cluster).ParsePeerIndex(entry.PeerUrl) is not { } index)
         {
-            Members = import.Members.RemoveAll(foreign => list.Entries.All(entry => entry.Id != foreign.Id)),
-        };
+            return null;
+        }
+
+        // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
+        var nextFreeIndex = live.Record?.NextIndex ?? int.MaxValue;
+        var isAssigned = indexesWithObjects.Contains(index) || index < nextFreeIndex;
+        return isAssigned ? index : null;
+    }
+
+    private static ImportLive WithoutUnlistedMembers(ImportLive import, MembershipLive list)
+    {
+        var listedIds = list.Entries.Select(entry => entry.Id).ToHashSet();
+        return import with { Members = import.Members.RemoveAll(member => !listedIds.Contains(member.Id)) };
+    }
 
     public static string ComputeKey(MembershipLive list)
     {
-        var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));
-        return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: ") + string.Join(' ', ids.Order(StringComparer.Ordinal));
+        var sortedMemberKeys = list.Entries.Select(FormatIdAndRole).Order(StringComparer.Ordinal);
+        return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: {string.Join(' ', sortedMemberKeys)}");
+    }
+
+    private static string FormatIdAndRole(MemberEntry entry)
+    {
+        var learnerSuffix = entry.IsLearner ? "L" : "";
+        return string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{learnerSuffix}");
     }
 
     /// <summary>
     /// Returns whether two etcd member lists match. Member names are ignored, because etcd lists a name only after the member's first
     /// start.
     /// </summary>
-    private static bool IsSame(MembershipLive? first, MembershipLive? second) =>
+    private static bool AreListsEqual(MembershipLive? first, MembershipLive? second) =>
         first is not null && second is not null && ComputeKey(first) == ComputeKey(second);
 }

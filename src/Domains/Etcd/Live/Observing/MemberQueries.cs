@@ -14,12 +14,17 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         CancellationToken cancellationToken
     )
     {
-        var responses = await Task.WhenAll(
-            indexes.Select(async index => (index, Response: await QueryEndpointAsync(names.GetClientUrl(index), cancellationToken)))
-        );
-        return responses
-            .Where(result => result.Response is not null)
-            .ToImmutableDictionary(result => result.index, result => result.Response!);
+        var responses = await Task.WhenAll(indexes.Select(index => QueryEndpointAsync(names.GetClientUrl(index), cancellationToken)));
+        var responseByIndex = ImmutableDictionary.CreateBuilder<int, EndpointLive>();
+        foreach (var (index, response) in indexes.Zip(responses))
+        {
+            if (response is not null)
+            {
+                responseByIndex.Add(index, response);
+            }
+        }
+
+        return responseByIndex.ToImmutable();
     }
 
     /// <summary>Returns etcd's users and roles, or null if they cannot be read safely from a voter.</summary>
@@ -39,28 +44,39 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
 
     /// <summary>Runs an authentication query on a healthy voter. Returns null if the query fails.</summary>
     public Task<AuthLive?> CallUsersAsync(EtcdLive live, Func<IEtcdUsers, Task<AuthLive>> query) =>
-        CallVoterAsync<AuthLive?>(live, async voter => await query(voter.Users), null);
+        QueryHealthyVoterAsync<AuthLive?>(live, async voter => await query(voter.Users), fallback: null);
 
     /// <inheritdoc cref="EtcdLive.HasHistory"/>
     public Task<bool> HasHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        CallVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), false);
+        QueryHealthyVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), fallback: false);
 
     /// <inheritdoc cref="EtcdLive.LargestKeyPrefixes"/>
     public Task<string?> DescribeTopPrefixesAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        CallVoterAsync(live, voter => voter.DescribeTopPrefixesAsync(cancellationToken), null);
+        QueryHealthyVoterAsync(live, voter => voter.DescribeTopPrefixesAsync(cancellationToken), fallback: null);
 
     public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
-        var missingByVoter = await Task.WhenAll(voters.Select(FindMissingAsync));
-        return [.. missingByVoter.SelectMany(pairs => pairs)];
+        var missingConnectionsPerVoter = await Task.WhenAll(
+            voters.Select(voter => FindMissingConnectionsOfVoterAsync(voter, voters, cancellationToken))
+        );
+        return [.. missingConnectionsPerVoter.SelectMany(connections => connections)];
+    }
 
-        async Task<IEnumerable<MissingConnection>> FindMissingAsync(MemberLive voter)
+    private async Task<IEnumerable<MissingConnection>> FindMissingConnectionsOfVoterAsync(
+        MemberLive voter,
+        MemberLive[] allVoters,
+        CancellationToken cancellationToken
+    )
+    {
+        var activePeerIds = await endpoints.ReadActivePeersAsync(names.GetMetricsUrl(voter.Index), cancellationToken);
+        if (activePeerIds is null)
         {
-            var activePeers = await endpoints.ReadActivePeersAsync(names.GetMetricsUrl(voter.Index), cancellationToken);
-            var inactivePeers = activePeers is null ? [] : voters.Where(peer => !activePeers.Contains(peer.Entry!.Id));
-            return inactivePeers.Where(peer => peer.Index != voter.Index).Select(peer => new MissingConnection(voter.Index, peer.Index));
+            return [];
         }
+
+        var disconnectedPeers = allVoters.Where(peer => peer.Index != voter.Index && !activePeerIds.Contains(peer.Entry!.Id));
+        return disconnectedPeers.Select(peer => new MissingConnection(voter.Index, peer.Index));
     }
 
     /// <summary>
@@ -69,19 +85,27 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// </summary>
     public async Task<MemberHashes> GetHashesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
-        var appliedIndex = live.Voters.Max(voter => MemberHealth.GetStatus(voter)?.AppliedIndex ?? 0);
+        var highestAppliedIndex = live.Voters.Max(voter => MemberHealth.GetStatus(voter)?.AppliedIndex ?? 0);
+        var responsiveIndexes = live.Voters.Where(voter => !MemberHealth.IsUnresponsive(voter)).Select(voter => voter.Index).ToArray();
         var responses = await Task.WhenAll(
-            live.Voters.Where(voter => !MemberHealth.IsUnresponsive(voter))
-                .Select(async voter =>
-                    (voter.Index, Response: await GetHashAsync(names.GetClientUrl(voter.Index), appliedIndex, cancellationToken))
-                )
+            responsiveIndexes.Select(index => GetHashAsync(names.GetClientUrl(index), highestAppliedIndex, cancellationToken))
         );
-        var hashed = responses.Where(result => result.Response.Hash is not null);
-        var refused = responses.Where(result => result.Response.Refusal is not null);
-        return new(
-            hashed.ToDictionary(result => result.Index, result => result.Response.Hash!),
-            refused.ToDictionary(result => result.Index, result => result.Response.Refusal!)
-        );
+
+        var hashByIndex = new Dictionary<int, DataHash>();
+        var refusalByIndex = new Dictionary<int, string>();
+        foreach (var (index, response) in responsiveIndexes.Zip(responses))
+        {
+            if (response.Hash is not null)
+            {
+                hashByIndex.Add(index, response.Hash);
+            }
+            else if (response.Refusal is not null)
+            {
+                refusalByIndex.Add(index, response.Refusal);
+            }
+        }
+
+        return new(hashByIndex, refusalByIndex);
     }
 
     /// <returns>
@@ -89,26 +113,33 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// </returns>
     private async Task<(DataHash? Hash, string? Refusal)> GetHashAsync(string url, ulong appliedIndex, CancellationToken cancellationToken)
     {
-        try
+        if (!await HasReachedAppliedIndexAsync(url, appliedIndex, cancellationToken))
         {
-            var status = await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken);
-            if (status.AppliedIndex < appliedIndex)
-            {
-                return default;
-            }
-        }
-        catch (EtcdCallException)
-        {
-            return default;
+            return (Hash: null, Refusal: null);
         }
 
         try
         {
-            return (await endpoints.GetEndpoint(url).GetHashAsync(cancellationToken), null);
+            var hash = await endpoints.GetEndpoint(url).GetHashAsync(cancellationToken);
+            return (hash, Refusal: null);
         }
         catch (EtcdCallException exception)
         {
-            return exception.Failure == EtcdFailure.Unreachable ? default : (null, exception.Detail);
+            var refusal = exception.Failure == EtcdFailure.Unreachable ? null : exception.Detail;
+            return (Hash: null, refusal);
+        }
+    }
+
+    private async Task<bool> HasReachedAppliedIndexAsync(string url, ulong appliedIndex, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var status = await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken);
+            return status.AppliedIndex >= appliedIndex;
+        }
+        catch (EtcdCallException)
+        {
+            return false;
         }
     }
 
@@ -118,22 +149,31 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// query.
     /// </summary>
     public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
-        ImmutableDictionary<int, EndpointLive> responses,
+        ImmutableDictionary<int, EndpointLive> responseByIndex,
         CancellationToken cancellationToken
     )
     {
-        var indexesWithQuorum = responses
-            .Select(response => (Index: response.Key, (response.Value as EndpointLive.Reachable)?.Status))
-            .Where(response => response.Status is { LinearizableRead: true })
-            .OrderByDescending(response => response.Status!.LeaderId == response.Status.MemberId)
-            .ThenBy(response => response.Index)
-            .Select(response => response.Index);
-        var lists = await Task.WhenAll(
-            indexesWithQuorum.Select(async index =>
-                (Index: index, List: await GetMembershipAtAsync(names.GetClientUrl(index), cancellationToken))
-            )
+        var indexesLeaderFirst = ListReachableMembers(responseByIndex)
+            .Where(member => member.Status.LinearizableRead)
+            .OrderByDescending(member => member.Status.LeaderId == member.Status.MemberId)
+            .ThenBy(member => member.Index)
+            .Select(member => member.Index)
+            .ToArray();
+        var memberLists = await Task.WhenAll(
+            indexesLeaderFirst.Select(index => GetMembershipAtAsync(names.GetClientUrl(index), cancellationToken))
         );
-        return MemberListComparison.Compare(lists);
+        return MemberListComparison.Compare([.. indexesLeaderFirst.Zip(memberLists)]);
+    }
+
+    private static IEnumerable<ReachableMember> ListReachableMembers(ImmutableDictionary<int, EndpointLive> responseByIndex)
+    {
+        foreach (var (index, response) in responseByIndex)
+        {
+            if (response is EndpointLive.Reachable reachable)
+            {
+                yield return new(index, reachable.Status);
+            }
+        }
     }
 
     /// <summary>
@@ -141,21 +181,22 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// responding member with the highest applied index. The operator uses the copy when quorum is lost.
     /// </summary>
     public async Task<MembershipLive?> GetNewestMembershipAsync(
-        ImmutableDictionary<int, EndpointLive> responses,
+        ImmutableDictionary<int, EndpointLive> responseByIndex,
         CancellationToken cancellationToken
     )
     {
-        var newestMember = responses
-            .Select(response => (Index: response.Key, (response.Value as EndpointLive.Reachable)?.Status))
-            .Where(response => response.Status is not null)
-            .OrderByDescending(response => response.Status!.AppliedIndex)
-            .ThenBy(response => response.Index)
+        var mostUpToDateMember = ListReachableMembers(responseByIndex)
+            .OrderByDescending(member => member.Status.AppliedIndex)
+            .ThenBy(member => member.Index)
             .FirstOrDefault();
+        if (mostUpToDateMember is null)
+        {
+            return null;
+        }
+
         try
         {
-            return newestMember.Status is null
-                ? null
-                : await endpoints.GetEndpoint(names.GetClientUrl(newestMember.Index)).GetLocalMembershipAsync(cancellationToken);
+            return await endpoints.GetEndpoint(names.GetClientUrl(mostUpToDateMember.Index)).GetLocalMembershipAsync(cancellationToken);
         }
         catch (EtcdCallException)
         {
@@ -182,14 +223,15 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// <summary>Returns the endpoint state of exactly one member, or null if the member does not respond.</summary>
     public async Task<EndpointLive?> QueryEndpointAsync(string url, CancellationToken cancellationToken)
     {
-        EndpointStatus? status;
+        EndpointStatus status;
         try
         {
             status = await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken);
         }
         catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.NeedsUser)
         {
-            status = null;
+            var quorumProbe = await ProbeQuorumAsync(url, cancellationToken);
+            return new EndpointLive.Closed(quorumProbe.HasQuorum);
         }
         catch (EtcdCallException)
         {
@@ -197,15 +239,13 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
             return null;
         }
 
-        if (status is { IsLearner: true })
+        if (status.IsLearner)
         {
             return new EndpointLive.Reachable(status);
         }
 
         var (hasQuorum, needsUser) = await ProbeQuorumAsync(url, cancellationToken);
-        return status is null
-            ? new EndpointLive.Closed(hasQuorum)
-            : new EndpointLive.Reachable(status with { LinearizableRead = hasQuorum, NeedsUser = needsUser });
+        return new EndpointLive.Reachable(status with { LinearizableRead = hasQuorum, NeedsUser = needsUser });
     }
 
     private async Task<(bool HasQuorum, bool NeedsUser)> ProbeQuorumAsync(string url, CancellationToken cancellationToken)
@@ -224,7 +264,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
     }
 
-    private async Task<T> CallVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> query, T fallback)
+    private async Task<T> QueryHealthyVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> query, T fallback)
     {
         if (live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is not { } voter)
         {
@@ -240,4 +280,6 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
             return fallback;
         }
     }
+
+    private sealed record ReachableMember(int Index, EndpointStatus Status);
 }

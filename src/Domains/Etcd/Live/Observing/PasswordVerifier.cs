@@ -18,10 +18,10 @@ internal sealed class PasswordVerifier
     private static readonly TimeSpan PauseAfterTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>The last login of each user. Logins are slow, so they are repeated only if the password or etcd's users change.</summary>
-    private readonly Dictionary<string, (string Password, bool IsAccepted)> _logins = [];
-    private AuthLive? _loginState;
-    private (DateTimeOffset Until, string Error)? _pause;
-    private Dictionary<string, (V1Secret? Secret, string? Error)> _secrets = [];
+    private readonly Dictionary<string, (string Password, bool IsAccepted)> _lastLoginByUser = [];
+    private AuthLive? _authAtLastLogins;
+    private (DateTimeOffset Until, string Error)? _loginPause;
+    private Dictionary<string, (V1Secret? Secret, string? Error)> _secretByName = [];
 
     /// <summary>
     /// Returns the state with the location of each password that matches its Secret, and with the Secrets that are unusable. A password
@@ -38,21 +38,22 @@ internal sealed class PasswordVerifier
         CancellationToken cancellationToken
     )
     {
-        if (!ReferenceEquals(state, _loginState))
+        if (!ReferenceEquals(state, _authAtLastLogins))
         {
-            _logins.Clear();
-            _loginState = state;
+            _lastLoginByUser.Clear();
+            _authAtLastLogins = state;
         }
 
-        var users = desired?.Users.Where(user => user.Password is not null).ToArray() ?? [];
-        var secrets = new Dictionary<string, (V1Secret? Secret, string? Error)>();
-        foreach (var name in users.Select(user => user.Password!.Secret).Distinct())
+        var usersWithPassword = desired?.Users.Where(user => user.Password is not null).ToArray() ?? [];
+        var secretByName = new Dictionary<string, (V1Secret? Secret, string? Error)>();
+        foreach (var secretName in usersWithPassword.Select(user => user.Password!.Secret).Distinct())
         {
-            secrets[name] = await readSecret(name, _secrets.GetValueOrDefault(name).Secret);
+            var previousSecret = _secretByName.GetValueOrDefault(secretName).Secret;
+            secretByName[secretName] = await readSecret(secretName, previousSecret);
         }
 
-        _secrets = secrets;
-        foreach (var user in users)
+        _secretByName = secretByName;
+        foreach (var user in usersWithPassword)
         {
             state = await VerifyUserAsync(state, user.Name, user.Password!, etcd, now, cancellationToken);
         }
@@ -62,21 +63,21 @@ internal sealed class PasswordVerifier
 
     private async Task<AuthLive> VerifyUserAsync(
         AuthLive state,
-        string name,
-        EtcdPassword source,
+        string userName,
+        EtcdPassword passwordSource,
         IEtcdUsers etcd,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        var (secret, readError) = _secrets[source.Secret];
-        var (password, secretError) = PasswordSecret.Read(secret, source);
+        var (secret, readError) = _secretByName[passwordSource.Secret];
+        var (password, secretError) = PasswordSecret.Read(secret, passwordSource);
         if (secretError is not null)
         {
-            state = state with { PasswordFaults = state.PasswordFaults.Add(new(source, readError ?? secretError)) };
+            state = WithPasswordError(state, new(passwordSource, readError ?? secretError));
         }
 
-        if (state.FindUser(name) is not { Password: not null } user)
+        if (state.FindUser(userName) is not { Password: not null } user)
         {
             return state;
         }
@@ -84,44 +85,56 @@ internal sealed class PasswordVerifier
         // etcd rejects every login while authentication is disabled.
         if (state.IsOn && password is not null)
         {
-            var (isRejected, error) = await LogInAsync(name, password, etcd, now, cancellationToken);
+            var (isRejected, loginError) = await LogInAsync(userName, password, etcd, now, cancellationToken);
             if (isRejected)
             {
                 return state;
             }
 
-            if (error is not null)
+            if (loginError is not null)
             {
-                state = state with { PasswordFaults = state.PasswordFaults.Add(new(source, error, IsLoginError: true)) };
+                state = WithPasswordError(state, new(passwordSource, loginError, IsLoginError: true));
             }
         }
 
-        var users = state.Granted.Users.Select(other => other == user ? user with { Password = source } : other);
+        return WithPasswordSource(state, user, passwordSource);
+    }
+
+    private static AuthLive WithPasswordError(AuthLive state, PasswordError error) =>
+        state with
+        {
+            PasswordFaults = state.PasswordFaults.Add(error),
+        };
+
+    private static AuthLive WithPasswordSource(AuthLive state, EtcdUser userToUpdate, EtcdPassword passwordSource)
+    {
+        var updatedUser = userToUpdate with { Password = passwordSource };
+        var users = state.Granted.Users.Select(user => user == userToUpdate ? updatedUser : user);
         return state with { Granted = state.Granted with { Users = [.. users] } };
     }
 
     private async Task<(bool IsRejected, string? Error)> LogInAsync(
-        string name,
+        string userName,
         string password,
         IEtcdUsers etcd,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        if (_logins.TryGetValue(name, out var login) && login.Password == password)
+        if (_lastLoginByUser.TryGetValue(userName, out var login) && login.Password == password)
         {
             return (IsRejected: !login.IsAccepted, Error: null);
         }
 
-        if (_pause is { } pause && now < pause.Until)
+        if (_loginPause is { } pause && now < pause.Until)
         {
             return (IsRejected: false, pause.Error);
         }
 
         try
         {
-            var isAccepted = await etcd.AcceptsPasswordAsync(name, password, cancellationToken);
-            _logins[name] = (password, isAccepted);
+            var isAccepted = await etcd.AcceptsPasswordAsync(userName, password, cancellationToken);
+            _lastLoginByUser[userName] = (password, isAccepted);
             return (IsRejected: !isAccepted, Error: null);
         }
         catch (EtcdCallException exception)
@@ -129,7 +142,7 @@ internal sealed class PasswordVerifier
             var error = $"the login failed ({exception.Detail})";
             if (exception.Failure == EtcdFailure.TimedOut)
             {
-                _pause = (now + PauseAfterTimeout, error);
+                _loginPause = (now + PauseAfterTimeout, error);
             }
 
             return (IsRejected: false, error);

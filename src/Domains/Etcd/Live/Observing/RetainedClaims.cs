@@ -8,30 +8,40 @@ internal static class RetainedClaims
 {
     public static EtcdLive SeparateVolumes(EtcdLive live)
     {
-        var (retained, remainingMembers) = PartitionMembers(live, live.Record?.Retained, live.RetainedVolumes);
-        var (former, members) = PartitionMembers(live with { Members = remainingMembers }, live.Record?.Former, live.FormerVolumes);
-        var isUnchanged = members == live.Members && retained == live.RetainedVolumes && former == live.FormerVolumes;
-        return isUnchanged ? live : live with { Members = members, RetainedVolumes = retained, FormerVolumes = former };
+        var (retainedVolumes, membersWithoutRetainedVolumes) = PartitionMembers(live.Members, live.Record?.Retained, live.RetainedVolumes);
+        var (formerVolumes, currentMembers) = PartitionMembers(membersWithoutRetainedVolumes, live.Record?.Former, live.FormerVolumes);
+        var isUnchanged = currentMembers == live.Members && retainedVolumes == live.RetainedVolumes && formerVolumes == live.FormerVolumes;
+        return isUnchanged
+            ? live
+            : live with
+            {
+                Members = currentMembers,
+                RetainedVolumes = retainedVolumes,
+                FormerVolumes = formerVolumes,
+            };
     }
 
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) PartitionMembers(
-        EtcdLive live,
+        ImmutableArray<MemberLive> members,
         RetainedVolumes? recordedVolumes,
         ImmutableArray<RetainedVolumeLive> knownVolumes
     )
     {
         if (recordedVolumes is null)
         {
-            return (knownVolumes.IsEmpty ? knownVolumes : [], live.Members);
+            // The caller compares arrays by reference, so an array that is already empty is reused.
+            var noVolumes = knownVolumes.IsEmpty ? knownVolumes : [];
+            return (noVolumes, members);
         }
 
-        var removedMembers = live
-            .Members.Where(member => HasOnlyVolume(member) && recordedVolumes.Members.Any(volume => volume.BelongsTo(member)))
-            .ToArray();
-        var stillRecorded = knownVolumes.Where(retained => recordedVolumes.Members.Any(volume => volume.Index == retained.Index));
-        var newlyRetained = removedMembers.Select(member => new RetainedVolumeLive(member.Index, member.Claim!));
-        var volumes = stillRecorded.Concat(newlyRetained).DistinctBy(retained => retained.Index).OrderBy(retained => retained.Index);
-        return ([.. volumes], live.Members.RemoveAll(removedMembers.Contains));
+        bool HasRecordedVolume(MemberLive member) => recordedVolumes.Members.Any(volume => volume.BelongsTo(member));
+
+        var recordedIndexes = recordedVolumes.Members.Select(volume => volume.Index);
+        var removedMembers = members.Where(HasOnlyVolume).Where(HasRecordedVolume).ToArray();
+        var stillRecordedVolumes = knownVolumes.Where(volume => recordedIndexes.Contains(volume.Index));
+        var newVolumes = removedMembers.Select(member => new RetainedVolumeLive(member.Index, member.Claim!));
+        var volumes = stillRecordedVolumes.Concat(newVolumes).DistinctBy(volume => volume.Index).OrderBy(volume => volume.Index);
+        return ([.. volumes], members.RemoveAll(removedMembers.Contains));
     }
 
     private static bool HasOnlyVolume(MemberLive member) =>

@@ -27,15 +27,17 @@ public static class EtcdRecordJson
 
     private const string VersionKey = "Version";
 
-    private const int MaxSize = 7;
+    private const int MaxClusterSize = 7;
 
     public static string Write(EtcdRecord record)
     {
         var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), EtcdJsonOptions.Record);
-        var size = Encoding.UTF8.GetByteCount(json);
-        return size <= SizeLimit
+        var byteCount = Encoding.UTF8.GetByteCount(json);
+        return byteCount <= SizeLimit
             ? json
-            : throw new InvalidOperationException($"The operator's record is too large for a ConfigMap ({size} bytes, limit {SizeLimit})");
+            : throw new InvalidOperationException(
+                $"The operator's record is too large for a ConfigMap ({byteCount} bytes, limit {SizeLimit})"
+            );
     }
 
     /// <returns>The cluster record, or the reason why the record cannot be read.</returns>
@@ -49,14 +51,9 @@ public static class EtcdRecordJson
         try
         {
             using var document = JsonDocument.Parse(json);
-            if (ReadFormatVersion(document.RootElement) is not { } number)
+            if (FindFormatVersionError(document.RootElement) is { } versionError)
             {
-                return (null, "the format version is missing or invalid");
-            }
-
-            if (number != CurrentVersion)
-            {
-                return (null, $"the record uses format version {number}, but this operator release supports only version {CurrentVersion}");
+                return (null, versionError);
             }
 
             if (document.Deserialize<Envelope>(EtcdJsonOptions.Record)?.Record is not { } record)
@@ -64,7 +61,8 @@ public static class EtcdRecordJson
                 return (null, "the record is empty");
             }
 
-            return FindRecordError(record) is { } error ? (null, error) : (record, null);
+            var recordError = FindRecordError(record);
+            return recordError is null ? (record, null) : (null, recordError);
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
@@ -78,7 +76,12 @@ public static class EtcdRecordJson
     /// needed because any user who can edit ConfigMaps can change the record.
     /// </summary>
     private static string? FindRecordError(EtcdRecord record) =>
-        FindScalarError(record) ?? FindStoredSpecError(record) ?? FindMemberReferenceError(record);
+        FindScalarError(record)
+        ?? FindStoredSpecError(record)
+        ?? FindIntentError(record)
+        ?? FindNullEntryError(record)
+        ?? FindSuccessorError(record)
+        ?? FindVolumeIndexError(record);
 
     private static string? FindScalarError(EtcdRecord record)
     {
@@ -92,7 +95,7 @@ public static class EtcdRecordJson
             return $"the next member index ({record.NextIndex}) must be between 0 and {MaxIndex}";
         }
 
-        if (record.Voters is < 0 or > MaxSize + 1)
+        if (record.Voters is < 0 or > MaxClusterSize + 1)
         {
             return $"invalid number of voting members ({record.Voters})";
         }
@@ -109,12 +112,13 @@ public static class EtcdRecordJson
 
     private static string? FindStoredSpecError(EtcdRecord record)
     {
-        if (record.Accepted is { Spec.Size: < 1 or > MaxSize })
+        if (record.Accepted is { Spec.Size: < 1 or > MaxClusterSize })
         {
-            return $"the accepted cluster size ({record.Accepted.Spec.Size}) must be between 1 and {MaxSize}";
+            return $"the accepted cluster size ({record.Accepted.Spec.Size}) must be between 1 and {MaxClusterSize}";
         }
 
-        if (ListSpecs(record).SelectMany(ListPodSettings).Any(text => !IsJsonObject(text)))
+        var podSettings = ListSpecs(record).SelectMany(ListPodSettings);
+        if (!podSettings.All(IsJsonObject))
         {
             return "the pod settings in a stored spec are not valid JSON objects";
         }
@@ -123,9 +127,9 @@ public static class EtcdRecordJson
         return error is null ? null : $"a stored spec contains {error}";
     }
 
-    private static string? FindMemberReferenceError(EtcdRecord record)
+    private static string? FindIntentError(EtcdRecord record)
     {
-        if (record.Intent is { } intent && !IsAssigned(intent.Index, Math.Max(1, record.NextIndex)))
+        if (record.Intent is { } intent && !IsAssignedIndex(intent.Index, nextIndex: Math.Max(1, record.NextIndex)))
         {
             return $"the pending change refers to unassigned member index {intent.Index} (the next free index is {record.NextIndex})";
         }
@@ -135,44 +139,64 @@ public static class EtcdRecordJson
             return $"the pending member removal has an unknown reason code ({reason:D})";
         }
 
-        if (
+        return null;
+    }
+
+    private static string? FindNullEntryError(EtcdRecord record)
+    {
+        var hasNullEntry =
             ContainsNull(record.Earlier?.Files)
             || ContainsNull(record.Discarded?.Members)
             || ContainsNull(record.Retained?.Members)
             || ContainsNull(record.Former?.Members)
             || ContainsNull(record.Import?.Members)
-            || ContainsNull(record.Waiting?.Intermediate)
-        )
-        {
-            return "a list of volumes, snapshots, members or manifests contains a null entry";
-        }
-
-        bool IsValid(SuccessorCluster cluster) => IsAssigned(cluster.Seed, record.NextIndex) && HasDataSource(cluster);
-        if (record.Successor is { } successor && !IsValid(successor))
-        {
-            return $"the pending replacement cluster has either no data source or an invalid first member index ({successor.Seed})";
-        }
-
-        var volumes = new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
-            .OfType<IReadOnlyList<MemberVolume>>()
-            .SelectMany(list => list);
-        if (volumes.FirstOrDefault(volume => !IsAssigned(volume.Index, record.NextIndex)) is { Index: var invalidIndex })
-        {
-            return $"a volume refers to unassigned member index {invalidIndex} (the next free index is {record.NextIndex})";
-        }
-
-        return null;
+            || ContainsNull(record.Waiting?.Intermediate);
+        return hasNullEntry ? "a list of volumes, snapshots, members or manifests contains a null entry" : null;
     }
 
-    private static bool IsAssigned(int index, int nextIndex) => index >= 0 && index < nextIndex;
+    private static string? FindSuccessorError(EtcdRecord record)
+    {
+        if (record.Successor is not { } successor)
+        {
+            return null;
+        }
+
+        var isValid = IsAssignedIndex(successor.Seed, record.NextIndex) && HasDataSource(successor);
+        return isValid
+            ? null
+            : $"the pending replacement cluster has either no data source or an invalid first member index ({successor.Seed})";
+    }
+
+    private static string? FindVolumeIndexError(EtcdRecord record)
+    {
+        MemberVolume[] volumes = [.. record.Discarded?.Members ?? [], .. record.Retained?.Members ?? [], .. record.Former?.Members ?? []];
+        var invalidVolume = volumes.FirstOrDefault(volume => !IsAssignedIndex(volume.Index, record.NextIndex));
+        return invalidVolume is null
+            ? null
+            : $"a volume refers to unassigned member index {invalidVolume.Index} (the next free index is {record.NextIndex})";
+    }
+
+    private static bool IsAssignedIndex(int index, int nextIndex) => index >= 0 && index < nextIndex;
 
     private static bool HasDataSource(SuccessorCluster successor) =>
         successor is { From: not null } or { Survivor: not null, IsRestored: false };
 
+    private static string? FindFormatVersionError(JsonElement root) =>
+        ReadFormatVersion(root) switch
+        {
+            CurrentVersion => null,
+            null => "the format version is missing or invalid",
+            var version => $"the record uses format version {version}, but this operator release supports only version {CurrentVersion}",
+        };
+
     private static int? ReadFormatVersion(JsonElement root)
     {
-        var version = root.ValueKind == JsonValueKind.Object && root.TryGetProperty(VersionKey, out var property) ? property : default;
-        return version.ValueKind == JsonValueKind.Number && version.TryGetInt32(out var number) ? number : null;
+        if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty(VersionKey, out var versionElement))
+        {
+            return null;
+        }
+
+        return versionElement.ValueKind == JsonValueKind.Number && versionElement.TryGetInt32(out var version) ? version : null;
     }
 
     private static bool ContainsNull<T>(IEnumerable<T>? items)
@@ -193,19 +217,23 @@ public static class EtcdRecordJson
         return spec.Clients is { } clients && !AreValidPeers(clients) ? "invalid NetworkPolicy clients" : null;
     }
 
-    private static bool IsValidAuth(EtcdAuth auth) =>
-        auth.Users.All(user => user is not null && user.Roles.All(role => role is not null))
-        && auth.Users.All(user => user.Password is null or { Secret.Length: > 0, Key.Length: > 0 })
-        && auth.Roles.All(role => role is not null && role.Permissions.All(IsValidPermission));
+    private static bool IsValidAuth(EtcdAuth auth) => auth.Users.All(IsValidUser) && auth.Roles.All(IsValidRole);
+
+    private static bool IsValidUser(EtcdUser? user) =>
+        user is not null
+        && user.Roles.All(roleName => roleName is not null)
+        && user.Password is null or { Secret.Length: > 0, Key.Length: > 0 };
+
+    private static bool IsValidRole(EtcdRole? role) => role is not null && role.Permissions.All(IsValidPermission);
 
     private static bool IsValidPermission(EtcdPermission? grant) =>
         grant is not null && KeyRange.IsEscaped(grant.Keys.Key) && KeyRange.IsEscaped(grant.Keys.End);
 
-    private static bool AreValidPeers(string text)
+    private static bool AreValidPeers(string json)
     {
         try
         {
-            return KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(text) is not null;
+            return KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(json) is not null;
         }
         catch (JsonException)
         {
@@ -222,11 +250,11 @@ public static class EtcdRecordJson
             spec.ClientService?.Annotations ?? PodSettings.EmptyJson,
         ];
 
-    private static bool IsJsonObject(string text)
+    private static bool IsJsonObject(string json)
     {
         try
         {
-            using var document = JsonDocument.Parse(text);
+            using var document = JsonDocument.Parse(json);
             return document.RootElement.ValueKind == JsonValueKind.Object;
         }
         catch (JsonException)

@@ -43,13 +43,13 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
     /// </summary>
     public async Task<bool> IsNamespaceMissingAsync(ClusterKey cluster, OwnerId owner, CancellationToken cancellationToken)
     {
-        var record = new EtcdRecord
+        var placeholderRecord = new EtcdRecord
         {
             OwnerId = owner.Value,
             Incarnation = "tried",
             NextIndex = 0,
         };
-        return await new RecordStore(client).IsNamespaceMissingAsync(Render(cluster, owner, record, writer), cancellationToken);
+        return await new RecordStore(client).IsNamespaceMissingAsync(Render(cluster, owner, placeholderRecord, writer), cancellationToken);
     }
 
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>

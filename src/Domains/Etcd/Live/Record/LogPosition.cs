@@ -16,10 +16,11 @@ public sealed record LogPosition([property: JsonPropertyName("Term")] ulong Term
     /// </summary>
     public static LogPosition? FromCluster(EtcdLive live)
     {
-        var agreeingVoters = live.Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index));
+        var disagreeingIndexes = live.OtherLists.Select(list => list.Index);
+        var agreeingVoters = live.Voters.Where(voter => !disagreeingIndexes.Contains(voter.Index));
         var statuses = agreeingVoters.Select(MemberHealth.GetStatus);
-        var leader = statuses.FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId);
-        return leader is null ? null : FromStatus(leader);
+        var leaderStatus = statuses.FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId);
+        return leaderStatus is null ? null : FromStatus(leaderStatus);
     }
 
     public static LogPosition FromStatus(EndpointStatus status) => new(status.RaftTerm, status.RaftIndex);

@@ -24,11 +24,11 @@ internal sealed class RecordWriters(string ownName)
     /// </summary>
     private static readonly TimeSpan ReminderInterval = QuietPeriod / 3;
 
-    private string? _version;
-    private bool _isOwnWrite;
+    private string? _lastSeenVersion;
+    private bool _wasLastWriteOurs;
     private bool _isConflictFlagged;
     private long _ownWriteAt;
-    private int _overwrites;
+    private int _overwriteCount;
     private string? _otherWriter;
     private long _otherWriteAt;
 
@@ -40,33 +40,56 @@ internal sealed class RecordWriters(string ownName)
     /// <returns>The other operator that also writes the record, or null if there is no conflict.</returns>
     public OtherOperator? DetectRivalOperator(string? writer, string? contender, string? version, TimeProvider time)
     {
-        if (version != _version && version is not null)
+        var isNewVersion = version is not null && version != _lastSeenVersion;
+        if (isNewVersion)
         {
-            _version = version;
-            _isConflictFlagged = contender is not null;
-            var isContested = _isOwnWrite || _overwrites > 0 || contender == ownName;
-            if (writer == ownName)
-            {
-                _isOwnWrite = true;
-                _ownWriteAt = time.GetTimestamp();
-            }
-            else if (writer is not null && isContested)
-            {
-                var overwrites = _isOwnWrite ? _overwrites + 1 : _overwrites;
-                _overwrites = contender == ownName ? OverwriteLimit : overwrites;
-                _otherWriter = writer;
-                _otherWriteAt = time.GetTimestamp();
-                _isOwnWrite = false;
-            }
+            _lastSeenVersion = version;
+            TrackWrite(writer, contender, time);
         }
 
-        if (_overwrites > 0 && time.GetElapsedTime(_otherWriteAt) >= QuietPeriod)
+        var hasRivalGoneQuiet = _overwriteCount > 0 && time.GetElapsedTime(_otherWriteAt) >= QuietPeriod;
+        if (hasRivalGoneQuiet)
         {
-            _overwrites = 0;
+            _overwriteCount = 0;
         }
 
-        return _overwrites >= OverwriteLimit
-            ? new(_otherWriter!, IsReported: _isConflictFlagged && time.GetElapsedTime(_ownWriteAt) < ReminderInterval)
-            : null;
+        if (_overwriteCount < OverwriteLimit)
+        {
+            return null;
+        }
+
+        var isRecentlyReported = _isConflictFlagged && time.GetElapsedTime(_ownWriteAt) < ReminderInterval;
+        return new(_otherWriter!, isRecentlyReported);
+    }
+
+    private void TrackWrite(string? writer, string? contender, TimeProvider time)
+    {
+        _isConflictFlagged = contender is not null;
+        if (writer == ownName)
+        {
+            _wasLastWriteOurs = true;
+            _ownWriteAt = time.GetTimestamp();
+            return;
+        }
+
+        var hasRivalReportedConflict = contender == ownName;
+        var isContested = _wasLastWriteOurs || _overwriteCount > 0 || hasRivalReportedConflict;
+        if (writer is null || !isContested)
+        {
+            return;
+        }
+
+        if (hasRivalReportedConflict)
+        {
+            _overwriteCount = OverwriteLimit;
+        }
+        else if (_wasLastWriteOurs)
+        {
+            _overwriteCount++;
+        }
+
+        _otherWriter = writer;
+        _otherWriteAt = time.GetTimestamp();
+        _wasLastWriteOurs = false;
     }
 }

@@ -51,8 +51,11 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     public bool? HasAuth => TestRestore is null ? null : TestRestore.Content is null;
 
     /// <summary>Returns the snapshots that a cluster record lists, newest first.</summary>
-    public static IEnumerable<KeptSnapshot> ListAll(EtcdRecord record) =>
-        (record.Snapshot is { } newest ? (KeptSnapshot[])[newest] : []).Concat(record.Earlier?.Files ?? []);
+    public static IEnumerable<KeptSnapshot> ListAll(EtcdRecord record)
+    {
+        var earlierSnapshots = record.Earlier?.Files ?? [];
+        return record.Snapshot is { } newestSnapshot ? earlierSnapshots.Prepend(newestSnapshot) : earlierSnapshots;
+    }
 
     /// <summary>
     /// Returns true if the snapshot file is on the specified PVC. This method compares UIDs, because the original PVC may have been
@@ -64,21 +67,21 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file. Old
     /// files cannot be deleted instead, because etcd images contain no tool for deleting files.
     /// </summary>
-    /// <param name="last">The most recently stored snapshot, or null before the first snapshot.</param>
-    public static string GetNextFileName(KeptSnapshot? last, int count)
+    /// <param name="lastSnapshot">The most recently stored snapshot, or null before the first snapshot.</param>
+    public static string GetNextFileName(KeptSnapshot? lastSnapshot, int count)
     {
         for (var slot = 1; slot < count; slot++)
         {
-            if (last?.File == FormatFileName(slot))
+            if (lastSnapshot?.File == FormatFileName(slot))
             {
                 return FormatFileName(slot + 1);
             }
         }
 
-        return FormatFileName(1);
-
-        static string FormatFileName(int slot) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{slot}.db");
+        return FormatFileName(slot: 1);
     }
+
+    private static string FormatFileName(int slot) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{slot}.db");
 }
 
 /// <summary>The verified snapshots that precede the most recent snapshot.</summary>

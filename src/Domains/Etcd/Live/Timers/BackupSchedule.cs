@@ -7,7 +7,7 @@ internal static class BackupSchedule
 
     private const string Prefix = "scheduled-";
     private const string Suffix = ".db";
-    private const string Format = "yyyyMMdd-HHmm";
+    private const string TimestampFormat = "yyyyMMdd-HHmm";
 
     /// <summary>
     /// Returns the file name of the snapshot that is due, or null if no snapshot is due. If several scheduled times were missed, only one
@@ -25,24 +25,29 @@ internal static class BackupSchedule
         }
 
         // Always finish a snapshot that has started, even if the schedule has changed.
-        if (activeFile is not null && ParseStartTime(activeFile) is { } startedAt && startedAt != record.Scheduled?.AttemptedAt)
+        var lastAttempt = record.Scheduled;
+        var activeStartTime = activeFile is null ? null : ParseStartTime(activeFile);
+        var hasUnfinishedSnapshot = activeStartTime is not null && activeStartTime != lastAttempt?.AttemptedAt;
+        if (hasUnfinishedSnapshot)
         {
             return activeFile;
         }
 
-        var dueAt = record.Scheduled switch
+        // The last attempt has a timestamp in the future if the clock was ahead at that time. Take a snapshot now, because no backups
+        // would run while the operator waited for that timestamp.
+        if (lastAttempt is null || lastAttempt.AttemptedAt > now || isClaimDeleted)
         {
-            null => now,
+            return FormatFileName(now);
+        }
 
-            // The last attempt has a timestamp in the future, because the clock was ahead at that time. Take a snapshot now, because no
-            // backups would run while the operator waited for that timestamp.
-            { AttemptedAt: var attemptedAt } when attemptedAt > now => now,
-            _ when isClaimDeleted => now,
-            { Error: not null } failure => failure.AttemptedAt + RetryDelay,
-            var success => backup.GetNextStart(success.AttemptedAt, record.Incarnation),
-        };
-        return dueAt is null || dueAt > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
+        var dueAt = lastAttempt.Error is null
+            ? backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation)
+            : lastAttempt.AttemptedAt + RetryDelay;
+        return dueAt <= now ? FormatFileName(now) : null;
     }
+
+    private static string FormatFileName(DateTimeOffset startTime) =>
+        $"{Prefix}{startTime.UtcDateTime.ToString(TimestampFormat, CultureInfo.InvariantCulture)}{Suffix}";
 
     public static DateTimeOffset? ParseStartTime(string file)
     {
@@ -53,6 +58,6 @@ internal static class BackupSchedule
 
         const DateTimeStyles AsUtc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
         var timestamp = file[Prefix.Length..^Suffix.Length];
-        return DateTimeOffset.TryParseExact(timestamp, Format, CultureInfo.InvariantCulture, AsUtc, out var time) ? time : null;
+        return DateTimeOffset.TryParseExact(timestamp, TimestampFormat, CultureInfo.InvariantCulture, AsUtc, out var time) ? time : null;
     }
 }

@@ -13,9 +13,9 @@ internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
     private readonly Dictionary<int, UnresponsiveMemberTimer> _unresponsiveTimers = [];
-    private readonly Dictionary<int, (string? SpecHash, bool? IsScaledToZero)> _templates = [];
+    private readonly Dictionary<int, (string? SpecHash, bool? IsScaledToZero)> _templateByIndex = [];
     private readonly ConditionTimer<ulong> _foreignTimers = new();
-    private readonly ConditionTimer _failedJoins = new();
+    private readonly ConditionTimer _failedJoinTimer = new();
     private readonly ConditionTimer _additionTimer = new();
     private readonly SemaphoreSlim _gate = new(1, 1);
     private DeletedRecord? _lastRecord;
@@ -108,11 +108,20 @@ internal sealed class EtcdHistory
     /// </summary>
     public long EstimateDatabaseBytes(IEnumerable<EndpointLive> responses, EtcdRecord? record)
     {
-        _databaseBytes = responses.Max(response => (response as EndpointLive.Reachable)?.Status.DbSizeBytes) ?? _databaseBytes;
-        var mayHaveData = record is { ClusterId: not null } or { Accepted.Spec.Restore: not null };
-        return _databaseBytes ?? (mayHaveData ? GetQuota() : 0);
+        var largestReportedBytes = responses.Max(response => (response as EndpointLive.Reachable)?.Status.DbSizeBytes);
+        _databaseBytes = largestReportedBytes ?? _databaseBytes;
+        return _databaseBytes ?? EstimateBytesFromQuota(record);
+    }
 
-        long GetQuota() => record is { Accepted.Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, record.FitsQuota) : 0;
+    private static long EstimateBytesFromQuota(EtcdRecord? record)
+    {
+        if (record?.Accepted?.Spec is not { } acceptedSpec)
+        {
+            return 0;
+        }
+
+        var mayHaveData = record.ClusterId is not null || acceptedSpec.Restore is not null;
+        return mayHaveData ? EtcdVolumeSizing.GetQuota(acceptedSpec, record.FitsQuota) : 0;
     }
 
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
@@ -141,13 +150,13 @@ internal sealed class EtcdHistory
     /// </summary>
     public void RecordTemplate(int index, StatefulSetLive? set)
     {
-        var current = (set?.SpecHash, set?.IsScaledToZero);
-        if (_templates.TryGetValue(index, out var before) && before != current)
+        var currentTemplate = (set?.SpecHash, set?.IsScaledToZero);
+        if (_templateByIndex.TryGetValue(index, out var previousTemplate) && previousTemplate != currentTemplate)
         {
             _unresponsiveTimers.Remove(index);
         }
 
-        _templates[index] = current;
+        _templateByIndex[index] = currentTemplate;
     }
 
     /// <summary>
@@ -162,8 +171,17 @@ internal sealed class EtcdHistory
 
     private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time)
     {
-        var unresponsiveFor = _foreignTimers.Measure(member.Id, member.Endpoint is EndpointLive.Unreachable ? true : null, time);
-        return unresponsiveFor is null ? member : member with { Endpoint = new EndpointLive.Unreachable(unresponsiveFor > grace) };
+        bool? unresponsiveCondition = member.Endpoint is EndpointLive.Unreachable ? true : null;
+        var unresponsiveFor = _foreignTimers.Measure(member.Id, unresponsiveCondition, time);
+        if (unresponsiveFor is null)
+        {
+            return member;
+        }
+
+        return member with
+        {
+            Endpoint = new EndpointLive.Unreachable(BeyondGrace: unresponsiveFor > grace),
+        };
     }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
@@ -171,13 +189,13 @@ internal sealed class EtcdHistory
         Refusals.ForgetAllBut(indexes);
         Pods.ForgetAllBut(indexes);
         _unresponsiveTimers.KeepOnly(indexes);
-        _templates.KeepOnly(indexes);
+        _templateByIndex.KeepOnly(indexes);
     }
 
-    public bool IsJoinDue(int failedJoins, Backoff retry, TimeProvider time)
+    public bool IsJoinDue(int failedJoinCount, Backoff retry, TimeProvider time)
     {
-        var sinceFailure = _failedJoins.Measure(failedJoins, time);
-        var backoffAttempt = failedJoins - EtcdRecord.JoinsBeforePause + 1;
+        var sinceFailure = _failedJoinTimer.Measure(failedJoinCount, time);
+        var backoffAttempt = failedJoinCount - EtcdRecord.JoinsBeforePause + 1;
         return backoffAttempt > 0 && sinceFailure >= retry.GetDelay(backoffAttempt);
     }
 
@@ -185,12 +203,17 @@ internal sealed class EtcdHistory
     /// How long the operator has been waiting for a new member to appear in the etcd member list. The timer runs only while the cluster is
     /// stable and all voters are healthy. Null if no member is being added or the timer is not running.
     /// </returns>
-    public TimeSpan? MeasurePendingAddition(EtcdLive live, TimeProvider time)
+    public TimeSpan? MeasurePendingAddition(EtcdLive live, TimeProvider time) =>
+        _additionTimer.Measure(FindIndexOfPendingAddition(live), time);
+
+    private static int? FindIndexOfPendingAddition(EtcdLive live)
     {
-        var isPending =
-            live is { Settled: true, Record.Intent: EtcdIntent.Add { Index: var index } }
-            && live.Members.All(member => member.Index != index)
-            && live.Voters.All(MemberHealth.IsHealthyVoter);
-        return _additionTimer.Measure(isPending ? live.Record!.Intent!.Index : null, time);
+        if (live is not { Settled: true, Record.Intent: EtcdIntent.Add addition })
+        {
+            return null;
+        }
+
+        var hasMemberAppeared = live.Members.Any(member => member.Index == addition.Index);
+        return !hasMemberAppeared && live.Voters.All(MemberHealth.IsHealthyVoter) ? addition.Index : null;
     }
 }

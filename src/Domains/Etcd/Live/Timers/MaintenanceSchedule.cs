@@ -22,13 +22,17 @@ internal static class MaintenanceSchedule
         }
 
         var windowStart = now - Window;
-        DateTimeOffset? dueAt = null;
-        var searchStart = record.LastMaintenance is { } lastRun && lastRun > windowStart && lastRun <= now ? lastRun : windowStart;
-        for (var next = schedule.GetNextOccurrence(searchStart); next <= now; next = schedule.GetNextOccurrence(next.Value))
+        var hasRunInWindow = record.LastMaintenance > windowStart && record.LastMaintenance <= now;
+        var searchStart = hasRunInWindow ? record.LastMaintenance!.Value : windowStart;
+
+        DateTimeOffset? latestDueTime = null;
+        var occurrence = schedule.GetNextOccurrence(searchStart);
+        while (occurrence <= now)
         {
-            dueAt = next;
+            latestDueTime = occurrence;
+            occurrence = schedule.GetNextOccurrence(occurrence.Value);
         }
 
-        return dueAt;
+        return latestDueTime;
     }
 }

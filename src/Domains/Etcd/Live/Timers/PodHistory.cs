@@ -7,17 +7,17 @@ internal sealed class PodHistory
 {
     private readonly Dictionary<int, (string PodUid, int Restarts)> _runsAtSeal = [];
     private readonly Dictionary<int, (string PodUid, int Restarts)> _startedRuns = [];
-    private readonly ConditionTimer<int> _terminating = new();
-    private readonly ConditionTimer<int> _missing = new();
-    private readonly ConditionTimer<int> _unscheduled = new();
-    private readonly ConditionTimer<string> _waiting = new();
-    private readonly ConditionTimer<string> _running = new();
+    private readonly ConditionTimer<int> _terminatingTimer = new();
+    private readonly ConditionTimer<int> _missingTimer = new();
+    private readonly ConditionTimer<int> _unscheduledTimer = new();
+    private readonly ConditionTimer<string> _waitingTimer = new();
+    private readonly ConditionTimer<string> _runningTimer = new();
 
     /// <summary>
     /// Returns true if the member's container started after the operator first observed the sealed boot ConfigMap (see
-    /// <c>BootLive.Sealed</c>). This method compares successive observations instead of timestamps, because node clocks are unreliable.
-    /// Returns false for a container that existed at the first such observation, because that container may have started before the
-    /// ConfigMap was sealed.
+    /// <see cref="BootLive.Sealed"/>). This method compares successive observations instead of timestamps, because node clocks are
+    /// unreliable. Returns false for a container that existed at the first such observation, because that container may have started
+    /// before the ConfigMap was sealed.
     /// </summary>
     public bool TrackStartedSealed(int index, BootLive? boot, PodLive? pod)
     {
@@ -29,41 +29,52 @@ internal sealed class PodHistory
 
         _runsAtSeal.TryAdd(index, (pod?.Uid ?? "", pod?.Restarts ?? 0));
         var (uidAtSeal, restartsAtSeal) = _runsAtSeal[index];
-        bool IsLaterRun(PodLive current) => current.Uid != uidAtSeal || current.Restarts > restartsAtSeal;
-        return pod is not null && IsLaterRun(pod);
+        if (pod is null)
+        {
+            return false;
+        }
+
+        return pod.Uid != uidAtSeal || pod.Restarts > restartsAtSeal;
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
     public bool TrackStarting(int index, PodLive pod, bool responds)
     {
+        var currentRun = (pod.Uid, pod.Restarts);
         if (responds || pod.Ready)
         {
-            _startedRuns[index] = (pod.Uid, pod.Restarts);
+            _startedRuns[index] = currentRun;
         }
 
-        return pod.IsStarting && _startedRuns.GetValueOrDefault(index) != (pod.Uid, pod.Restarts);
+        var hasFinishedStartup = _startedRuns.GetValueOrDefault(index) == currentRun;
+        return pod.IsStarting && !hasFinishedStartup;
     }
 
     /// <summary>
     /// Returns whether a member's pod is stuck terminating. The time is measured from the first observation of the terminating pod, so
     /// clock skew has no effect.
     /// </summary>
-    public bool IsStuck(int index, PodLive pod, TimeProvider time) =>
-        _terminating.Measure(index, pod.TerminationTimeout is null ? null : pod.Uid, time) > pod.TerminationTimeout;
+    public bool IsStuck(int index, PodLive pod, TimeProvider time)
+    {
+        var terminatingPodUid = pod.TerminationTimeout is null ? null : pod.Uid;
+        var terminatingFor = _terminatingTimer.Measure(index, terminatingPodUid, time);
+        return terminatingFor > pod.TerminationTimeout;
+    }
 
     public bool IsUnscheduledForLong(int index, PodLive pod, TimeProvider time) =>
-        _unscheduled.Measure(index, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
+        _unscheduledTimer.Measure(index, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
 
     /// <summary>Returns whether a StatefulSet has been without a pod for longer than pod creation normally takes.</summary>
     public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>
-        _missing.Measure(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time) >= settle;
+        _missingTimer.Measure(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time) >= settle;
 
     public SnapshotLive? MarkIfStuck(string name, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
-        var runTime = _running.Measure(name, isRunning ? pod!.Uid : null, time);
-        if (runTime > limits.ToolPod)
+        var runningPodUid = isRunning ? pod!.Uid : null;
+        var runningFor = _runningTimer.Measure(name, runningPodUid, time);
+        if (runningFor > limits.ToolPod)
         {
             return pod! with
             {
@@ -72,22 +83,23 @@ internal sealed class PodHistory
             };
         }
 
-        var waitTime = _waiting.Measure(name, isWaiting ? pod!.Uid : null, time);
-        if (pod is null || waitTime is null)
+        var waitingPodUid = isWaiting ? pod!.Uid : null;
+        var waitingFor = _waitingTimer.Measure(name, waitingPodUid, time);
+        if (pod is null || waitingFor is null)
         {
             return pod;
         }
 
-        var isProvisioning = pod.IsProvisioning && waitTime < WaitLimits.Provisioning;
-        return pod with { CannotStart = waitTime >= limits.Grace, IsProvisioning = isProvisioning };
+        var isProvisioning = pod.IsProvisioning && waitingFor < WaitLimits.Provisioning;
+        return pod with { CannotStart = waitingFor >= limits.Grace, IsProvisioning = isProvisioning };
     }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
         _runsAtSeal.KeepOnly(indexes);
         _startedRuns.KeepOnly(indexes);
-        _missing.ForgetAllBut(indexes);
-        _terminating.ForgetAllBut(indexes);
-        _unscheduled.ForgetAllBut(indexes);
+        _missingTimer.ForgetAllBut(indexes);
+        _terminatingTimer.ForgetAllBut(indexes);
+        _unscheduledTimer.ForgetAllBut(indexes);
     }
 }

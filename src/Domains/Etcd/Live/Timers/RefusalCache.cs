@@ -13,9 +13,9 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     private readonly BackoffTable<int, DefragmentationFailure> _defragmentations = new(retry, time);
 
     /// <summary>The rejection of the client Service, by the hash of the desired Service. The table has at most one entry.</summary>
-    private readonly BackoffTable<string, Blocker> _services = new(retry, time);
-    private readonly HashSet<int> _refusedSets = [];
-    private (string File, string Reason)? _snapshot;
+    private readonly BackoffTable<string, Blocker> _serviceRefusals = new(retry, time);
+    private readonly HashSet<int> _indexesWithRefusedSet = [];
+    private (string File, string Reason)? _snapshotRefusal;
     private volatile string? _serviceHash;
 
     public void RecordExpansionError(string claimUid, ExpansionError error) => _expansions.RecordFailure(claimUid, error);
@@ -31,16 +31,22 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     /// Returns the reason why a member could not be defragmented. Returns null if no error is known or a retry is due. Also returns null if
     /// the volume's capacity changed after the failure.
     /// </summary>
-    public string? FindDefragmentationError(int index, ClaimLive? claim) =>
-        _defragmentations.FindActive(index)?.Reason is { } refusal && Equals(refusal.Capacity, claim?.Capacity ?? claim?.Size)
-            ? refusal.Reason
-            : null;
+    public string? FindDefragmentationError(int index, ClaimLive? claim)
+    {
+        if (_defragmentations.FindActive(index)?.Reason is not { } failure)
+        {
+            return null;
+        }
+
+        var currentCapacity = claim?.Capacity ?? claim?.Size;
+        return Equals(failure.Capacity, currentCapacity) ? failure.Reason : null;
+    }
 
     public void RecordSnapshotError(string file, string reason)
     {
         lock (_lock)
         {
-            _snapshot = (file, reason);
+            _snapshotRefusal = (file, reason);
         }
     }
 
@@ -53,7 +59,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         {
             lock (_lock)
             {
-                return _snapshot is not null;
+                return _snapshotRefusal is not null;
             }
         }
     }
@@ -62,30 +68,30 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     {
         lock (_lock)
         {
-            return _snapshot is { } refusal && refusal.File == file ? refusal.Reason : null;
+            return _snapshotRefusal is { } refusal && refusal.File == file ? refusal.Reason : null;
         }
     }
 
     public void RecordServiceRefusal(string hash, Blocker blocker)
     {
-        _services.KeepOnly(other => other == hash);
-        _services.RecordFailure(hash, blocker);
+        _serviceRefusals.KeepOnly(recordedHash => recordedHash == hash);
+        _serviceRefusals.RecordFailure(hash, blocker);
         _serviceHash = hash;
     }
 
-    public void ClearServiceRefusal() => _services.KeepOnly(_ => false);
+    public void ClearServiceRefusal() => _serviceRefusals.KeepOnly(_ => false);
 
     /// <summary>
     /// Returns the rejection of the client Service by Kubernetes. Returns null if the Service was not rejected or a retry is due.
     /// </summary>
     public RefusedService? FindServiceRefusal() =>
-        _serviceHash is { } hash && _services.FindActive(hash) is { } refusal ? new(hash, refusal.Reason) : null;
+        _serviceHash is { } hash && _serviceRefusals.FindActive(hash) is { } refusal ? new(hash, refusal.Reason) : null;
 
     public void RecordSetRefusal(int index)
     {
         lock (_lock)
         {
-            _refusedSets.Add(index);
+            _indexesWithRefusedSet.Add(index);
         }
     }
 
@@ -95,10 +101,10 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         {
             if (set is not null)
             {
-                _refusedSets.Remove(index);
+                _indexesWithRefusedSet.Remove(index);
             }
 
-            return _refusedSets.Contains(index);
+            return _indexesWithRefusedSet.Contains(index);
         }
     }
 
@@ -106,7 +112,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     {
         lock (_lock)
         {
-            _refusedSets.IntersectWith(indexes);
+            _indexesWithRefusedSet.IntersectWith(indexes);
         }
 
         _defragmentations.KeepOnly(indexes.Contains);

@@ -11,43 +11,55 @@ internal sealed class UnresponsiveMemberTimer
     /// The maximum number of consecutive container restarts that reset the grace period. The kubelet can restart a crash-looping member
     /// more often than once per grace period. Without this limit, such a member would reset the timer forever.
     /// </summary>
-    private const int MaxFreshStarts = 3;
+    private const int MaxGraceResets = 3;
 
     private readonly long _unresponsiveSince;
     private long? _graceStart;
-    private EtcdRun? _run;
-    private int _freshStarts;
+    private EtcdRun? _previousRun;
+    private int _graceResetCount;
 
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
     public UnresponsiveMemberTimer(EtcdRun? run, long now)
     {
         _unresponsiveSince = now;
-        _run = run;
+        _previousRun = run;
         _graceStart = run is null ? null : now;
     }
 
     public EndpointLive RecordUnresponsiveObservation(EtcdRun? run, WaitLimits limits, long now, TimeProvider time)
     {
-        if (run is null)
+        UpdateGraceStart(run, now);
+        _previousRun = run;
+
+        var mayStillBeLoading = run is { IsStarting: true } && _graceResetCount < MaxGraceResets;
+        var timeLimit = mayStillBeLoading ? limits.Startup : limits.Grace;
+        var isBeyondGrace = _graceStart is { } graceStart && time.GetElapsedTime(graceStart, now) >= timeLimit;
+        var cannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= timeLimit;
+        return new EndpointLive.Unreachable(isBeyondGrace) { CannotStart = cannotStart };
+    }
+
+    private void UpdateGraceStart(EtcdRun? run, long now)
+    {
+        if (run is not { } currentRun)
         {
             _graceStart = null;
-        }
-        else if (_graceStart is null || _run is not { } previousRun || !run.Value.IsContinuationOf(previousRun))
-        {
-            _graceStart = now;
-            _freshStarts = 0;
-        }
-        else if (run.Value.Restarts != previousRun.Restarts && _freshStarts < MaxFreshStarts)
-        {
-            _graceStart = now;
-            _freshStarts++;
+            return;
         }
 
-        _run = run;
-        var limit = run is { IsStarting: true } && _freshStarts < MaxFreshStarts ? limits.Startup : limits.Grace;
-        var isBeyondGrace = _graceStart is { } graceStart && time.GetElapsedTime(graceStart, now) >= limit;
-        var cannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= limit;
-        return new EndpointLive.Unreachable(isBeyondGrace) { CannotStart = cannotStart };
+        var isUninterrupted = _graceStart is not null && _previousRun is { } previousRun && currentRun.IsContinuationOf(previousRun);
+        if (!isUninterrupted)
+        {
+            _graceStart = now;
+            _graceResetCount = 0;
+            return;
+        }
+
+        var hasContainerRestarted = currentRun.Restarts != _previousRun?.Restarts;
+        if (hasContainerRestarted && _graceResetCount < MaxGraceResets)
+        {
+            _graceStart = now;
+            _graceResetCount++;
+        }
     }
 }
 
