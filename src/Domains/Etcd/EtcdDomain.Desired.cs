@@ -11,14 +11,12 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
-    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterManifest manifest, ManifestRevision source) =>
-        new(
-            manifest.Key,
-            owner,
-            source.Repository,
-            new(source.Commit, manifest.Entry.Path, manifest.Entry.Line, manifest.BlobId, manifest.Spec),
-            GenerateIncarnation()
-        )
+    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterManifest manifest, ManifestRevision source)
+    {
+        var manifestVersion = new AcceptedSpec(source.Commit, manifest.Entry.Path, manifest.Entry.Line, manifest.BlobId, manifest.Spec);
+        var nextMemberName = source.RecordedStatus?.NextMember;
+        var nextMemberIndex = nextMemberName is null ? null : new EtcdNames(manifest.Key).ParseMemberIndex(nextMemberName);
+        return new(manifest.Key, owner, source.Repository, manifestVersion, GenerateIncarnation())
         {
             WrittenFor = manifest.WrittenFor,
             RepositoryMode = source.Mode,
@@ -28,14 +26,21 @@ public sealed partial class EtcdDomain
             RestartBefore = manifest.RestartBefore,
             RepositoryApprovals = source.Approvals,
             KnownUid = source.RecordedStatus?.Uid,
-            KnownNextIndex = source.RecordedStatus?.NextMember is { } nextMember
-                ? new EtcdNames(manifest.Key).ParseMemberIndex(nextMember)
-                : null,
+            KnownNextIndex = nextMemberIndex,
             StatusUnread = source.StatusReadError,
-            Import = manifest.Spec.ImportFrom is { } import
-                ? new(import, url => manifest.Policy.AllowsImport(url, isMerged: !source.IsProposal))
-                : null,
+            Import = CreateImportRequest(manifest, source),
         };
+    }
+
+    private static RequestedImport? CreateImportRequest(EtcdClusterManifest manifest, ManifestRevision source)
+    {
+        if (manifest.Spec.ImportFrom is not { } externalCluster)
+        {
+            return null;
+        }
+
+        return new(externalCluster, url => manifest.Policy.AllowsImport(url, isMerged: !source.IsProposal));
+    }
 
     protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, EtcdDesired? before)
     {
@@ -55,8 +60,8 @@ public sealed partial class EtcdDomain
 
     private EtcdDesired WithAcceptedSourceIfUnchanged(EtcdDesired desired)
     {
-        var accepted = _observer.FindRecord(desired.Cluster, Services.Owner)?.Accepted;
-        return accepted is not null && accepted.Spec == desired.Spec ? desired with { Source = accepted } : desired;
+        var acceptedVersion = _observer.FindRecord(desired.Cluster, Services.Owner)?.Accepted;
+        return acceptedVersion is not null && acceptedVersion.Spec == desired.Spec ? desired with { Source = acceptedVersion } : desired;
     }
 
     protected override EtcdDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)

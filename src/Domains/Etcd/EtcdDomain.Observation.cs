@@ -12,7 +12,7 @@ public sealed partial class EtcdDomain
 {
     protected override async Task<EtcdLive> ObserveAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
-        EnsureSecretAccess(desired, desired.Spec.Tls is not null);
+        EnsureSecretAccess(desired, hasTls: desired.Spec.Tls is not null);
         var live = await _observer.ObserveAsync(
             desired.Cluster,
             Services.Owner,
@@ -21,33 +21,43 @@ public sealed partial class EtcdDomain
             desired.Import,
             mayStartImport: desired.Tombstone is null
         );
-        EnsureSecretAccess(desired, live.Members.Any(member => member.Pod is { ServesTls: true }));
+        EnsureSecretAccess(desired, hasTls: live.Members.Any(member => member.Pod is { ServesTls: true }));
         return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscarded(desired, live), cancellationToken);
     }
 
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
-        live = WithRestarts(desired, await AddDriftsAsync(desired, WithRestarts(desired, live), cancellationToken));
+        live = MarkDueRestarts(desired, live);
+        live = await AddDriftsAndRestoreSourceAsync(desired, live, cancellationToken);
+        live = MarkDueRestarts(desired, live);
         live = await MarkMissingNamespaceAsync(desired, live, cancellationToken);
         var proposedPod = new EtcdReplacements(desired, live).FindProposedPod();
         return live with { PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken) };
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>
-    private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live)
+    private EtcdLive MarkDueRestarts(EtcdDesired desired, EtcdLive live) =>
+        live with
+        {
+            Members = [.. live.Members.Select(member => MarkRestartIfDue(desired, live, member))],
+        };
+
+    private MemberLive MarkRestartIfDue(EtcdDesired desired, EtcdLive live, MemberLive member)
     {
-        return live with { Members = [.. live.Members.Select(MarkRestart)] };
+        if (member.Pod is not { } pod)
+        {
+            return member;
+        }
 
-        MemberLive MarkRestart(MemberLive member) =>
-            member.Pod is { } pod ? member with { Pod = pod with { IsRestartDue = IsRequested(pod) || RunsWithEdit(member) } } : member;
-
-        bool IsRequested(PodLive pod) => Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt);
-
-        bool RunsWithEdit(MemberLive member) =>
-            desired.Mode == DriftMode.Correct
-            && live.Drifts.Any(fact => !fact.AwaitsRevert && fact.PodToRestart == new EtcdNames(live.Cluster).GetPodName(member.Index));
+        var isRestartRequested = Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt);
+        var isRestartDue = isRestartRequested || NeedsRestartToUndoEdit(desired, live, member);
+        return member with { Pod = pod with { IsRestartDue = isRestartDue } };
     }
+
+    private static bool NeedsRestartToUndoEdit(EtcdDesired desired, EtcdLive live, MemberLive member) =>
+        desired.Mode == DriftMode.Correct
+        && live.Drifts.Any(drift => !drift.AwaitsRevert && drift.PodToRestart == new EtcdNames(live.Cluster).GetPodName(member.Index));
 
     /// <summary>
     /// Throws if the cluster uses TLS and the operator cannot access Secrets. Without a client certificate, the operator would mistake
@@ -98,15 +108,15 @@ public sealed partial class EtcdDomain
     /// </summary>
     private async Task<EtcdLive> ObserveAfterElectionAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
-        var live = await ObserveAsync(desired, cancellationToken);
-        if (!EtcdModel.MayBeElecting(live) || live.SettlesIn is not { } settleDelay)
+        var firstObservation = await ObserveAsync(desired, cancellationToken);
+        if (!EtcdModel.MayBeElecting(firstObservation) || firstObservation.SettlesIn is null)
         {
-            return live;
+            return firstObservation;
         }
 
-        await Task.Delay(settleDelay, Services.Time, cancellationToken);
-        var laterState = await ObserveAsync(desired, cancellationToken);
-        return EtcdModel.MayBeElecting(laterState) ? AssumeStable(laterState) : laterState;
+        await Task.Delay(firstObservation.SettlesIn.Value, Services.Time, cancellationToken);
+        var secondObservation = await ObserveAsync(desired, cancellationToken);
+        return EtcdModel.MayBeElecting(secondObservation) ? AssumeStable(secondObservation) : secondObservation;
     }
 
     protected override ExpectedObjects ListExpectedObjects(EtcdDesired desired, EtcdLive live) =>
@@ -114,7 +124,7 @@ public sealed partial class EtcdDomain
             ? new EtcdExpectedObjects(desired.GetEffectiveTarget(live), live, RenderCache.For(desired).Hashes).List()
             : new(live.Cluster, []);
 
-    private async Task<EtcdLive> AddDriftsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
+    private async Task<EtcdLive> AddDriftsAndRestoreSourceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live with
         {
             Drifts = await _driftDetection.DetectAsync(desired, live, cancellationToken),

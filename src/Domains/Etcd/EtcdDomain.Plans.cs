@@ -17,8 +17,13 @@ public sealed partial class EtcdDomain
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
         var plan = EtcdForecast.ComputePlan(desired, live, RenderCache.For(desired).Hashes);
-        var warning = live.Record is { FitsQuota: false, Deleted: null } ? EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) : null;
-        return warning is null ? plan : plan with { Warnings = plan.Warnings.Add(warning) };
+        if (live.Record is not { FitsQuota: false, Deleted: null })
+        {
+            return plan;
+        }
+
+        var quotaWarning = EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec);
+        return quotaWarning is null ? plan : plan with { Warnings = plan.Warnings.Add(quotaWarning) };
     }
 
     protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
@@ -36,14 +41,22 @@ public sealed partial class EtcdDomain
             return LossForecast.ForecastLosses(desired, live, locations: null, EtcdHashes.Rendered.WithCache());
         }
 
-        var locations = new Dictionary<int, string>();
+        var locationByIndex = new Dictionary<int, string>();
         foreach (var member in live.Members.Where(member => member.Pod?.Node is not null))
         {
-            var node = member.Pod!.Node!;
-            locations[member.Index] = loss == Loss.Node ? $"node {node}" : $"zone {await ReadZoneAsync(node, cancellationToken)}";
+            var nodeName = member.Pod!.Node!;
+            if (loss == Loss.Node)
+            {
+                locationByIndex[member.Index] = $"node {nodeName}";
+            }
+            else
+            {
+                var zoneName = await ReadZoneAsync(nodeName, cancellationToken);
+                locationByIndex[member.Index] = $"zone {zoneName}";
+            }
         }
 
-        return LossForecast.ForecastLosses(desired, live, locations, EtcdHashes.Rendered.WithCache());
+        return LossForecast.ForecastLosses(desired, live, locationByIndex, EtcdHashes.Rendered.WithCache());
     }
 
     private async Task<string> ReadZoneAsync(string node, CancellationToken cancellationToken) =>

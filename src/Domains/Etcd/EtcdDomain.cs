@@ -136,30 +136,50 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         CancellationToken cancellationToken
     )
     {
-        if (LoadAccepted(cluster, new ManifestRevision(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
+        var acceptedState = LoadAccepted(cluster, new ManifestRevision(Repository: "", Commit: ""));
+        if (acceptedState?.Spec.Tls is null)
         {
             return [];
         }
 
-        var desired = accepted with { Source = accepted.Source with { Spec = accepted.Spec with { Suspend = true } } };
-        bool IsPermitted() => Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
+        var suspendedSpec = acceptedState.Spec with { Suspend = true };
+        var desired = acceptedState with { Source = acceptedState.Source with { Spec = suspendedSpec } };
         while (true)
         {
             var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
             var decision = Decide(desired, live).Decision;
-            if (decision is Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal } && IsPermitted())
+            var hasAttemptedRenewal = await AttemptRenewalAsync(desired, live, observedAt, decision, cancellationToken);
+            if (!hasAttemptedRenewal)
             {
-                var outcome = await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken);
-                if (outcome is not StepOutcome.NotYet)
-                {
-                    continue;
-                }
+                ResetCluster(cluster);
+                return EtcdReport.Create(desired, live, decision, note: null).Certificates;
             }
-
-            ResetCluster(cluster);
-            return EtcdReport.Create(desired, live, decision, note: null).Certificates;
         }
+    }
+
+    /// <returns>False if the decision renews no certificate, or if the renewal is not permitted or not possible yet.</returns>
+    private async Task<bool> AttemptRenewalAsync(
+        EtcdDesired desired,
+        EtcdLive live,
+        long observedAt,
+        Decision<EtcdStep> decision,
+        CancellationToken cancellationToken
+    )
+    {
+        if (decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal })
+        {
+            return false;
+        }
+
+        var denial = Services.ChangeControl.FindDenial(new(desired.Cluster, Disruptive: false, Urgent: false));
+        if (denial is not null)
+        {
+            return false;
+        }
+
+        var outcome = await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken);
+        return outcome is not StepOutcome.NotYet;
     }
 
     protected override (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live) =>

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Recording;
 
@@ -35,7 +36,7 @@ internal sealed class FaultChecks(TimeProvider time)
     private const int MaxCachedResults = 500;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, FaultFindings> _findings = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FaultFindings> _findingsByCacheKey = new(StringComparer.Ordinal);
     private long _windowStart = time.GetTimestamp();
     private TimeSpan _timeSpent;
 
@@ -48,7 +49,7 @@ internal sealed class FaultChecks(TimeProvider time)
     /// </summary>
     public PlanForecast Check(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
-        if (plan.MajorSteps.FirstOrDefault() is null || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
+        if (!plan.MajorSteps.Any() || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
         {
             return plan;
         }
@@ -64,61 +65,57 @@ internal sealed class FaultChecks(TimeProvider time)
     private FaultFindings? GetOrComputeFindings(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         var cacheKey = ComputeCacheKey(desired, live, plan);
-        if (_findings.TryGetValue(cacheKey, out var cachedFindings))
+        if (_findingsByCacheKey.TryGetValue(cacheKey, out var cachedFindings))
         {
             return cachedFindings;
         }
 
-        if (time.GetElapsedTime(_windowStart) >= TimeSpan.FromMinutes(1))
-        {
-            _windowStart = time.GetTimestamp();
-            _timeSpent = TimeSpan.Zero;
-        }
-
+        RenewTimeBudgetIfDue();
         if (_timeSpent >= MaxTimeInMinute)
         {
             return null;
         }
 
-        if (_findings.Count >= MaxCachedResults)
+        if (_findingsByCacheKey.Count >= MaxCachedResults)
         {
-            _findings.Clear();
+            _findingsByCacheKey.Clear();
         }
 
         var startedAt = time.GetTimestamp();
-        var cachedHashes = hashes.WithCache();
-        var baseline = desired with { Source = live.Record?.Accepted ?? desired.Source };
-        var findings = SimulateFaults(desired);
-        var baselineFindings = baseline.Spec == desired.Spec ? findings : SimulateFaults(baseline);
-        findings = findings with { BaselineOutcomes = [.. baselineFindings.Outcomes.Keys] };
+        var findings = SimulateFaultsWithBaseline(desired, live, hashes.WithCache());
         _timeSpent += time.GetElapsedTime(startedAt);
         CheckCount++;
-        _findings[cacheKey] = findings;
+        _findingsByCacheKey[cacheKey] = findings;
         return findings;
+    }
 
-        FaultFindings SimulateFaults(EtcdDesired goal) =>
-            new FaultWalk(
-                goal,
-                cachedHashes,
-                (target, state) => EtcdPlanner.Decide(target, state, cachedHashes).Decision,
-                time,
-                MaxStates,
-                MaxTime
-            ).SimulateFaults(live);
+    private void RenewTimeBudgetIfDue()
+    {
+        if (time.GetElapsedTime(_windowStart) >= TimeSpan.FromMinutes(1))
+        {
+            _windowStart = time.GetTimestamp();
+            _timeSpent = TimeSpan.Zero;
+        }
+    }
+
+    private FaultFindings SimulateFaultsWithBaseline(EtcdDesired desired, EtcdLive live, EtcdHashes hashes)
+    {
+        var findings = SimulateFaults(desired, live, hashes);
+        var desiredWithoutChange = desired with { Source = live.Record?.Accepted ?? desired.Source };
+        var baselineFindings = desiredWithoutChange.Spec == desired.Spec ? findings : SimulateFaults(desiredWithoutChange, live, hashes);
+        return findings with { BaselineOutcomes = [.. baselineFindings.Outcomes.Keys] };
+    }
+
+    private FaultFindings SimulateFaults(EtcdDesired desired, EtcdLive live, EtcdHashes hashes)
+    {
+        Decision<EtcdStep> Decide(EtcdDesired desiredState, EtcdLive liveState) =>
+            EtcdPlanner.Decide(desiredState, liveState, hashes).Decision;
+
+        return new FaultWalk(desired, hashes, Decide, time, MaxStates, MaxTime).SimulateFaults(live);
     }
 
     private static string ComputeCacheKey(EtcdDesired desired, EtcdLive live, PlanForecast plan)
     {
-        var members = live.Members.Select(member =>
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{member.Entry?.IsLearner} {member.Endpoint.GetType().Name} {member.StatefulSet is null} {member.Boot?.Sealed} "
-                    + $"{member.Claim is null} {member.Pod?.DataLost} {member.Pod?.NodeNotReadyReason is null}"
-            )
-        );
-        var steps = plan.Steps.Select(step =>
-            $"{step.Kind} {string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"))}"
-        );
         var approvals = desired.Approvals.IsEmpty ? "" : $"{desired.Cluster} {string.Join(' ', desired.Approvals)}";
         return string.Join(
             '\n',
@@ -127,9 +124,22 @@ internal sealed class FaultChecks(TimeProvider time)
                 JsonSerializer.Serialize(live.Record?.Accepted?.Spec, PassRecorder.Options),
                 approvals,
                 $"{plan.Verdict}",
-                .. members,
-                .. steps,
+                .. live.Members.Select(FormatMemberKey),
+                .. plan.Steps.Select(FormatStepKey),
             ]
         );
+    }
+
+    private static string FormatMemberKey(MemberLive member) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{member.Entry?.IsLearner} {member.Endpoint.GetType().Name} {member.StatefulSet is null} {member.Boot?.Sealed} "
+                + $"{member.Claim is null} {member.Pod?.DataLost} {member.Pod?.NodeNotReadyReason is null}"
+        );
+
+    private static string FormatStepKey(PlannedStep step)
+    {
+        var figureChanges = step.Figures.Select(figure => $"{figure.Before}>{figure.After}");
+        return $"{step.Kind} {string.Join(' ', figureChanges)}";
     }
 }

@@ -21,13 +21,13 @@ internal static class FaultMessages
             yield return "Some of the simulated faults cause a temporary write outage during a later step";
         }
 
-        var blockers = findings
+        var newBlockers = findings
             .Outcomes.Keys.Except(findings.BaselineOutcomes)
             .Where(outcome => outcome is not (FaultFindings.AsPlanned or FaultFindings.Never or FaultFindings.Unknown))
             .ToArray();
-        if (blockers.Length > 0)
+        if (newBlockers.Length > 0)
         {
-            yield return $"Some of the simulated faults require manual recovery [{string.Join(", ", blockers)}]";
+            yield return $"Some of the simulated faults require manual recovery [{string.Join(", ", newBlockers)}]";
         }
 
         if (findings.Outcomes.ContainsKey(FaultFindings.Never))
@@ -48,22 +48,32 @@ internal static class FaultMessages
             return "Writes continue if any single member fails";
         }
 
-        return findings.WeakSteps.Length == findings.Steps + 1
+        var stepCountIncludingStart = findings.Steps + 1;
+        return findings.WeakSteps.Length == stepCountIncludingStart
             ? "If a member fails at any point, writes stop until quorum is restored"
-            : $"If a member fails {DescribeSteps(findings.WeakSteps)}, writes stop until quorum is restored";
+            : $"If a member fails {DescribeFailureTimes(findings.WeakSteps)}, writes stop until quorum is restored";
     }
 
-    private static string DescribeSteps(ImmutableArray<int> steps)
+    private static string DescribeFailureTimes(ImmutableArray<int> steps)
     {
-        var stepNumbers = steps.Where(step => step > 0).Select(step => step.ToString(CultureInfo.InvariantCulture)).ToArray();
-        var before = steps.Contains(0) ? "before step 1" : "";
-        var prefix = before.Length > 0 ? $"{before} or " : "";
-        return stepNumbers switch
+        const int BeforeFirstStep = 0;
+        var failureTimes = new List<string>();
+        if (steps.Contains(BeforeFirstStep))
         {
-            [] => before,
-            [var onlyStep] => $"{prefix}during step {onlyStep}",
-            [.. var earlierSteps, var last] => $"{prefix}during step {string.Join(", ", earlierSteps)} or {last}",
-        };
+            failureTimes.Add("before step 1");
+        }
+
+        var stepNumbers = steps.Where(step => step > BeforeFirstStep).Select(step => step.ToString(CultureInfo.InvariantCulture)).ToArray();
+        if (stepNumbers.Length == 1)
+        {
+            failureTimes.Add($"during step {stepNumbers[0]}");
+        }
+        else if (stepNumbers.Length > 1)
+        {
+            failureTimes.Add($"during step {string.Join(", ", stepNumbers[..^1])} or {stepNumbers[^1]}");
+        }
+
+        return string.Join(" or ", failureTimes);
     }
 
     private static IEnumerable<string> ListDetails(FaultFindings findings)
@@ -71,25 +81,26 @@ internal static class FaultMessages
         yield return "The simulation injected one fault at a time at "
             + $"{Plural.Format(findings.InjectionPoints, "point")} in the plan. It tested a crash, "
             + "data loss and node loss for each member, and an operator crash during each step";
+        var limitNote = findings.IsComplete ? "" : " before it reached its limit";
         yield return $"The simulation explored {Plural.Format(findings.States, "state")} ({findings.StatesWithQuorum} with quorum)"
-            + (findings.IsComplete ? "" : " before it reached its limit");
+            + limitNote;
 
-        var total = Plural.Format(findings.Outcomes.Values.Sum(), "fault");
-        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {total}, "
+        var totalFaults = Plural.Format(findings.Outcomes.Values.Sum(), "fault");
+        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {totalFaults}, "
             + "the plan completes without manual recovery";
         foreach (var (outcome, count) in findings.Outcomes.Where(outcome => outcome.Key != FaultFindings.AsPlanned))
         {
             yield return outcome switch
             {
-                FaultFindings.Never => $"For {count} of {total}, the operator loops forever. This is a bug in the operator",
-                FaultFindings.Unknown => $"For {count} of {total}, the simulation stopped before the outcome was known",
-                _ => $"For {count} of {total}, the cluster requires manual recovery [{outcome}]",
+                FaultFindings.Never => $"For {count} of {totalFaults}, the operator loops forever. This is a bug in the operator",
+                FaultFindings.Unknown => $"For {count} of {totalFaults}, the simulation stopped before the outcome was known",
+                _ => $"For {count} of {totalFaults}, the cluster requires manual recovery [{outcome}]",
             };
         }
 
         if (findings.StoppedByRepair > 0)
         {
-            yield return $"For {findings.StoppedByRepair} of {total}, a later step causes a temporary write outage";
+            yield return $"For {findings.StoppedByRepair} of {totalFaults}, a later step causes a temporary write outage";
         }
 
         yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "

@@ -24,41 +24,50 @@ internal sealed class FaultWalk(
 {
     private readonly EtcdModel _model = new(desired, hashes);
 
-    private readonly Dictionary<string, Outcome> _outcomes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Outcome> _outcomeByStateKey = new(StringComparer.Ordinal);
 
     /// <summary>The cached digests of the objects that several states share.</summary>
     private readonly Dictionary<object, string> _digests = new(ReferenceEqualityComparer.Instance);
     private readonly long _startedAt = time.GetTimestamp();
-    private int _states;
-    private int _statesWithQuorum;
+    private int _stateCount;
+    private int _quorumStateCount;
     private bool _isComplete = true;
 
     public FaultFindings SimulateFaults(EtcdLive initialState)
     {
         // The result must not depend on the moment at which each member was queried.
-        var (moments, steps) = SimulatePlan(EtcdModel.ReplicateLog(initialState));
-        var scenarios = moments.SelectMany(moment => InjectFaults(moment).Select(state => (moment.Number, Live: state))).ToArray();
-        var outcomeCounts = new SortedDictionary<string, int>(StringComparer.Ordinal);
-        var stoppedByRepair = 0;
-        foreach (var (_, live) in scenarios)
+        var (moments, majorStepCount) = SimulatePlan(EtcdModel.ReplicateLog(initialState));
+        var faultCountByOutcome = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        var stepsWithQuorumLoss = new SortedSet<int>();
+        var delayedQuorumLossCount = 0;
+        foreach (var (stepNumber, faultyState) in moments.SelectMany(ListScenarios).ToArray())
         {
-            var outcome = SimulateRecovery(live);
-            outcomeCounts[outcome.End] = outcomeCounts.GetValueOrDefault(outcome.End) + 1;
-            stoppedByRepair += EtcdModel.HasQuorum(live) && outcome.LosesQuorum ? 1 : 0;
+            var outcome = SimulateRecovery(faultyState);
+            faultCountByOutcome[outcome.End] = faultCountByOutcome.GetValueOrDefault(outcome.End) + 1;
+            if (!EtcdModel.HasQuorum(faultyState))
+            {
+                stepsWithQuorumLoss.Add(stepNumber);
+            }
+            else if (outcome.LosesQuorum)
+            {
+                delayedQuorumLossCount++;
+            }
         }
 
-        var weakSteps = scenarios.Where(scenario => !EtcdModel.HasQuorum(scenario.Live)).Select(scenario => scenario.Number);
         return new(
             moments.Count,
-            _states,
-            _statesWithQuorum,
-            [.. weakSteps.Distinct().Order()],
-            steps,
-            stoppedByRepair,
-            outcomeCounts.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            _stateCount,
+            _quorumStateCount,
+            [.. stepsWithQuorumLoss],
+            majorStepCount,
+            delayedQuorumLossCount,
+            faultCountByOutcome.ToImmutableSortedDictionary(StringComparer.Ordinal),
             _isComplete
         );
     }
+
+    private static IEnumerable<Scenario> ListScenarios(Moment moment) =>
+        InjectFaults(moment).Select(faultyState => new Scenario(moment.Number, faultyState with { Settled = false }));
 
     private (List<Moment> Moments, int Steps) SimulatePlan(EtcdLive initialState)
     {
@@ -67,22 +76,26 @@ internal sealed class FaultWalk(
         var live = initialState;
         while (moments.Count < maxStates)
         {
-            var isNewState = _outcomes.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false));
+            var isNewState = _outcomeByStateKey.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false));
             if (!isNewState)
             {
                 break;
             }
 
-            var (after, step, _) = Advance(live, canExpireGrace: false);
-            moments.Add(new(live, stepNumber, step, after));
-            if (after is null)
+            var (nextState, step, _) = SimulateTransition(live, canExpireGrace: false);
+            moments.Add(new(live, stepNumber, step, nextState));
+            if (nextState is null)
             {
                 break;
             }
 
             var isMajorStep = step is not null && !step.Describe(live).IsMinor;
-            stepNumber += isMajorStep ? 1 : 0;
-            live = after;
+            if (isMajorStep)
+            {
+                stepNumber++;
+            }
+
+            live = nextState;
         }
 
         return (moments, stepNumber);
@@ -96,10 +109,7 @@ internal sealed class FaultWalk(
         {
             foreach (var injectedFault in faults)
             {
-                yield return EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault)) with
-                {
-                    Settled = false,
-                };
+                yield return EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault));
             }
         }
 
@@ -107,10 +117,7 @@ internal sealed class FaultWalk(
         {
             foreach (var partialState in InterruptedStep.ListPartialStates(live, step, after))
             {
-                yield return partialState with
-                {
-                    Settled = false,
-                };
+                yield return partialState;
             }
         }
     }
@@ -118,76 +125,98 @@ internal sealed class FaultWalk(
     /// <summary>Returns the outcome for the cluster if no further fault occurs.</summary>
     private Outcome SimulateRecovery(EtcdLive faultyState)
     {
-        var path = new List<(string Key, bool HasQuorum)>();
-        var outcome = WalkToOutcome(faultyState, path);
-        foreach (var (key, hasQuorum) in Enumerable.Reverse(path))
+        var visitedStates = new Stack<VisitedState>();
+        var outcome = WalkToOutcome(faultyState, visitedStates);
+        foreach (var (stateKey, hasQuorum) in visitedStates)
         {
-            outcome = outcome with { LosesQuorum = outcome.LosesQuorum || !hasQuorum };
-            _outcomes[key] = outcome;
+            // The stack yields the last state first, so a loss of quorum also marks every state that precedes it.
+            outcome = outcome with
+            {
+                LosesQuorum = outcome.LosesQuorum || !hasQuorum,
+            };
+            _outcomeByStateKey[stateKey] = outcome;
         }
 
         return outcome;
     }
 
-    private Outcome WalkToOutcome(EtcdLive live, List<(string Key, bool HasQuorum)> path)
+    private Outcome WalkToOutcome(EtcdLive live, Stack<VisitedState> visitedStates)
     {
         while (true)
         {
-            var key = ComputeStateKey(live);
-            if (_outcomes.TryGetValue(key, out var knownOutcome))
+            var stateKey = ComputeStateKey(live);
+            if (_outcomeByStateKey.TryGetValue(stateKey, out var knownOutcome))
             {
                 return knownOutcome;
             }
 
-            // If this state is visited again before its outcome is known, the path is an endless cycle.
-            _outcomes[key] = new(FaultFindings.Never, LosesQuorum: false);
-            var hasQuorum = EtcdModel.HasQuorum(live);
-            path.Add((key, hasQuorum));
-            _states++;
-            _statesWithQuorum += hasQuorum ? 1 : 0;
-            if (_states >= maxStates || time.GetElapsedTime(_startedAt) >= maxTime)
+            visitedStates.Push(RecordVisit(stateKey, live));
+            if (_stateCount >= maxStates || time.GetElapsedTime(_startedAt) >= maxTime)
             {
                 _isComplete = false;
                 return new(FaultFindings.Unknown, LosesQuorum: false);
             }
 
-            var (after, _, finalOutcome) = Advance(live, canExpireGrace: true);
-            if (after is null)
+            var transition = SimulateTransition(live, canExpireGrace: true);
+            if (transition.NextState is null)
             {
-                return new(finalOutcome!, LosesQuorum: false);
+                return new(transition.FinalOutcome!, LosesQuorum: false);
             }
 
-            live = after;
+            live = transition.NextState;
         }
+    }
+
+    private VisitedState RecordVisit(string stateKey, EtcdLive live)
+    {
+        // If this state is visited again before its outcome is known, the path is an endless cycle.
+        _outcomeByStateKey[stateKey] = new(FaultFindings.Never, LosesQuorum: false);
+        _stateCount++;
+        var hasQuorum = EtcdModel.HasQuorum(live);
+        if (hasQuorum)
+        {
+            _quorumStateCount++;
+        }
+
+        return new(stateKey, hasQuorum);
     }
 
     /// <summary>
     /// Returns the next state, which results from an operator step or from the simulated progress of Kubernetes and etcd. If no state
     /// follows, returns the final outcome.
     /// </summary>
-    private (EtcdLive? After, EtcdStep? Step, string? End) Advance(EtcdLive live, bool canExpireGrace)
+    private Transition SimulateTransition(EtcdLive live, bool canExpireGrace)
     {
         var decision = decide(desired, EtcdModel.SimulateObservation(live));
         if (decision is Decision<EtcdStep>.Act { Step: var step } && EtcdModel.IsAcceptedByEtcd(live, step))
         {
-            return (ClearStartedFlag(EtcdForecast.SimulateStep(desired, _model, live, step)), step, End: null);
+            var stateAfterStep = EtcdForecast.SimulateStep(desired, _model, live, step);
+            return new(ClearStartedFlag(stateAfterStep), step);
         }
 
         if (decision is Decision<EtcdStep>.Converged)
         {
-            return (After: null, Step: null, End: FaultFindings.AsPlanned);
+            return new(NextState: null, FinalOutcome: FaultFindings.AsPlanned);
         }
 
-        var laterState = EtcdForecast.SimulateProgress(desired, _model, live);
-        if (!ReferenceEquals(laterState, live))
+        if (SimulateWaiting(live, canExpireGrace) is { } stateAfterWaiting)
         {
-            return (laterState, Step: null, End: null);
+            return new(stateAfterWaiting);
         }
 
-        var afterGrace = canExpireGrace ? EtcdModel.ExpireGracePeriods(live) : live;
-        return ReferenceEquals(afterGrace, live)
-            ? (After: null, Step: null, End: decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id)
-            : (After: afterGrace, Step: null, End: null);
+        return new(NextState: null, FinalOutcome: decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id);
+    }
+
+    /// <returns>The state after some time has passed, or null if waiting changes nothing.</returns>
+    private EtcdLive? SimulateWaiting(EtcdLive live, bool canExpireGrace)
+    {
+        var laterState = EtcdForecast.SimulateProgress(desired, _model, live);
+        if (ReferenceEquals(laterState, live) && canExpireGrace)
+        {
+            laterState = EtcdModel.ExpireGracePeriods(live);
+        }
+
+        return ReferenceEquals(laterState, live) ? null : laterState;
     }
 
     /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag, which affects only maintenance windows.</summary>
@@ -226,6 +255,12 @@ internal sealed class FaultWalk(
 
     /// <param name="LosesQuorum">Whether the cluster lacks quorum in this state or a later one.</param>
     private readonly record struct Outcome(string End, bool LosesQuorum);
+
+    private readonly record struct Transition(EtcdLive? NextState, EtcdStep? Step = null, string? FinalOutcome = null);
+
+    private readonly record struct VisitedState(string Key, bool HasQuorum);
+
+    private readonly record struct Scenario(int StepNumber, EtcdLive FaultyState);
 
     /// <param name="Number">The number of the most recently started step.</param>
     /// <param name="Step">The operator's next step. Null if the model advances without the operator.</param>

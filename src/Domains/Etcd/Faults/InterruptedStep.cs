@@ -9,42 +9,36 @@ internal static class InterruptedStep
     /// <param name="after">The state after the complete step.</param>
     public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive before, EtcdStep step, EtcdLive after)
     {
-        switch (step)
+        EtcdLive ApplyPartially(int index, Func<MemberLive, MemberLive, MemberLive> merge)
         {
-            case EtcdStep.StartSeed { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
-                break;
-            case EtcdStep.StartMember { Index: var index, NeedsDnsName: true }:
-                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
-                break;
-            case EtcdStep.StartMember { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
-                break;
-            case EtcdStep.RestoreMember { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
-                break;
-            case EtcdStep.DeleteMember { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
-                break;
-            case EtcdStep.UpdateMember { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
-
-                // A terminating member keeps responding until its process exits.
-                yield return ApplyPartially(index, (old, updated) => updated with { Endpoint = old.Endpoint });
-                break;
-            case EtcdStep.AddToClientService { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
-                break;
-            case EtcdStep.RemoveFromClientService { Index: var index }:
-                yield return ApplyPartially(index, (old, updated) => old with { Pod = updated.Pod });
-                break;
+            var memberAfterStep = after.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
+            return EtcdModel.ChangeMember(before, index, memberBeforeStep => merge(memberBeforeStep, memberAfterStep));
         }
 
-        EtcdLive ApplyPartially(int memberIndex, Func<MemberLive, MemberLive, MemberLive> merge) =>
-            EtcdModel.ChangeMember(
-                before,
-                memberIndex,
-                member => merge(member, after.Members.FirstOrDefault(other => other.Index == memberIndex) ?? new MemberLive(memberIndex))
-            );
+        return step switch
+        {
+            EtcdStep.StartSeed start => [ApplyPartially(start.Index, UpdateOnlyBoot)],
+            EtcdStep.StartMember { NeedsDnsName: true } start => [ApplyPartially(start.Index, UpdateOnlyStatefulSet)],
+            EtcdStep.StartMember start => [ApplyPartially(start.Index, UpdateOnlyBoot)],
+            EtcdStep.RestoreMember restore => [ApplyPartially(restore.Index, UpdateOnlyBoot)],
+            EtcdStep.DeleteMember deletion => [ApplyPartially(deletion.Index, UpdateOnlyStatefulSet)],
+            EtcdStep.UpdateMember update =>
+            [
+                ApplyPartially(update.Index, UpdateOnlyStatefulSet),
+                ApplyPartially(update.Index, UpdateAllButEndpoint),
+            ],
+            EtcdStep.AddToClientService addition => [ApplyPartially(addition.Index, UpdateOnlyStatefulSet)],
+            EtcdStep.RemoveFromClientService removal => [ApplyPartially(removal.Index, UpdateOnlyPod)],
+            _ => [],
+        };
     }
+
+    private static MemberLive UpdateOnlyBoot(MemberLive before, MemberLive after) => before with { Boot = after.Boot };
+
+    private static MemberLive UpdateOnlyStatefulSet(MemberLive before, MemberLive after) => before with { StatefulSet = after.StatefulSet };
+
+    private static MemberLive UpdateOnlyPod(MemberLive before, MemberLive after) => before with { Pod = after.Pod };
+
+    /// <summary>A terminating member keeps responding until its process exits.</summary>
+    private static MemberLive UpdateAllButEndpoint(MemberLive before, MemberLive after) => after with { Endpoint = before.Endpoint };
 }

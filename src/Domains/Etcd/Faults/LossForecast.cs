@@ -24,32 +24,45 @@ internal static class LossForecast
     )
     {
         var names = new EtcdNames(live.Cluster);
-        var liveMembers = live.Members.Where(member => member is { Pod: not null, Entry: not null });
-        if (locations is null)
+        var memberIndexes = live.Members.Where(member => member is { Pod: not null, Entry: not null }).Select(member => member.Index);
+        var losses = locations is null ? ListMemberLosses(names, memberIndexes) : ListLocationLosses(names, memberIndexes, locations);
+        return [.. losses.Select(loss => ForecastLoss(desired, live, loss, hashes))];
+    }
+
+    private static IEnumerable<SimulatedLoss> ListMemberLosses(EtcdNames names, IEnumerable<int> memberIndexes) =>
+        memberIndexes.Select(index => new SimulatedLoss(names.GetMemberName(index), [index], MemberFaults.WithoutData));
+
+    private static IEnumerable<SimulatedLoss> ListLocationLosses(
+        EtcdNames names,
+        IEnumerable<int> memberIndexes,
+        IReadOnlyDictionary<int, string> locationByIndex
+    )
+    {
+        var indexesByLocation = memberIndexes.Where(locationByIndex.ContainsKey).ToLookup(index => locationByIndex[index]);
+        foreach (var location in indexesByLocation.Select(group => group.Key).Order(StringComparer.Ordinal))
         {
-            return
-            [
-                .. liveMembers.Select(member => ForecastLoss(names.GetMemberName(member.Index), [member.Index], MemberFaults.WithoutData)),
-            ];
-        }
-
-        var indexesByLocation = liveMembers.Select(member => member.Index).Where(locations.ContainsKey).GroupBy(index => locations[index]);
-        return [.. indexesByLocation.OrderBy(location => location.Key, StringComparer.Ordinal).Select(ForecastLocationLoss)];
-
-        PlanForecast ForecastLocationLoss(IGrouping<string, int> location) =>
-            ForecastLoss(
-                $"{location.Key} with {string.Join(", ", location.Select(names.GetMemberName))}",
-                [.. location],
-                member => UnresponsiveMember.MakeUnresponsiveForLong(MemberFaults.WithoutNode(member))
-            );
-
-        PlanForecast ForecastLoss(string description, ImmutableArray<int> lostIndexes, Func<MemberLive, MemberLive> injectedFault)
-        {
-            var faultyState = lostIndexes.Aggregate(live, (before, index) => EtcdModel.ChangeMember(before, index, injectedFault));
-            var after = EtcdModel.ElectLeader(faultyState);
-            var writeImpact = EtcdModel.HasQuorum(after) ? "writes would continue" : "writes would stop until quorum is restored";
-            var plan = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(after), hashes);
-            return plan with { Change = [$"if {description} were lost now, {writeImpact}", .. plan.Change] };
+            var lostIndexes = indexesByLocation[location];
+            var memberNames = string.Join(", ", lostIndexes.Select(names.GetMemberName));
+            yield return new($"{location} with {memberNames}", [.. lostIndexes], LoseNodeForLong);
         }
     }
+
+    private static MemberLive LoseNodeForLong(MemberLive member) =>
+        UnresponsiveMember.MakeUnresponsiveForLong(MemberFaults.WithoutNode(member));
+
+    private static PlanForecast ForecastLoss(EtcdDesired desired, EtcdLive live, SimulatedLoss loss, EtcdHashes hashes)
+    {
+        var faultyState = live;
+        foreach (var index in loss.MemberIndexes)
+        {
+            faultyState = EtcdModel.ChangeMember(faultyState, index, loss.InjectFault);
+        }
+
+        var stateAfterElection = EtcdModel.ElectLeader(faultyState);
+        var writeImpact = EtcdModel.HasQuorum(stateAfterElection) ? "writes would continue" : "writes would stop until quorum is restored";
+        var plan = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(stateAfterElection), hashes);
+        return plan with { Change = [$"if {loss.Description} were lost now, {writeImpact}", .. plan.Change] };
+    }
+
+    private sealed record SimulatedLoss(string Description, ImmutableArray<int> MemberIndexes, Func<MemberLive, MemberLive> InjectFault);
 }

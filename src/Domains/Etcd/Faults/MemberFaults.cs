@@ -9,19 +9,8 @@ internal static class MemberFaults
     {
         if (member.Pod is not null)
         {
-            // Include a stale termination message from the member's first start. The pod keeps that message, although it no longer applies.
-            yield return (
-                "is killed",
-                target =>
-                    MakeUnresponsive(target) with
-                    {
-                        Pod = MakeUnresponsive(target).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
-                    }
-            );
-            yield return (
-                "is evicted but briefly keeps responding",
-                target => target with { Pod = target.Pod! with { Terminating = true, Ready = false } }
-            );
+            yield return ("is killed", WithKilledProcess);
+            yield return ("is evicted but briefly keeps responding", WithTerminatingPod);
             yield return ("loses its pod", target => MakeUnresponsive(target) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
@@ -33,10 +22,7 @@ internal static class MemberFaults
 
         if (member is { Pod: not null, Entry: { Started: false, IsLearner: true } })
         {
-            yield return (
-                "cannot be started",
-                target => MakeUnresponsive(target) with { Pod = MakeUnresponsive(target).Pod! with { WaitingReason = "ErrImagePull" } }
-            );
+            yield return ("cannot be started", WithImagePullError);
         }
 
         if (member.StatefulSet is not null)
@@ -59,16 +45,36 @@ internal static class MemberFaults
     /// Returns the member's simulated state after the member has stopped and lost its data. A member that has never run has no data to
     /// lose.
     /// </summary>
-    public static MemberLive WithoutData(MemberLive member) =>
-        MakeUnresponsive(member) with
-        {
-            Pod = MakeUnresponsive(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
-        };
+    public static MemberLive WithoutData(MemberLive member)
+    {
+        var stoppedMember = MakeUnresponsive(member);
+        return stoppedMember with { Pod = stoppedMember.Pod! with { DataLost = member.Boot is { Sealed: true } } };
+    }
 
     /// <summary>Returns the member's simulated state after its node has become unreachable. The node may never recover.</summary>
-    public static MemberLive WithoutNode(MemberLive member) =>
-        MakeUnresponsive(member) with
+    public static MemberLive WithoutNode(MemberLive member)
+    {
+        var stoppedMember = MakeUnresponsive(member);
+        return stoppedMember with { Pod = stoppedMember.Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" } };
+    }
+
+    private static MemberLive WithKilledProcess(MemberLive member)
+    {
+        // The pod keeps the termination message from the member's first start, although that message no longer applies.
+        const string StaleMessage = "cannot fetch cluster info from peer urls";
+        var stoppedMember = MakeUnresponsive(member);
+        return stoppedMember with { Pod = stoppedMember.Pod! with { TerminationMessage = StaleMessage } };
+    }
+
+    private static MemberLive WithTerminatingPod(MemberLive member) =>
+        member with
         {
-            Pod = MakeUnresponsive(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
+            Pod = member.Pod! with { Terminating = true, Ready = false },
         };
+
+    private static MemberLive WithImagePullError(MemberLive member)
+    {
+        var stoppedMember = MakeUnresponsive(member);
+        return stoppedMember with { Pod = stoppedMember.Pod! with { WaitingReason = "ErrImagePull" } };
+    }
 }
