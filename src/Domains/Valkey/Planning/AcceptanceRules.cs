@@ -13,29 +13,35 @@ internal static class AcceptanceRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
-        if (RecordObservations(context) is { } update)
+        if (DecideObservationUpdate(context) is { } recordUpdate)
         {
-            return new Act(update);
+            return new Act(recordUpdate);
         }
 
         var (desired, record) = (context.Desired, context.Record);
         var path = desired.Source.IsDraft ? record.Path : desired.Manifest.Entry.Path;
-        if (record.Spec == desired.Spec && record.Path != path)
+        if (record.Spec != desired.Spec)
+        {
+            return DecideChangedSpec(context, path);
+        }
+
+        if (record.Path != path)
         {
             return new Act(new WriteRecord(record with { Path = path }, "the manifest has moved"));
         }
 
-        if (record.Spec == desired.Spec)
-        {
-            // A change can wait for days, while the data grows or the primary fails over.
-            return context.KeepsDrift ? null : DataChecks.Check(context, desired.Spec);
-        }
+        // A change can wait for days, while the data grows or the primary fails over.
+        return context.KeepsDrift ? null : DataChecks.Check(context, desired.Spec);
+    }
 
-        var accepted = record with
+    private static Decision<ValkeyStep> DecideChangedSpec(PlanningContext context, string manifestPath)
+    {
+        var (desired, record) = (context.Desired, context.Record);
+        var acceptedRecord = record with
         {
             Spec = desired.Spec,
             Commit = desired.Commit,
-            Path = path,
+            Path = manifestPath,
             IsApplied = false,
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
@@ -44,33 +50,41 @@ internal static class AcceptanceRules
 
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
         var affectsData = record.Spec.Settings != desired.Spec.Settings || record.ChangesPods(desired.Spec);
-        return Refuse(context)
-            ?? ProtectRestore(context)
-            ?? ProtectImportedData(context)
-            ?? (affectsData ? DataChecks.Check(context, desired.Spec) : null)
-            ?? HoldIfWorseThanReviewed(context)
-            ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
+        var objection =
+            DecideRefusal(context)
+            ?? DecideDryRunBlock(context)
+            ?? DecideRestoreCancellationBlock(context)
+            ?? DecideImportSourceChangeApproval(context);
+        if (objection is null && affectsData)
+        {
+            objection = DataChecks.Check(context, desired.Spec);
+        }
+
+        return objection ?? DecideReviewHold(context) ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
     }
 
     /// <summary>Stores the facts on which the checks of a later manifest depend.</summary>
-    private static WriteRecord? RecordObservations(PlanningContext context)
+    private static WriteRecord? DecideObservationUpdate(PlanningContext context)
     {
         var (live, record) = (context.Live, context.Record);
-        var version = live
-            .Members.Where(member => member == live.Primary || (member.Index == live.Routed && member.Server is { IsPrimary: true }))
-            .Max(member => member.Server is { IsLoading: false } and ({ IsPrimary: true } or { Keys: > 0 }) ? member.Server.Version : null);
-        if (!live.HasNothingToLose && version > record.HighestVersion)
+        bool IsRoutedPrimary(MemberLive member) => member.Index == live.Routed && member.Server is { IsPrimary: true };
+        var primaryVersion = live
+            .Members.Where(member => member == live.Primary || IsRoutedPrimary(member))
+            .Where(member => member.Server is { IsLoading: false } and ({ IsPrimary: true } or { Keys: > 0 }))
+            .Max(member => member.Server!.Version);
+        if (!live.HasNothingToLose && primaryVersion > record.HighestVersion)
         {
-            return new(record with { HighestVersion = version }, $"the primary runs {version}");
+            return new(record with { HighestVersion = primaryVersion }, $"the primary runs {primaryVersion}");
         }
 
         // The release waits for a restarting member, so that the settings are applied in the order of the plan.
         var isRestarting = !live.Members.All(member => live.IsHealthy(member) || member.HasLastingFailure);
-        var mayRaise = record.HeldMaxMemory is not null && !isRestarting && DataChecks.FindHeldMaxMemory(context, record.Spec) is null;
-        return mayRaise ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
+        var mayRaiseMaxMemory =
+            record.HeldMaxMemory is not null && !isRestarting && DataChecks.FindHeldMaxMemory(context, record.Spec) is null;
+        return mayRaiseMaxMemory ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
     }
 
-    private static Decision<ValkeyStep>? Refuse(PlanningContext context)
+    private static Refused? DecideRefusal(PlanningContext context)
     {
         if (!CanChangeStorage(context))
         {
@@ -111,70 +125,102 @@ internal static class AcceptanceRules
             );
         }
 
+        return null;
+    }
+
+    private static Decision<ValkeyStep>? DecideDryRunBlock(PlanningContext context)
+    {
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
-        var next = context.Desired.Spec;
-        var needsCheck = next.Size > context.Accepted.Size || context.Record.ChangesPods(next) || context.Accepted.ChangesSecrets(next);
-        return context.Live.PodCheck switch
+        var (acceptedSpec, desiredSpec) = (context.Accepted, context.Desired.Spec);
+        var needsCheck =
+            desiredSpec.Size > acceptedSpec.Size || context.Record.ChangesPods(desiredSpec) || acceptedSpec.ChangesSecrets(desiredSpec);
+        if (!needsCheck)
         {
-            _ when !needsCheck => null,
-            { Rejection: { } rejection } => new Blocked(rejection),
-            _ => context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.WaitForDryRun(context),
-        };
+            return null;
+        }
+
+        if (context.Live.PodCheck?.Rejection is { } rejection)
+        {
+            return new Blocked(rejection);
+        }
+
+        return context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.WaitForDryRun(context);
     }
 
     private static bool WouldCutOffClients(PlanningContext context)
     {
-        var next = context.Desired.Spec.TlsMode;
-        var inUse = context.Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode).Append(context.Accepted.TlsMode);
-        return !context.IsNew && next != TlsMode.Allowed && inUse.Any(mode => mode != TlsMode.Allowed && mode != next);
+        var desiredMode = context.Desired.Spec.TlsMode;
+        if (context.IsNew || desiredMode == TlsMode.Allowed)
+        {
+            return false;
+        }
+
+        var modesInUse = context
+            .Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode)
+            .Append(context.Accepted.TlsMode);
+        return modesInUse.Any(mode => mode != TlsMode.Allowed && mode != desiredMode);
     }
 
     /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>
-    private static Decision<ValkeyStep>? ProtectRestore(PlanningContext context) =>
-        context switch
+    private static Decision<ValkeyStep>? DecideRestoreCancellationBlock(PlanningContext context)
+    {
+        var cancelsRestore = context is { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null };
+        if (!cancelsRestore)
         {
-            not { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null } => null,
-            { Live.Primary: { IsOverdue: false, Server: null or { IsLoading: true } } } => new Progress("the restore to finish"),
-            _ => new Refused(
-                ValkeyBlockers.HasData,
-                "cannot remove spec.restore before the cluster serves",
-                "Add the field again, or name another file. To start empty, delete the cluster with a tombstone and deleteVolumes: true"
-            ),
-        };
+            return null;
+        }
+
+        if (context.Live.Primary is { IsOverdue: false, Server: null or { IsLoading: true } })
+        {
+            return new Progress("the restore to finish");
+        }
+
+        return new Refused(
+            ValkeyBlockers.HasData,
+            "cannot remove spec.restore before the cluster serves",
+            "Add the field again, or name another file. To start empty, delete the cluster with a tombstone and deleteVolumes: true"
+        );
+    }
 
     /// <summary>The copy is the only one if its source has failed.</summary>
-    private static Decision<ValkeyStep>? ProtectImportedData(PlanningContext context) =>
-        context
-            is {
-                Record.Operation: Operation.Bootstrap { Import: { } before },
-                Desired.Spec.Import: { } after,
-                Live.HasNothingToLose: false
-            }
-        && $"{before}" != $"{after}"
-            ? context.RequireApproval(
-                new($"import {after}", $"{before}", $"importing {after} erases the data that was copied from {before}")
-            )
-            : null;
+    private static Decision<ValkeyStep>? DecideImportSourceChangeApproval(PlanningContext context)
+    {
+        var oldSource = (context.Record.Operation as Operation.Bootstrap)?.Import;
+        var newSource = context.Desired.Spec.Import;
+        if (oldSource is null || newSource is null || context.Live.HasNothingToLose || $"{oldSource}" == $"{newSource}")
+        {
+            return null;
+        }
+
+        var loss = $"importing {newSource} erases the data that was copied from {oldSource}";
+        return context.RequireApproval(new($"import {newSource}", $"{oldSource}", loss));
+    }
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
-    private static bool CanChangeStorage(PlanningContext context) =>
-        (context.Accepted.Storage, context.Desired.Spec.Storage) switch
+    private static bool CanChangeStorage(PlanningContext context)
+    {
+        var (oldStorage, newStorage) = (context.Accepted.Storage, context.Desired.Spec.Storage);
+        if (oldStorage is MemberStorage.Persistent oldVolume && newStorage is MemberStorage.Persistent newVolume)
         {
-            (MemberStorage.Persistent before, MemberStorage.Persistent after) => before.StorageClassName == after.StorageClassName
-                && (after.Size >= before.Size || !(context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > after.Size.Units)),
-            var (before, after) => before == after,
-        };
+            bool AreAllClaimsLarger() => context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > newVolume.Size.Units;
+            var avoidsShrinking = newVolume.Size >= oldVolume.Size || !AreAllClaimsLarger();
+            return oldVolume.StorageClassName == newVolume.StorageClassName && avoidsShrinking;
+        }
+
+        return oldStorage == newStorage;
+    }
 
     /// <summary>A source can be corrected until its data is in use.</summary>
     private static bool CanChangeSource(PlanningContext context)
     {
-        var (before, after) = (context.Accepted, context.Desired.Spec);
-        var isRestorePending = context.IsNew && before.Restore is not null;
-        return (after.Restore is null || after.Restore == before.Restore || isRestorePending)
-            && (after.Import is null || context.Record.Operation is Operation.Bootstrap { Import: not null });
+        var (oldSpec, newSpec) = (context.Accepted, context.Desired.Spec);
+        var isRestorePending = context.IsNew && oldSpec.Restore is not null;
+        var isRestoreAllowed = newSpec.Restore is null || newSpec.Restore == oldSpec.Restore || isRestorePending;
+        var isImportAllowed = newSpec.Import is null || context.Record.Operation is Operation.Bootstrap { Import: not null };
+        return isRestoreAllowed && isImportAllowed;
     }
 
-    private static Decision<ValkeyStep>? HoldIfWorseThanReviewed(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideReviewHold(PlanningContext context)
     {
         var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
         var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.Source.Reviewed;

@@ -13,70 +13,88 @@ internal static class BootstrapRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
-        if (context.Record.Operation is not Operation.Bootstrap { Import: var source })
+        if (context.Record.Operation is not Operation.Bootstrap { Import: var importSource })
         {
             return null;
         }
 
-        var member = context.Live.Primary;
-        if (member is not { Server: { IsLoading: false, HasDiskError: false } server, Pod.IsTerminating: false })
+        var primary = context.Live.Primary;
+        if (primary is { Server: { IsLoading: false, HasDiskError: false } server, Pod.IsTerminating: false })
         {
-            return context.WaitFor(member);
+            return DecideWaitForAcceptance(context, importSource)
+                ?? RolloutRules.CheckVersions(context)
+                ?? DecideFirstPromotion(context, importSource, server);
         }
 
-        // A manifest that is not accepted yet may name another file, or may withdraw the end of an import.
-        var (accepted, desired) = (context.Accepted, context.Desired);
-        var mayResumeImport = source is not null && accepted.Import is null && (desired.IsFromRecord || desired.Spec.Import is not null);
-        if (mayResumeImport || (desired.Spec.Restore is { } restore && restore != accepted.Restore))
+        return context.WaitFor(primary);
+    }
+
+    /// <summary>A manifest that is not accepted yet may name another file, or may withdraw the end of an import.</summary>
+    private static Decision<ValkeyStep>? DecideWaitForAcceptance(PlanningContext context, ImportSource? importSource)
+    {
+        var (acceptedSpec, desired) = (context.Accepted, context.Desired);
+        var isImportEnding = importSource is not null && acceptedSpec.Import is null;
+        var mayRequestImport = desired.IsFromRecord || desired.Spec.Import is not null;
+        var mayResumeImport = isImportEnding && mayRequestImport;
+        var changesRestore = desired.Spec.Restore is { } restore && restore != acceptedSpec.Restore;
+        if (mayResumeImport || changesRestore)
         {
             return desired.IsFromRecord ? RolloutRules.WaitForManifest() : new Progress("the manifest to be accepted");
         }
 
-        if (RolloutRules.CheckVersions(context) is { } wrongVersion)
-        {
-            return wrongVersion;
-        }
+        return null;
+    }
 
-        if (source is null)
+    private static Decision<ValkeyStep> DecideFirstPromotion(PlanningContext context, ImportSource? importSource, ServerState server)
+    {
+        if (importSource is null)
         {
-            return CheckRestore(context, server) ?? PromoteIfDataFits(context, server);
+            return DecideEmptyRestoreApproval(context, server) ?? DecidePromotionIfDataFits(context, server);
         }
 
         // Once the user has ended the import, an approval replaces whatever keeps it from completing.
-        var decision = Import(context, source, server);
-        return accepted.Import is null && decision.Blocker is { Approval: null } blocker
-            ? EndImportUnchecked(context, blocker, server)
-            : decision;
+        var importDecision = DecideImportOverwriteBlock(context, importSource, server) ?? DecideImport(context, importSource, server);
+        var hasUserEndedImport = context.Accepted.Import is null;
+        return hasUserEndedImport && importDecision.Blocker is { Approval: null } blocker
+            ? DecideIncompleteImportPromotion(context, blocker, server)
+            : importDecision;
     }
 
     /// <summary>A plan does not read the file.</summary>
-    private static Decision<ValkeyStep>? CheckRestore(PlanningContext context, ServerState server) =>
+    private static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server) =>
         context.Accepted.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
             ? context.RequireApproval(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
             : null;
 
-    private static Decision<ValkeyStep> EndImportUnchecked(PlanningContext context, Blocker cause, ServerState copy)
+    private static Decision<ValkeyStep> DecideIncompleteImportPromotion(PlanningContext context, Blocker cause, ServerState copy)
     {
         var loss =
             $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because the import cannot complete: {cause.Reason}. "
             + "If possible, fix that instead. If the source has stopped, do not start it without its data, because that can erase the copy";
-        return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? PromoteIfDataFits(context, copy);
+        return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? DecidePromotionIfDataFits(context, copy);
     }
 
-    private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
+    private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource source, ServerState copy)
     {
-        if (copy is { Keys: > 0, Follows: not ServerState.ImportedServer } && (copy.IsPrimary || context.Live.Source.State is { Keys: 0 }))
+        var hasUnlinkedData = copy is { Keys: > 0, Follows: not ServerState.ImportedServer };
+        var mayHaveOnlyCopy = copy.IsPrimary || context.Live.Source.State is { Keys: 0 };
+        if (!hasUnlinkedData || !mayHaveOnlyCopy)
         {
-            var (cause, fix) = copy.IsPrimary
-                ? ("the member was promoted outside Git", "delete its pod and its PVC")
-                : ("the source has no keys", "restore the source's data");
-            return new Blocked(
-                ValkeyBlockers.Importing,
-                $"copying {source} again would erase data, because {cause}",
-                $"To keep the member's data, remove spec.importFrom. Otherwise, {fix}"
-            );
+            return null;
         }
 
+        var (cause, fix) = copy.IsPrimary
+            ? ("the member was promoted outside Git", "delete its pod and its PVC")
+            : ("the source has no keys", "restore the source's data");
+        return new Blocked(
+            ValkeyBlockers.Importing,
+            $"copying {source} again would erase data, because {cause}",
+            $"To keep the member's data, remove spec.importFrom. Otherwise, {fix}"
+        );
+    }
+
+    private static Decision<ValkeyStep> DecideImport(PlanningContext context, ImportSource source, ServerState copy)
+    {
         if (context.Live.Source.Error is { } error)
         {
             return new Blocked(
@@ -86,12 +104,12 @@ internal static class BootstrapRules
             );
         }
 
-        if (context.Live.Source.State is not { } original)
+        if (context.Live.Source.State is not { } sourceServer)
         {
             return new Progress($"the import from {source}, which a plan does not check");
         }
 
-        if (!original.CanBeImported)
+        if (!sourceServer.CanBeImported)
         {
             return new Refused(
                 ValkeyBlockers.Importing,
@@ -101,26 +119,39 @@ internal static class BootstrapRules
             );
         }
 
-        if (copy.Follows != ServerState.ImportedServer)
+        return copy switch
         {
-            return StartImport(context, source, original);
+            { Follows: not ServerState.ImportedServer } => DecideImportStart(context, source, sourceServer),
+            { IsLinked: false } => DecideWaitForFirstCopy(context, source, copy),
+            _ => DecideImportCutover(context, source, sourceServer, copy),
+        };
+    }
+
+    private static Decision<ValkeyStep> DecideWaitForFirstCopy(PlanningContext context, ImportSource source, ServerState copy)
+    {
+        var logLocation = $"the log of pod {context.Live.Names.GetPod(index: 0)}";
+        if (context.Live.Primary.IsOverdue && !copy.IsCopying)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"cannot replicate {source}",
+                $"Check {logLocation}. The member must reach that server, and its default user must be allowed to replicate"
+            );
         }
 
-        if (!copy.IsLinked)
-        {
-            var log = $"the log of pod {context.Live.Names.GetPod(0)}";
-            return context.Live.Primary.IsOverdue && !copy.IsCopying
-                ? new Blocked(
-                    ValkeyBlockers.Importing,
-                    $"cannot replicate {source}",
-                    $"Check {log}. The member must reach that server, and its default user must be allowed to replicate"
-                )
-                : new Progress($"the first copy of {source}. See {log} for the progress");
-        }
+        return new Progress($"the first copy of {source}. See {logLocation} for the progress");
+    }
 
+    private static Decision<ValkeyStep> DecideImportCutover(
+        PlanningContext context,
+        ImportSource source,
+        ServerState sourceServer,
+        ServerState copy
+    )
+    {
         if (context.Accepted.Import is not null)
         {
-            return CheckData(context, copy)
+            return DecidePromotionPrerequisites(context, copy)
                 ?? new Blocked(
                     ValkeyBlockers.Importing,
                     $"the cluster replicates {source} and does not serve yet",
@@ -128,37 +159,46 @@ internal static class BootstrapRules
                 );
         }
 
-        if (copy.History != original.History || !(copy.Offset >= original.Offset))
+        var hasCaughtUp = copy.History == sourceServer.History && copy.Offset >= sourceServer.Offset;
+        if (!hasCaughtUp)
         {
             return new Progress($"the last writes from {source}");
         }
 
-        var emptyStart = new DataEffect("import nothing", "", $"{source} has no keys, so it may have lost its data in a restart");
-        return (copy.Keys == 0 ? context.RequireApproval(emptyStart) : null) ?? PromoteIfDataFits(context, copy);
+        var emptyStart = new DataEffect("import nothing", Before: "", $"{source} has no keys, so it may have lost its data in a restart");
+        var missingApproval = copy.Keys == 0 ? context.RequireApproval(emptyStart) : null;
+        return missingApproval ?? DecidePromotionIfDataFits(context, copy);
     }
 
-    private static Decision<ValkeyStep> StartImport(PlanningContext context, ImportSource source, ServerState original)
+    private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource source, ServerState sourceServer)
     {
-        if (new Version(original.Version.Major, original.Version.Minor) > context.Accepted.Version)
+        if (new Version(sourceServer.Version.Major, sourceServer.Version.Minor) > context.Accepted.Version)
         {
-            return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {original.Version}", "Raise spec.version");
+            return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {sourceServer.Version}", "Raise spec.version");
         }
 
-        return
-            context.Accepted.Resources.Limits.TryGetValue("memory", out var limit)
-            && original.UsedMemory * DataChecks.Headroom >= (double)limit.Units
-            ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} would not fit the memory limit of {limit}", "Raise the limit")
-            : new Act(new StartImport(source));
+        var neededMemory = sourceServer.UsedMemory * DataChecks.Headroom;
+        if (context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && neededMemory >= (double)limit.Units)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"the data of {source} would not fit the memory limit of {limit}",
+                "Raise the limit"
+            );
+        }
+
+        return new Act(new StartImport(source));
     }
 
-    private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server) =>
-        CheckData(context, server) ?? new Act(new Promote(0));
+    private static Decision<ValkeyStep> DecidePromotionIfDataFits(PlanningContext context, ServerState server) =>
+        DecidePromotionPrerequisites(context, server) ?? new Act(new Promote(0));
 
     /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>
-    private static Decision<ValkeyStep>? CheckData(PlanningContext context, ServerState server)
+    private static Decision<ValkeyStep>? DecidePromotionPrerequisites(PlanningContext context, ServerState server)
     {
-        const string Difference = "the copy may differ from its source, because it could not run some commands. See the log of its pod";
-        if (server.HasSkippedCommands && context.RequireApproval(new("skipped commands", server.RunId, Difference)) is { } approval)
+        const string DivergenceWarning =
+            "the copy may differ from its source, because it could not run some commands. See the log of its pod";
+        if (server.HasSkippedCommands && context.RequireApproval(new("skipped commands", server.RunId, DivergenceWarning)) is { } approval)
         {
             return approval;
         }
@@ -168,10 +208,10 @@ internal static class BootstrapRules
             return new Act(new ApplySettings(0));
         }
 
-        var limit = context.Accepted.Settings.GetMaxMemory();
+        var maxMemory = context.Accepted.Settings.GetMaxMemory();
         var effect = DataChecks.DescribeShortage(context.Accepted.Settings);
-        var loss = $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary {effect}";
+        var loss = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {effect}";
         var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.Accepted.Settings);
-        return isNearlyFull ? context.RequireApproval(new($"maxmemory {limit}", "", loss)) : null;
+        return isNearlyFull ? context.RequireApproval(new($"maxmemory {maxMemory}", "", loss)) : null;
     }
 }

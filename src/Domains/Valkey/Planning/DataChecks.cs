@@ -16,17 +16,17 @@ internal static class DataChecks
 
     public static Decision<ValkeyStep>? Check(PlanningContext context, ValkeySpec spec)
     {
-        if (context.Record.HighestVersion is { } highest && spec.Version < new Version(highest.Major, highest.Minor))
+        if (context.Record.HighestVersion is { } highestVersion && spec.Version < new Version(highestVersion.Major, highestVersion.Minor))
         {
-            var reason = $"cannot downgrade from {highest} to {spec.Version}";
-            return new Refused(ValkeyBlockers.Downgrade, reason, $"Set spec.version to {highest} or later");
+            var reason = $"cannot downgrade from {highestVersion} to {spec.Version}";
+            return new Refused(ValkeyBlockers.Downgrade, reason, $"Set spec.version to {highestVersion} or later");
         }
 
         // A starting member loads all data, whatever maxmemory is. A cache evicts keys before the first restart.
-        var maxData = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
+        var maxDataBytes = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
         if (
             spec.Resources.Limits.TryGetValue("memory", out var limit)
-            && context.Live.Members.Any(member => Exceeds(member, limit, maxData))
+            && context.Live.Members.Any(member => ExceedsMemoryLimit(member, limit, maxDataBytes))
         )
         {
             return new Refused(
@@ -38,7 +38,7 @@ internal static class DataChecks
             );
         }
 
-        return context.IsNew ? null : RequireApprovalForEviction(context, spec);
+        return context.IsNew ? null : DecideEvictionApproval(context, spec);
     }
 
     /// <summary>Returns null if the member can load its files or is down. <see cref="Check"/> covers a primary that is down.</summary>
@@ -49,42 +49,56 @@ internal static class DataChecks
             return null;
         }
 
-        if (Exceeds(member, limit) || Exceeds(context.Live.Primary, limit))
+        if (ExceedsMemoryLimit(member, limit) || ExceedsMemoryLimit(context.Live.Primary, limit))
         {
             return Check(context, context.Accepted) ?? new Progress($"the primary to evict keys until the data fits {limit}");
         }
 
-        if (member.Claim is null)
+        return member.Claim is null ? null : DecideRewriteToFitLimit(context, member, limit);
+    }
+
+    private static Decision<ValkeyStep>? DecideRewriteToFitLimit(PlanningContext context, MemberLive member, Quantity memoryLimit)
+    {
+        var headroomFactor = GetHeadroomFactor(member, memoryLimit);
+        if (member.Server is { IsLoading: false } server)
         {
-            return null;
+            var canLoadFiles = server.MemoryToLoad * headroomFactor < (double)memoryLimit.Units;
+            return canLoadFiles ? null : RewriteFiles(context, member);
         }
 
-        var headroom = GetHeadroom(member, limit);
-        return member switch
-        {
-            { Server: { IsLoading: false } server } => server.MemoryToLoad * headroom < (double)limit.Units
-                ? null
-                : RewriteFiles(context, member),
-            { Pod.IsRunning: true, IsOverdue: false } when headroom > 1 && !context.IsNew => context.WaitFor(member),
-            _ => null,
-        };
+        var lowersLimit = headroomFactor > 1;
+        var mayRespondSoon = member is { Pod.IsRunning: true, IsOverdue: false };
+        return mayRespondSoon && lowersLimit && !context.IsNew ? context.WaitFor(member) : null;
     }
 
     /// <summary>
     /// A failing rewrite can fill the volume, and the server retries with its own backoff. The operator therefore tries once for each spec.
     /// </summary>
-    public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member) =>
-        member.Server switch
+    public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member)
+    {
+        var hasRewriteError = member.Server is { HasRewriteError: true };
+        var failsWithAppliedSpec = hasRewriteError && context.Record.IsApplied;
+        if (member.Server is { IsRewriting: true } && !failsWithAppliedSpec)
         {
-            { IsRewriting: true } server when !(server.HasRewriteError && context.Record.IsApplied) => WaitForRewrite(context, member),
-            { HasRewriteError: true } when context.Record.IsApplied || member.HasAttemptedRewrite => new Blocked(
+            return WaitForRewrite(context, member);
+        }
+
+        if (!hasRewriteError)
+        {
+            return new Act(new RewriteFiles(member.Index));
+        }
+
+        if (failsWithAppliedSpec || member.HasAttemptedRewrite)
+        {
+            return new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
                 "Check its log, and raise spec.storage.size or the memory limit. The operator retries after any change of the spec"
-            ),
-            { HasRewriteError: true } => ObjectRules.WaitForVolumes(context) ?? new Act(new RewriteFiles(member.Index)),
-            _ => new Act(new RewriteFiles(member.Index)),
-        };
+            );
+        }
+
+        return ObjectRules.WaitForVolumes(context) ?? new Act(new RewriteFiles(member.Index));
+    }
 
     public static Decision<ValkeyStep> WaitForRewrite(PlanningContext context, MemberLive member) =>
         new Progress($"{context.GetName(member)} to rewrite its append-only file");
@@ -92,68 +106,75 @@ internal static class DataChecks
     /// <summary>Replicas must hold whatever the primary accepts, so maxmemory falls before the restarts and rises after them.</summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
     {
-        var current = context.Record.Settings.GetMaxMemory();
+        var currentMaxMemory = context.Record.Settings.GetMaxMemory();
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
-        var mayRaise = context.IsNew || (!awaitsStart && FitsAllMembers(context, spec));
-        return mayRaise || spec.Settings.GetMaxMemory() <= current ? null : $"{current}";
+        var mayRaise = context.IsNew || (!awaitsStart && AllMembersHaveEnoughMemory(context, spec));
+        return mayRaise || spec.Settings.GetMaxMemory() <= currentMaxMemory ? null : $"{currentMaxMemory}";
     }
 
     /// <summary>A missing pod returns with the template of its StatefulSet, whose limit the spec or another pod may show.</summary>
-    private static bool FitsAllMembers(PlanningContext context, ValkeySpec spec)
+    private static bool AllMembersHaveEnoughMemory(PlanningContext context, ValkeySpec spec)
     {
-        var (live, limit) = (context.Live, ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit()));
-        var template = (context.Record with { Spec = spec }).ComputeTemplateHash();
-        var fittingTemplates = live
-            .Members.Where(member => member.Pod is { } pod && Fits(pod.TemplateMemoryLimit))
-            .Select(member => member.Pod!.Hash)
-            .Append(template);
-        return live.Members.All(member =>
-            fittingTemplates.Contains(live.FindTemplate(member))
-            && (member.Pod is not { IsTerminating: false } pod || Fits(pod.MemoryLimit))
-        );
+        var live = context.Live;
+        var requiredBytes = ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit());
+        bool IsLargeEnough(string? memoryLimit) => ServerSettings.ParseMaxMemory(memoryLimit) >= requiredBytes;
 
-        bool Fits(string? bytes) => ServerSettings.ParseMaxMemory(bytes) >= limit;
+        var newTemplateHash = (context.Record with { Spec = spec }).ComputeTemplateHash();
+        var largeEnoughTemplateHashes = live
+            .Members.Where(member => member.Pod is { } pod && IsLargeEnough(pod.TemplateMemoryLimit))
+            .Select(member => member.Pod!.Hash)
+            .Append(newTemplateHash);
+        bool HasTooSmallPod(MemberLive member) => member.Pod is { IsTerminating: false } pod && !IsLargeEnough(pod.MemoryLimit);
+        return live.Members.All(member => largeEnoughTemplateHashes.Contains(live.FindTemplate(member)) && !HasTooSmallPod(member));
     }
 
-    private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
+    private static Decision<ValkeyStep>? DecideEvictionApproval(PlanningContext context, ValkeySpec spec)
     {
-        var next =
-            spec == context.Accepted
-                ? context.Record
-                : context.Record with
-                {
-                    Spec = spec,
-                    HeldMaxMemory = FindHeldMaxMemory(context, spec),
-                };
-        var limit = next.Settings.GetMaxMemory();
+        var nextRecord = context.Record;
+        if (spec != context.Accepted)
+        {
+            nextRecord = nextRecord with { Spec = spec, HeldMaxMemory = FindHeldMaxMemory(context, spec) };
+        }
+
         var isDataKnown = FailoverRules.HasUndisputedPrimary(context);
-        var mayEvict = isDataKnown ? context.Live.WouldLackMemory(next.Settings) : MayHoldLessData(context, next);
+        var mayEvict = isDataKnown ? context.Live.WouldLackMemory(nextRecord.Settings) : MayHoldLessData(context, nextRecord);
         if (!mayEvict)
         {
             return null;
         }
 
-        var loss = isDataKnown
-            ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary {DescribeShortage(next.Settings)}"
-            : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
-        if (isDataKnown && next.HeldMaxMemory is not null)
-        {
-            loss += ". To avoid this, raise only config.maxmemory, and raise the memory limit in a later commit";
-        }
-
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
-        var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
-        var occasion = $"{context.Record.AppliedCount}{process}";
+        var revertsDrift = context.Record.IsApplied && context.Accepted == spec;
+        var primaryRunId = revertsDrift ? context.Live.Primary.Server?.RunId : null;
+        var approvalScope = $"{context.Record.AppliedCount}{primaryRunId}";
         var action =
             $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankPolicy()}";
-        var approval = context.RequireApproval(new(action, occasion, loss));
+        var missingApproval = context.RequireApproval(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
+
         // The approval to lose all keys in the restart covers their eviction too.
         var restartsEmpty =
-            next is { Size: 1, Spec: { Size: 1, Storage: MemberStorage.Ephemeral } }
+            nextRecord is { Size: 1, Spec: { Size: 1, Storage: MemberStorage.Ephemeral } }
             && context.Live.Primary.Pod is { } pod
-            && pod.Hash != next.ComputeTemplateHash();
-        return approval is not null && restartsEmpty ? PodStartChecks.RequireApprovalForLoss(context, context.Live.Primary) : approval;
+            && pod.Hash != nextRecord.ComputeTemplateHash();
+        return missingApproval is not null && restartsEmpty
+            ? PodStartChecks.RequireApprovalForLoss(context, context.Live.Primary)
+            : missingApproval;
+    }
+
+    private static string DescribeEvictionLoss(ValkeyRecord nextRecord, bool isDataKnown)
+    {
+        if (!isDataKnown)
+        {
+            return "the new memory settings cannot be compared with the data, "
+                + "so the primary may evict keys, reject writes or fail to start";
+        }
+
+        var maxMemory = ByteSize.Format(nextRecord.Settings.GetMaxMemory());
+        var loss = $"maxmemory ({maxMemory}) leaves no room for new data, so the primary {DescribeShortage(nextRecord.Settings)}";
+        return nextRecord.HeldMaxMemory is null
+            ? loss
+            : $"{loss}. To avoid this, raise only config.maxmemory, and raise the memory limit in a later commit";
     }
 
     public static string DescribeShortage(ServerSettings settings) =>
@@ -167,23 +188,28 @@ internal static class DataChecks
     /// <summary>A volatile policy runs out of keys with an expiry, which shows only once the primary has the settings.</summary>
     private static bool CanEvict(PlanningContext context, ValkeySpec spec)
     {
-        var rank = spec.Settings.RankPolicy();
-        var isExhausted = context.Live.Primary.Server is { IsFull: true, Settings: { } current } && current.RankPolicy() >= rank;
-        return rank > 0 && !context.IsNew && !isExhausted;
+        var policyRank = spec.Settings.RankPolicy();
+        var isExhausted =
+            context.Live.Primary.Server is { IsFull: true, Settings: { } liveSettings } && liveSettings.RankPolicy() >= policyRank;
+        return policyRank > 0 && !context.IsNew && !isExhausted;
     }
 
-    private static bool Exceeds(MemberLive member, Quantity limit, long maxData = long.MaxValue) =>
-        member.Server is { } server && Math.Min(server.UsedMemory, maxData) * GetHeadroom(member, limit) >= (double)limit.Units;
+    private static bool ExceedsMemoryLimit(MemberLive member, Quantity limit, long maxDataBytes = long.MaxValue) =>
+        member.Server is { } server && Math.Min(server.UsedMemory, maxDataBytes) * GetHeadroomFactor(member, limit) >= (double)limit.Units;
 
-    private static bool MayHoldLessData(PlanningContext context, ValkeyRecord next) =>
-        next.Settings.GetMaxMemory() < context.Record.Settings.GetMaxMemory()
-        || next.Settings.RankPolicy() != context.Record.Settings.RankPolicy()
-        || (
-            context.Live.Primary.Pod is { HasNeverStarted: false } pod
-            && ServerSettings.ParseMaxMemory(next.Spec.FormatMemoryLimit()) < ServerSettings.ParseMaxMemory(pod.MemoryLimit)
-        );
+    private static bool MayHoldLessData(PlanningContext context, ValkeyRecord nextRecord)
+    {
+        var (oldSettings, newSettings) = (context.Record.Settings, nextRecord.Settings);
+        if (newSettings.GetMaxMemory() < oldSettings.GetMaxMemory() || newSettings.RankPolicy() != oldSettings.RankPolicy())
+        {
+            return true;
+        }
+
+        return context.Live.Primary.Pod is { HasNeverStarted: false } pod
+            && ServerSettings.ParseMaxMemory(nextRecord.Spec.FormatMemoryLimit()) < ServerSettings.ParseMaxMemory(pod.MemoryLimit);
+    }
 
     /// <summary>A member already holds its data with its current limit.</summary>
-    private static double GetHeadroom(MemberLive member, Quantity limit) =>
+    private static double GetHeadroomFactor(MemberLive member, Quantity limit) =>
         ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit) > limit.Units ? Headroom : 1;
 }

@@ -10,41 +10,62 @@ internal static class EvidenceRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
-        if (context.Live is not { Obstacle: null, Record: { } record, IsPrimaryAhead: var isAhead })
+        if (context.Live is not { Obstacle: null, Record: { } record })
         {
             return null;
         }
 
-        if (isAhead != record.IsPrimaryAhead)
+        var isPrimaryAhead = context.Live.IsPrimaryAhead;
+        if (isPrimaryAhead != record.IsPrimaryAhead)
         {
-            var reason = isAhead ? "the primary may have writes that no replica has" : "the primary no longer waits for a replica";
-            return Store(record with { IsPrimaryAhead = isAhead }, reason);
+            var reason = isPrimaryAhead ? "the primary may have writes that no replica has" : "the primary no longer waits for a replica";
+            return DecideEvidenceWrite(record with { IsPrimaryAhead = isPrimaryAhead }, reason);
         }
 
         // A plan omits the remaining steps, because they do not change its result.
-        if (context.ComputePlan is null || RoleRules.ResumeOperation(context) is not null)
+        var isWithinPlan = context.ComputePlan is null;
+        if (isWithinPlan || RoleRules.ResumeOperation(context) is not null)
         {
             return null;
         }
 
-        if (Disputes.IsDisputed(context.Live) != record.IsDisputed)
+        return DecideDisputeUpdate(context.Live, record) ?? DecideApprovalWaitUpdate(context, record);
+    }
+
+    private static Act? DecideDisputeUpdate(ValkeyLive live, ValkeyRecord record)
+    {
+        var isDisputed = Disputes.IsDisputed(live);
+        if (isDisputed == record.IsDisputed)
         {
-            var reason = record.IsDisputed ? "no member has other data than the primary" : "a second primary may have served";
-            return Store(record with { IsDisputed = !record.IsDisputed }, reason);
+            return null;
         }
 
+        var reason = isDisputed ? "a second primary may have served" : "no member has other data than the primary";
+        return DecideEvidenceWrite(record with { IsDisputed = isDisputed }, reason);
+    }
+
+    private static Act? DecideApprovalWaitUpdate(PlanningContext context, ValkeyRecord record)
+    {
         if (FailoverRules.Decide(context) is { } failover)
         {
-            var beginsWait = failover.Blocker?.NeedsApproval() == true && !record.AwaitsApproval;
-            return beginsWait ? Store(record with { AwaitsApproval = true }, "a failover needs an approval") : null;
+            var beginsWait = failover.Blocker is { } blocker && blocker.NeedsApproval() && !record.AwaitsApproval;
+            return beginsWait ? DecideEvidenceWrite(record with { AwaitsApproval = true }, "a failover needs an approval") : null;
         }
 
         // A primary in a crash loop responds for moments, which must not void the approval that is in review.
         var acceptsWrites = context.Live is { IsSettled: true, Primary.Server: { LacksReplica: not true, HasDiskError: false } };
         return record.AwaitsApproval && acceptsWrites
-            ? Store(record with { AwaitsApproval = false, EndedWaits = record.EndedWaits + 1 }, "a primary accepts writes again")
+            ? DecideEvidenceWrite(
+                record with
+                {
+                    AwaitsApproval = false,
+                    EndedWaits = record.EndedWaits + 1,
+                },
+                "a primary accepts writes again"
+            )
             : null;
     }
 
-    private static Act Store(ValkeyRecord record, string reason) => new(new WriteRecord(record, reason) { IsEvidence = true });
+    private static Act DecideEvidenceWrite(ValkeyRecord record, string reason) =>
+        new(new WriteRecord(record, reason) { IsEvidence = true });
 }

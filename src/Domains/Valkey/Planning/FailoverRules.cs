@@ -13,65 +13,85 @@ internal static class FailoverRules
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
         var live = context.Live;
-        var manual = Disputes.FindManualPrimary(live);
-        var hasOrphan = live.Replicas.Any(live.FollowsOrphan);
-        if (manual is null && !hasOrphan && !Disputes.IsDisputed(live) && (live.HasPrimary || context.IsNew))
+        var manualPrimary = Disputes.FindManualPrimary(live);
+        var hasOrphanedProcess = live.Replicas.Any(live.FollowsOrphan);
+        var hasRivalPrimary = manualPrimary is not null || hasOrphanedProcess || Disputes.IsDisputed(live);
+        if (!hasRivalPrimary && (live.HasPrimary || context.IsNew))
         {
             return null;
         }
 
         // A primary changes its history when the first replica connects, so one observation can show two of them.
-        if (hasOrphan && !live.IsSettled)
+        if (hasOrphanedProcess && !live.IsSettled)
         {
             return new Progress("the replicas to report the primary's replication ID");
         }
 
-        if (manual is null && (live.HasTwoPrimaryProcesses || Disputes.HasRejoinedDisputedPrimary(live)))
+        if (manualPrimary is null && (live.HasTwoPrimaryProcesses || Disputes.HasRejoinedDisputedPrimary(live)))
         {
             return new Act(new DetachReplicas(live.Primary.Index));
         }
 
-        if (!hasOrphan && !HasFailed(context, manual ?? live.Primary))
+        var actingPrimary = manualPrimary ?? live.Primary;
+        return hasOrphanedProcess || HasPrimaryFailed(context, actingPrimary)
+            ? DecideSuccessor(context, manualPrimary, hasOrphanedProcess)
+            : context.WaitFor(actingPrimary);
+    }
+
+    private static Decision<ValkeyStep>? DecideSuccessor(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
+    {
+        var rankedMembers = RankMembersWithData(context.Live);
+        if (rankedMembers.Count == 0)
         {
-            return context.WaitFor(manual ?? live.Primary);
+            return DecideEmptyStart(context);
         }
 
-        var ranked = ListCandidates(live);
-        if (ranked.FindAll(member => member.IsUnfitForPromotion == ranked[0].IsUnfitForPromotion) is not [var best, ..] candidates)
+        var bestMember = rankedMembers[0];
+        var candidates = rankedMembers.FindAll(member => member.IsUnfitForPromotion == bestMember.IsUnfitForPromotion);
+        var approvalReason = DescribeRivalPrimary(context, manualPrimary, hasOrphanedProcess) ?? FindApprovalReason(context, bestMember);
+        var successor = candidates.Find(member =>
+            approvalReason is null || DecidePromotionApproval(context, member, approvalReason) is null
+        );
+        if (successor is null)
         {
-            return RestartEmpty(context);
-        }
-
-        var doubt = (manual, hasOrphan) switch
-        {
-            ({ } member, _) => $"the client Service selects {context.GetName(member)}, which may have served instead",
-            (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
-            _ when Disputes.IsDisputed(live) => "a second primary may have served, so another member may have newer data",
-            _ => FindDoubt(context, best),
-        };
-        if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
-        {
-            var excluded =
-                from other in ranked.Except(candidates)
-                select $". {DescribeCandidate(context, other)} cannot be promoted until it can write to its volume";
-            return RequestChoice(context, candidates, doubt + string.Concat(excluded));
+            var exclusionNotes = rankedMembers
+                .Except(candidates)
+                .Select(member => $". {DescribeCandidate(context, member)} cannot be promoted until it can write to its volume");
+            return DecideCandidateChoiceBlock(context, candidates, approvalReason + string.Concat(exclusionNotes));
         }
 
         // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
         // ending live links would change the state that the user has approved.
-        var detachment = new DetachReplicas(candidate.Index);
-        var isFinal = doubt is not null && (hasOrphan || candidate.Server is { IsPrimary: true } or { HasContact: true });
-        return new Act(isFinal || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
+        var detachment = new DetachReplicas(successor.Index);
+        var hasLiveLinks = hasOrphanedProcess || successor.Server is { IsPrimary: true } or { HasContact: true };
+        var mustKeepLinks = approvalReason is not null && hasLiveLinks;
+        var shouldDetachFirst = !mustKeepLinks && !detachment.ListWrites(context.Live).IsEmpty;
+        return shouldDetachFirst ? new Act(detachment) : new Act(new FailOver(successor.Index));
+    }
+
+    private static string? DescribeRivalPrimary(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
+    {
+        if (manualPrimary is not null)
+        {
+            return $"the client Service selects {context.GetName(manualPrimary)}, which may have served instead";
+        }
+
+        if (hasOrphanedProcess)
+        {
+            return "a process of the primary has outlived its pod. Shut down its node, but only after the failover";
+        }
+
+        return Disputes.IsDisputed(context.Live) ? "a second primary may have served, so another member may have newer data" : null;
     }
 
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
     public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsNew && Decide(context) is null;
 
-    private static bool HasFailed(PlanningContext context, MemberLive primary)
+    private static bool HasPrimaryFailed(PlanningContext context, MemberLive primary)
     {
-        if (primary.Server is { } server)
+        if (primary.Server is { } primaryServer)
         {
-            return !server.IsLoading;
+            return !primaryServer.IsLoading;
         }
 
         // A primary sends no pings during a script, but acknowledges the script's writes when it ends.
@@ -80,45 +100,65 @@ internal static class FailoverRules
             return false;
         }
 
+        var respondingServers = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
+        var followers = respondingServers.Where(server => server.Follows == primary.Index);
+        return respondingServers.Count > 0 && followers.All(replica => HasLostPrimary(replica, primary, context.Accepted.FailoverDelay));
+    }
+
+    private static bool HasLostPrimary(ServerState replica, MemberLive primary, TimeSpan failoverDelay)
+    {
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
+        var isSilentTooLong = replica.Silence >= failoverDelay;
+        if (replica.IsLinked)
+        {
+            return isSilentTooLong;
+        }
+
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy.
-        var hasTerminated = primary.Pod is not { IsRunning: true };
-        var replicas = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
-        return replicas.Count > 0
-            && replicas.TrueForAll(replica =>
-                replica.Follows != primary.Index
-                || (replica.Silence >= context.Accepted.FailoverDelay && (replica.IsLinked || !primary.IsBrieflyUnresponsive))
-                || (hasTerminated && !replica.IsLinked)
-            );
+        var hasPrimaryTerminated = primary.Pod is not { IsRunning: true };
+        var isSilenceConfirmed = isSilentTooLong && !primary.IsBrieflyUnresponsive;
+        return hasPrimaryTerminated || isSilenceConfirmed;
     }
 
     /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
-    private static List<MemberLive> ListCandidates(ValkeyLive live) =>
+    private static List<MemberLive> RankMembersWithData(ValkeyLive live)
+    {
+        var membersWithData = live.Members.Where(member =>
+            member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })
+        );
+        static long CountKeysIfOffsetUnknown(MemberLive member) => member.Server!.Offset is null ? member.Server.Keys : 0;
+        return
         [
             .. Successors
-                .Rank(live, live.Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })))
+                .Rank(live, membersWithData)
                 .OrderBy(member => member.IsUnfitForPromotion)
                 .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenByDescending(member => member.Server!.Offset)
-                .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0),
+                .ThenByDescending(CountKeysIfOffsetUnknown),
         ];
+    }
 
     /// <summary>Offsets of different replication streams are not comparable, so the operator recommends none of them.</summary>
-    private static Decision<ValkeyStep>? RequestChoice(PlanningContext context, List<MemberLive> candidates, string doubt)
+    private static Decision<ValkeyStep>? DecideCandidateChoiceBlock(
+        PlanningContext context,
+        List<MemberLive> candidates,
+        string approvalReason
+    )
     {
         var choices = candidates.DistinctBy(member => (member.Server!.History, member.Server.HasSkippedCommands)).ToList();
-        if (choices is [var only])
+        if (choices is [var onlyChoice])
         {
-            return RequireApproval(context, only, doubt);
+            return DecidePromotionApproval(context, onlyChoice, approvalReason);
         }
 
-        var offers =
-            from member in choices
-            let blocker = RequireApproval(context, member, doubt)!.Blocker!
-            let role = member.Server!.IsPrimary ? "primary" : "replica"
-            orderby member.Index != context.Live.Routed, member.Index
-            select $"To keep the data of {role} {DescribeCandidate(context, member)}: {blocker.Remediation}";
-        var reason = $"cannot choose a primary: {doubt}. All writes that the chosen member lacks are lost";
+        var offers = new List<string>();
+        foreach (var member in choices.OrderByDescending(member => member.Index == context.Live.Routed).ThenBy(member => member.Index))
+        {
+            var blocker = DecidePromotionApproval(context, member, approvalReason)!.Blocker!;
+            var role = member.Server!.IsPrimary ? "primary" : "replica";
+            offers.Add($"To keep the data of {role} {DescribeCandidate(context, member)}: {blocker.Remediation}");
+        }
+        var reason = $"cannot choose a primary: {approvalReason}. All writes that the chosen member lacks are lost";
         return new Blocked(ReconcileBlockers.NeedsApproval, reason, $"Compare the members, and approve one. {string.Join(". ", offers)}");
     }
 
@@ -126,16 +166,29 @@ internal static class FailoverRules
         $"{context.GetName(member)} ({Plural.Format(member.Server!.Keys, "key")})";
 
     /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
-    private static string? FindDoubt(PlanningContext context, MemberLive best)
+    private static string? FindApprovalReason(PlanningContext context, MemberLive bestCandidate)
     {
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
-        var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas)
-            .Where(member => !(HasCacheLostPrimary(context) && HasNoData(member)))
-            .ToList();
-        if (contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false }) is [_, ..] unknown)
+        var primaryHasData = live.Primary.Server is { Keys: > 0 } or { Offset: not null };
+        var contenders = primaryHasData ? live.Members.ToList() : live.Replicas.ToList();
+        if (HasEphemeralPrimaryLostData(context))
         {
-            return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown or may still change";
+            contenders.RemoveAll(HasNoData);
+        }
+
+        var isManual = context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover;
+        var manualModeReason = isManual ? "failover.mode is Manual" : null;
+        return FindOffsetUncertainty(context, contenders, bestCandidate) ?? FindWriteLossRisk(context, bestCandidate) ?? manualModeReason;
+    }
+
+    private static string? FindOffsetUncertainty(PlanningContext context, List<MemberLive> contenders, MemberLive bestCandidate)
+    {
+        var membersWithoutFinalOffset = contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false });
+        if (membersWithoutFinalOffset.Count > 0)
+        {
+            var memberNames = string.Join(" and ", membersWithoutFinalOffset.Select(context.GetName));
+            return $"the replication offset of {memberNames} is unknown or may still change";
         }
 
         if (contenders.DistinctBy(member => member.Server!.History).Count() > 1)
@@ -143,17 +196,23 @@ internal static class FailoverRules
             return "the members followed different primaries, so their offsets cannot be compared";
         }
 
-        if (contenders.Find(member => member.Server!.Offset > best.Server!.Offset) is { } ahead)
+        if (contenders.Find(member => member.Server!.Offset > bestCandidate.Server!.Offset) is { } memberAhead)
         {
-            return $"{context.GetName(ahead)} has more writes, but cannot store the primary role on its volume";
+            return $"{context.GetName(memberAhead)} has more writes, but cannot store the primary role on its volume";
         }
 
-        if (best.Server!.HasSkippedCommands)
+        return null;
+    }
+
+    private static string? FindWriteLossRisk(PlanningContext context, MemberLive candidate)
+    {
+        if (candidate.Server!.HasSkippedCommands)
         {
-            return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
+            var name = context.GetName(candidate);
+            return $"{name} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
         }
 
-        if (live is { IsPrimaryAhead: true, Primary.Server: null })
+        if (context.Live is { IsPrimaryAhead: true, Primary.Server: null })
         {
             return "the primary had lost all replicas, and may have writes that they lack";
         }
@@ -163,57 +222,64 @@ internal static class FailoverRules
             return "the cluster did not have three healthy members, so the primary could accept writes without a replica";
         }
 
-        return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;
+        return null;
     }
 
     /// <summary>An ephemeral primary's earlier data is gone, while an empty volume may only be the wrong one.</summary>
-    private static bool HasCacheLostPrimary(PlanningContext context) =>
+    private static bool HasEphemeralPrimaryLostData(PlanningContext context) =>
         context.Accepted.Storage is MemberStorage.Ephemeral && HasNoData(context.Live.Primary);
 
     private static bool HasNoData(MemberLive member) =>
         member.Server is { Keys: 0, Offset: null, IsLinked: false, IsCopying: false, IsLoading: false };
 
-    private static Decision<ValkeyStep> RestartEmpty(PlanningContext context)
+    private static Decision<ValkeyStep> DecideEmptyStart(PlanningContext context)
     {
-        var (live, isEphemeral) = (context.Live, context.Accepted.Storage is MemberStorage.Ephemeral);
+        var live = context.Live;
+        var isEphemeral = context.Accepted.Storage is MemberStorage.Ephemeral;
         var members = live.Replicas.Prepend(live.Primary).ToList();
-        var empty = members.FindAll(member => member.Server is { IsLoading: false });
-        var unknown = members.Except(empty).Where(member => !(isEphemeral && member.Pod is { HasNeverStarted: true })).ToList();
-        if (empty.Count == 0 || unknown.Exists(member => !member.IsOverdue))
+        var emptyMembers = members.FindAll(member => member.Server is { IsLoading: false });
+        var membersWithUnknownData = members.Except(emptyMembers).ToList();
+        if (isEphemeral)
         {
-            return context.WaitFor(unknown.Find(member => !member.IsOverdue) ?? live.Primary);
+            membersWithUnknownData.RemoveAll(member => member.Pod is { HasNeverStarted: true });
         }
 
-        var loss =
-            unknown.Count == 0
-                ? "all members have lost their data, so the cluster would start empty"
-                : $"starting empty discards any data on {string.Join(" and ", unknown.Select(context.GetName))}, which may be the only "
-                    + "copy. To keep that data, repair the pods that do not respond instead";
-        var effect = CreateEffect(context, "start empty", string.Join(',', members.Select(member => member.Server?.RunId)), loss);
-        return (isEphemeral && unknown.Count == 0 ? null : context.RequireApproval(effect))
-            ?? new Act(new Promote(Successors.Rank(live, empty).First().Index, IsFailover: true));
+        var awaitedMember = membersWithUnknownData.Find(member => !member.IsOverdue);
+        if (emptyMembers.Count == 0 || awaitedMember is not null)
+        {
+            return context.WaitFor(awaitedMember ?? live.Primary);
+        }
+
+        var areAllEmpty = membersWithUnknownData.Count == 0;
+        var loss = areAllEmpty
+            ? "all members have lost their data, so the cluster would start empty"
+            : $"starting empty discards any data on {string.Join(" and ", membersWithUnknownData.Select(context.GetName))}, "
+                + "which may be the only copy. To keep that data, repair the pods that do not respond instead";
+        var runIds = string.Join(',', members.Select(member => member.Server?.RunId));
+        var missingApproval =
+            isEphemeral && areAllEmpty ? null : context.RequireApproval(CreateEffect(context, "start empty", runIds, loss));
+        return missingApproval ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
     }
 
     /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>
-    private static Decision<ValkeyStep>? RequireApproval(PlanningContext context, MemberLive candidate, string doubt)
+    private static Decision<ValkeyStep>? DecidePromotionApproval(PlanningContext context, MemberLive candidate, string approvalReason)
     {
         var (name, server) = (context.GetName(candidate), candidate.Server!);
-        var position = server.IsPrimary || server.HasContact ? null : server.Offset;
-        var processes = string.Join(
-            ',',
-            context.Live.Replicas.Select(member => member.Server is { IsLoading: false } up ? $"{up.RunId} {up.History}" : null)
-        );
-        var loss = $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {doubt}";
+        var finalOffset = server.IsPrimary || server.HasContact ? null : server.Offset;
+        static string? IdentifyProcess(ServerState? replica) =>
+            replica is { IsLoading: false } ? $"{replica.RunId} {replica.History}" : null;
+        var processes = string.Join(',', context.Live.Replicas.Select(member => IdentifyProcess(member.Server)));
+        var loss = $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {approvalReason}";
         if (context.Record.IsFenced && context.Live.Members.Count(member => member.Server is not null) == 1)
         {
             loss += ". Until another member returns, writes also need size: 1";
         }
 
         return context.RequireApproval(
-            CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {position} {processes}", loss)
+            CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {finalOffset} {processes}", loss)
         );
     }
 
-    private static DataEffect CreateEffect(PlanningContext context, string action, string state, string loss) =>
-        new(action, $"{context.Record.EndedWaits} {state}", loss);
+    private static DataEffect CreateEffect(PlanningContext context, string action, string approvedState, string loss) =>
+        new(action, $"{context.Record.EndedWaits} {approvedState}", loss);
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 
 internal static class LifecycleRules
 {
-    private const string RestoreObject = "Restore the object as described in docs/valkey/repair.md. Until then, no failover happens";
+    private const string RestoreObjectAdvice = "Restore the object as described in docs/valkey/repair.md. Until then, no failover happens";
 
     public static Decision<ValkeyStep>? RecordSwitches(PlanningContext context)
     {
@@ -19,28 +19,10 @@ internal static class LifecycleRules
             return null;
         }
 
-        // The members that an interrupted deletion has left can fail over without a new pod.
-        var needsPod = !context.Live.Members.Any(member => member.Pod is { IsTerminating: false });
-        if (
-            needsPod
-            && context is { Live.Record.IsDeleted: true, Desired.Manifest.Tombstone: null }
-            && CheckFirstPod(context) is { } problem
-        )
+        var isTombstoneRemoved = context is { Live.Record.IsDeleted: true, Desired.Manifest.Tombstone: null };
+        if (isTombstoneRemoved && DecideRecreation(context) is { } recreation)
         {
-            return problem;
-        }
-
-        var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
-        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Manifest: { Tombstone: null, IsSuspended: false } })
-        {
-            return new Act(
-                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
-            );
-        }
-
-        if (context is { Live.Record.IsDeleted: true, Desired.Manifest.Tombstone: null } && WaitForClaims(context) is { } wait)
-        {
-            return wait;
+            return recreation;
         }
 
         // A plan omits this step, because it does not change the cluster.
@@ -50,13 +32,31 @@ internal static class LifecycleRules
         }
 
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
-        var updated = record with
+        var isSuspended = context.Desired.Manifest.IsSuspended;
+        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.Deletes(record);
+        var staysDeleted = record.IsDeleted && isSuspended;
+        var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
+        return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
+    }
+
+    private static Decision<ValkeyStep>? DecideRecreation(PlanningContext context)
+    {
+        // The members that an interrupted deletion has left can fail over without a new pod.
+        var needsPod = !context.Live.Members.Any(member => member.Pod is { IsTerminating: false });
+        if (needsPod && DecideFirstPodBlock(context) is { } podBlock)
         {
-            IsSuspended = context.Desired.Manifest.IsSuspended,
-            IsDeleted =
-                (HasStopped(context.Live) && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Manifest.IsSuspended),
-        };
-        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
+            return podBlock;
+        }
+
+        var hasNoPodsOrClaims = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
+        if (hasNoPodsOrClaims && !context.Desired.Manifest.IsSuspended)
+        {
+            return new Act(
+                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
+            );
+        }
+
+        return DecideWaitForClaimDeletion(context);
     }
 
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
@@ -82,7 +82,7 @@ internal static class LifecycleRules
             return new Blocked(
                 ValkeyBlockers.StateLost,
                 $"ConfigMap {live.Names.Record} is missing or unreadable, so the primary is unknown",
-                RestoreObject
+                RestoreObjectAdvice
             );
         }
 
@@ -90,7 +90,7 @@ internal static class LifecycleRules
             ? new Blocked(
                 ValkeyBlockers.StateLost,
                 $"Secret {live.Names.Secret} is missing, and new passwords would lock out clients",
-                RestoreObject
+                RestoreObjectAdvice
             )
             : null;
     }
@@ -105,34 +105,44 @@ internal static class LifecycleRules
 
         // A cluster whose deletion Kubernetes rejects keeps serving.
         var live = context.Live;
-        if (live.FailedStep == nameof(DeleteObject) && !HasStopped(live) && ValkeyPlanner.Repair(context) is Act repair)
+        if (live.FailedStep == nameof(DeleteObject) && !IsPrimaryStatefulSetDeleted(live) && ValkeyPlanner.Repair(context) is Act repair)
         {
             return repair;
         }
 
         // The replicas stop last, so that they have every write of the primary.
-        var remaining = ObjectId
+        var remainingObjects = ObjectId
             .List(ValkeyNames.MaxMembers)
             .Reverse()
             .Prepend(ObjectId.ForMember(live.Primary.Index))
             .Where(id => id.Kind != V1Secret.KubeKind && live.Objects.ContainsKey(id));
-        if (remaining.ToList() is [var next, ..])
+        return remainingObjects.ToList() is [var nextObject, ..] ? DecideObjectDeletion(context, nextObject) : DecideClaimDeletion(context);
+    }
+
+    private static Decision<ValkeyStep> DecideObjectDeletion(PlanningContext context, ObjectId id)
+    {
+        var live = context.Live;
+        var isStatefulSet = id.Type == ObjectType.StatefulSet;
+        if (!live.Terminating.Contains(id))
         {
-            return live.Terminating.Contains(next)
-                ? ObjectRules.WaitForRemoval(context, next.Type == ObjectType.StatefulSet ? [live.Slots[next.Index]] : [])
-                    ?? new Progress($"the deletion of {next.GetTarget(live.Names)}")
-                : new Act(new DeleteObject(next, EndsService: next.Type == ObjectType.StatefulSet));
+            return new Act(new DeleteObject(id, EndsService: isStatefulSet));
         }
 
-        return
-            context.Desired.Manifest.DeleteVolumes
-            && live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false }) is { } member
-            ? (
-                member.Claim!.IsForeign
-                    ? ObjectRules.WaitForRemoval(context, [member])
-                    : new Act(new DeleteClaim(member.Index, LosesData: true))
-            )
-            : WaitForClaims(context) ?? new Converged();
+        var waitForMember = isStatefulSet ? ObjectRules.WaitForRemoval(context, [live.Slots[id.Index]]) : null;
+        return waitForMember ?? new Progress($"the deletion of {id.GetTarget(live.Names)}");
+    }
+
+    private static Decision<ValkeyStep>? DecideClaimDeletion(PlanningContext context)
+    {
+        var memberWithClaim = context.Live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false });
+        if (!context.Desired.Manifest.DeleteVolumes || memberWithClaim is null)
+        {
+            return DecideWaitForClaimDeletion(context) ?? new Converged();
+        }
+
+        return memberWithClaim.Claim!.IsForeign
+            ? ObjectRules.WaitForRemoval(context, [memberWithClaim])
+            : new Act(new DeleteClaim(memberWithClaim.Index, LosesData: true));
     }
 
     public static Decision<ValkeyStep>? CreateRecord(PlanningContext context)
@@ -143,16 +153,21 @@ internal static class LifecycleRules
             return null;
         }
 
-        return CheckFirstPod(context)
-            ?? (desired.Spec is { Import: null, Storage: MemberStorage.Persistent } ? ProtectLostCluster(context) : null)
-            ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
+        if (DecideFirstPodBlock(context) is { } podBlock)
+        {
+            return podBlock;
+        }
+
+        var mayReplaceLostData = desired.Spec is { Import: null, Storage: MemberStorage.Persistent };
+        var missingApproval = mayReplaceLostData ? DecideLostClusterApproval(context) : null;
+        return missingApproval ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }
 
     public static Decision<ValkeyStep>? Finish(PlanningContext context)
     {
-        if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } failing)
+        if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } memberWithRewriteError)
         {
-            return DataChecks.RewriteFiles(context, failing);
+            return DataChecks.RewriteFiles(context, memberWithRewriteError);
         }
 
         if (context.Record.HeldMaxMemory is not null)
@@ -178,6 +193,11 @@ internal static class LifecycleRules
             );
         }
 
+        return DecideRuntimeBlock(context) ?? DecideManifestMismatch(context);
+    }
+
+    private static Blocked? DecideRuntimeBlock(PlanningContext context)
+    {
         if (context.Live.Primary.Server is { IsFull: true })
         {
             return new Blocked(
@@ -197,6 +217,11 @@ internal static class LifecycleRules
             return new Blocked(certificateError);
         }
 
+        return null;
+    }
+
+    private static Decision<ValkeyStep>? DecideManifestMismatch(PlanningContext context)
+    {
         if (context.Desired.Manifest.Tombstone is not null)
         {
             return new Refused(
@@ -215,32 +240,35 @@ internal static class LifecycleRules
             : null;
     }
 
-    private static bool HasStopped(ValkeyLive live) =>
-        ObjectId.ForMember(live.Primary.Index) is var primary && (!live.Objects.ContainsKey(primary) || live.Terminating.Contains(primary));
+    private static bool IsPrimaryStatefulSetDeleted(ValkeyLive live)
+    {
+        var statefulSet = ObjectId.ForMember(live.Primary.Index);
+        return !live.Objects.ContainsKey(statefulSet) || live.Terminating.Contains(statefulSet);
+    }
 
-    private static Decision<ValkeyStep>? CheckFirstPod(PlanningContext context) =>
+    private static Decision<ValkeyStep>? DecideFirstPodBlock(PlanningContext context) =>
         context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : PodStartChecks.WaitForDryRun(context);
 
-    private static Decision<ValkeyStep>? ProtectLostCluster(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideLostClusterApproval(PlanningContext context)
     {
-        var (source, file) = (context.Desired.Source, context.Desired.Spec.Restore?.File);
-        if ((context.Live.LastUid ?? source.RecordedStatus?.Uid) is not { } uid)
+        var (source, restoreFile) = (context.Desired.Source, context.Desired.Spec.Restore?.File);
+        if ((context.Live.LastUid ?? source.RecordedStatus?.Uid) is not { } previousUid)
         {
             return source.StatusReadError is { } error
                 ? new Progress($"access to the status branch, to check whether this cluster existed before: {error}")
                 : null;
         }
 
-        var content = file is null ? "empty" : $"from {file}";
+        var content = restoreFile is null ? "empty" : $"from {restoreFile}";
         var loss = $"the cluster existed before, but its record and volumes are gone. A new cluster starts {content}";
-        return context.RequireApproval(new($"recreate {file}", uid, loss));
+        return context.RequireApproval(new($"recreate {restoreFile}", previousUid, loss));
     }
 
-    private static Decision<ValkeyStep>? WaitForClaims(PlanningContext context) =>
-        ObjectRules.WaitForRemoval(
-            context,
-            context.Live.Slots.Where(member =>
-                member.Claim is { IsTerminating: true } && !context.Live.Objects.ContainsKey(ObjectId.ForMember(member.Index))
-            )
-        );
+    private static Decision<ValkeyStep>? DecideWaitForClaimDeletion(PlanningContext context)
+    {
+        var membersLosingClaims = context
+            .Live.Slots.Where(member => member.Claim is { IsTerminating: true })
+            .Where(member => !context.Live.Objects.ContainsKey(ObjectId.ForMember(member.Index)));
+        return ObjectRules.WaitForRemoval(context, membersLosingClaims);
+    }
 }

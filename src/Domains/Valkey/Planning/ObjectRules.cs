@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
@@ -13,23 +14,21 @@ internal static class ObjectRules
     private static readonly ObjectId Authority = new(ObjectType.Authority);
     private static readonly ObjectId Certificate = new(ObjectType.Certificate);
 
-    public static Decision<ValkeyStep>? Apply(PlanningContext context) =>
-        ChooseFirstAllowed(
-            context,
-            from id in ObjectId.ListRequired(context.Record)
-            where NeedsApply(context, id)
-            select (id.GetTarget(context.Live.Names), (ValkeyStep)new ApplyObject(id))
-        );
+    public static Decision<ValkeyStep>? Apply(PlanningContext context)
+    {
+        var outdatedObjects = ObjectId.ListRequired(context.Record).Where(id => NeedsApply(context, id));
+        return DecideNextObjectWrite(context, outdatedObjects.Select(id => new ApplyObject(id)));
+    }
 
-    public static Decision<ValkeyStep>? Revert(PlanningContext context) =>
-        ChooseFirstAllowed(
-            context,
-            from fact in context.Live.Drifts
-            where fact.Reverts && !IsProtected(context, fact.Target)
-            where
-                context.Desired.Mode == DriftMode.Correct || (fact.Target == Settings.GetTarget(context.Live.Names) && !context.KeepsDrift)
-            select (fact.Target, (ValkeyStep)new RevertDrift(fact.Target))
-        );
+    public static Decision<ValkeyStep>? Revert(PlanningContext context)
+    {
+        bool IsEnforcedSettingsDrift(DriftFact fact) => fact.Target == Settings.GetTarget(context.Live.Names) && !context.KeepsDrift;
+        var revertSteps = context
+            .Live.Drifts.Where(fact => fact.Reverts && !IsServiceRoutedToOtherMember(context, fact.Target))
+            .Where(fact => context.Desired.Mode == DriftMode.Correct || IsEnforcedSettingsDrift(fact))
+            .Select(fact => new RevertDrift(fact.Target));
+        return DecideNextObjectWrite(context, revertSteps);
+    }
 
     /// <summary>
     /// Repairs pass a rejected object, and a rewrite that may wait for a window. They depend on the ConfigMap, and a cluster that does not
@@ -73,61 +72,71 @@ internal static class ObjectRules
             && !context.Live.Terminating.Contains(id);
     }
 
-    public static Decision<ValkeyStep>? WaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots) =>
-        slots.FirstOrDefault(slot =>
-            slot is not { Pod: null, Claim: null } || context.Live.Objects.ContainsKey(ObjectId.ForMember(slot.Index))
-        ) switch
+    public static Decision<ValkeyStep>? WaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots)
+    {
+        bool HasAnyObject(MemberLive slot) =>
+            slot.Pod is not null || slot.Claim is not null || context.Live.Objects.ContainsKey(ObjectId.ForMember(slot.Index));
+        var remainingMember = slots.FirstOrDefault(HasAnyObject);
+        return remainingMember switch
         {
-            { Pod.IsStranded: true } slot => context.WaitFor(slot),
-            { Pod: null, Claim: { IsTerminating: false, IsForeign: true } } slot => new Blocked(
+            null => null,
+            { Pod.IsStranded: true } => context.WaitFor(remainingMember),
+            { Pod: null, Claim: { IsTerminating: false, IsForeign: true } } => new Blocked(
                 ReconcileBlockers.ForeignObjects,
-                $"cannot delete PVC {context.Live.Names.GetClaim(slot.Index)}, because the operator did not create it",
+                $"cannot delete PVC {context.Live.Names.GetClaim(remainingMember.Index)}, because the operator did not create it",
                 "Find out who created the PVC. Delete it only if its data is no longer needed"
             ),
-            { } slot => new Progress($"the deletion of {context.GetName(slot)}"),
-            _ => null,
+            _ => new Progress($"the deletion of {context.GetName(remainingMember)}"),
         };
+    }
 
-    public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context) =>
-        context.Accepted.Storage is MemberStorage.Persistent { Size: var size }
-        && context
-            .Live.Members.Where(member => member.Index < context.Accepted.Size || member == context.Live.Primary)
-            .FirstOrDefault(member => member.Claim?.NeedsRequest(size) == true)
-            is { } member
-            ? new Act(new GrowClaim(member.Index, size))
-            : null;
-
-    public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member =>
-            member.Claim?.SizeBeforeExpansion < (context.Accepted.Storage as MemberStorage.Persistent)?.Size
-        ) switch
+    public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context)
+    {
+        if (context.Accepted.Storage is not MemberStorage.Persistent storage)
         {
-            { Claim.ExpansionError: { } error } member => new Blocked(
+            return null;
+        }
+
+        var memberToExpand = context
+            .Live.Members.Where(member => member.Index < context.Accepted.Size || member == context.Live.Primary)
+            .FirstOrDefault(member => member.Claim is { } claim && claim.NeedsRequest(storage.Size));
+        return memberToExpand is null ? null : new Act(new GrowClaim(memberToExpand.Index, storage.Size));
+    }
+
+    public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context)
+    {
+        var requestedSize = (context.Accepted.Storage as MemberStorage.Persistent)?.Size;
+        var expandingMember = context.Live.Members.FirstOrDefault(member => member.Claim?.SizeBeforeExpansion < requestedSize);
+        return expandingMember switch
+        {
+            null => null,
+            { Claim.ExpansionError: { } error } => new Blocked(
                 ReconcileBlockers.StorageChange,
-                $"cannot expand the volume of {context.GetName(member)}: {error}",
+                $"cannot expand the volume of {context.GetName(expandingMember)}: {error}",
                 "Check the events of its PVC, or correct spec.storage.size"
             ),
-            { } member => new Progress($"the volume of {context.GetName(member)} to expand"),
-            _ => null,
+            _ => new Progress($"the volume of {context.GetName(expandingMember)} to expand"),
         };
+    }
 
-    private static Decision<ValkeyStep>? ChooseFirstAllowed(
-        PlanningContext context,
-        IEnumerable<(string Target, ValkeyStep Step)> writes
-    ) => writes.Select(write => CheckWrite(context, write.Target) ?? new Act(write.Step)).MaxBy(decision => MayGoFirst(context, decision));
+    private static Decision<ValkeyStep>? DecideNextObjectWrite(PlanningContext context, IEnumerable<ValkeyStep> objectSteps)
+    {
+        var decisions = objectSteps
+            .Select(step => DecideWritePrerequisite(context, step.FindTarget(context.Live)!) ?? new Act(step))
+            .ToList();
+        return decisions.Find(decision => MayGoFirst(context, decision)) ?? decisions.FirstOrDefault();
+    }
 
     /// <summary>Checks each write that decides how a primary starts. A missing ConfigMap is exempt, because all pods need it.</summary>
-    private static Decision<ValkeyStep>? CheckWrite(PlanningContext context, string target)
+    private static Decision<ValkeyStep>? DecideWritePrerequisite(PlanningContext context, string target)
     {
         var live = context.Live;
-        if (
-            live
-                .Members.Where(live.MayBePrimary)
-                .FirstOrDefault(member => ObjectId.ForMember(member.Index).GetTarget(live.Names) == target) is
-            { } primary
-        )
+        var targetedPrimary = live
+            .Members.Where(live.MayBePrimary)
+            .FirstOrDefault(member => ObjectId.ForMember(member.Index).GetTarget(live.Names) == target);
+        if (targetedPrimary is not null)
         {
-            return DataChecks.Check(context, context.Accepted) ?? DataChecks.FitFilesIntoMemory(context, primary);
+            return DataChecks.Check(context, context.Accepted) ?? DataChecks.FitFilesIntoMemory(context, targetedPrimary);
         }
 
         if (
@@ -157,40 +166,65 @@ internal static class ObjectRules
 
     private static bool NeedsApply(PlanningContext context, ObjectId id)
     {
-        var hash = context.Live.Objects.GetValueOrDefault(id);
-        var member = context.Live.Slots[id.Index];
+        var liveHash = context.Live.Objects.GetValueOrDefault(id);
+        var isOutdatedCertificate = id == Certificate && context.Live.Certificate is { IsOutdated: true };
+        if (liveHash is null || isOutdatedCertificate || NeedsNewRendering(context, id))
+        {
+            return true;
+        }
+
+        if (liveHash == id.ComputeHash(context.Record))
+        {
+            return false;
+        }
+
+        return id.Type == ObjectType.StatefulSet
+            ? !MustKeepTemplateUntilRestart(context, context.Live.Slots[id.Index], liveHash)
+            : !IsServiceRoutedToOtherMember(context, id.GetTarget(context.Live.Names));
+    }
+
+    private static bool MustKeepTemplateUntilRestart(PlanningContext context, MemberLive member, string templateHash)
+    {
+        if (member.Pod is not { } pod)
+        {
+            var isBeingRemoved = context.Live.HasPrimary && context.IsLeaving(member);
+            var mayRepairMissingPod = member.IsOverdue && !context.HasTemplateFailed && !isBeingRemoved;
+            return !mayRepairMissingPod;
+        }
 
         // No later pod may depend on the backup's PVC, which the user may delete.
-        var endsRestore = !context.IsNew && member.Pod is { MountsBackup: true } pod && pod.Hash == hash;
+        var endsRestore = !context.IsNew && pod.MountsBackup && pod.Hash == templateHash;
 
         // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
-        var awaitsRestart =
-            id.Type == ObjectType.StatefulSet && !endsRestore && (context.IsOutdated(member) || (member.Pod is null && !MayRepair()));
-        return hash is null
-            || (id == Certificate && context.Live.Certificate is { IsOutdated: true })
-            || NeedsNewRendering(context, id)
-            || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)));
-
-        bool MayRepair() => member.IsOverdue && !context.HasTemplateFailed && !(context.Live.HasPrimary && context.IsLeaving(member));
+        return !endsRestore && context.IsOutdated(member);
     }
 
     /// <summary>
     /// The operator's release, configuration and namespace can change an object without a commit. A command may not know them. The
     /// NetworkPolicy must admit the operator in every mode, and a member that has a pod waits for its next restart.
     /// </summary>
-    private static bool NeedsNewRendering(PlanningContext context, ObjectId id) =>
-        context.Live is { IsEstimate: false } live
-        && live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names))
-        && id.Type switch
+    private static bool NeedsNewRendering(PlanningContext context, ObjectId id)
+    {
+        var live = context.Live;
+        if (live.IsEstimate || !live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names)))
         {
-            ObjectType.NetworkPolicy => true,
-            _ when context.Desired.Mode == DriftMode.Report => false,
+            return false;
+        }
+
+        if (context.Desired.Mode == DriftMode.Report)
+        {
+            return id.Type == ObjectType.NetworkPolicy;
+        }
+
+        return id.Type switch
+        {
             ObjectType.StatefulSet => live.Slots[id.Index].Pod is null,
             ObjectType.ClientService => live.Routed == live.Primary.Index,
             _ => true,
         };
+    }
 
     /// <summary>Only the role rules move clients away from a member.</summary>
-    private static bool IsProtected(PlanningContext context, string target) =>
+    private static bool IsServiceRoutedToOtherMember(PlanningContext context, string target) =>
         context.Live.Routed is { } routed && routed != context.Record.Primary && target == $"Service/{context.Live.Names.ClientService}";
 }

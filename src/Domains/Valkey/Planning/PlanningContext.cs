@@ -33,9 +33,16 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
-    public bool NeedsRestart(MemberLive member) =>
-        member.Pod is { IsTerminating: false } pod
-        && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || (pod.ForgetsUsers && Accepted.Users is not null));
+    public bool NeedsRestart(MemberLive member)
+    {
+        if (member.Pod is not { IsTerminating: false } pod)
+        {
+            return false;
+        }
+
+        var wouldForgetUsers = pod.ForgetsUsers && Accepted.Users is not null;
+        return IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || wouldForgetUsers;
+    }
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
@@ -56,16 +63,18 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     }
 
     /// <summary>Returns null if all the members are healthy. The primary comes last, because it may only wait for a replica.</summary>
-    public Decision<ValkeyStep>? WaitUntilHealthy(IEnumerable<MemberLive> members) =>
-        members.Where(member => !Live.IsHealthy(member)).MinBy(member => Live.IsPrimaryAlone && member == Live.Primary) is { } unhealthy
-            ? WaitFor(unhealthy)
-            : null;
+    public Decision<ValkeyStep>? WaitUntilHealthy(IEnumerable<MemberLive> members)
+    {
+        bool IsPrimaryAwaitingReplica(MemberLive member) => Live.IsPrimaryAlone && member == Live.Primary;
+        var unhealthyMember = members.Where(member => !Live.IsHealthy(member)).OrderBy(IsPrimaryAwaitingReplica).FirstOrDefault();
+        return unhealthyMember is null ? null : WaitFor(unhealthyMember);
+    }
 
     public Decision<ValkeyStep> WaitFor(MemberLive member)
     {
         var name = GetName(member);
-        const string RepairVolume = "Raise spec.storage.size. If the volume is not full, see docs/valkey/repair.md";
-        var inspectPod = $"Check the events and the log of pod {Live.Names.GetPod(member.Index)}. The operator resumes automatically";
+        const string RepairVolumeAdvice = "Raise spec.storage.size. If the volume is not full, see docs/valkey/repair.md";
+        var inspectPodAdvice = $"Check the events and the log of pod {Live.Names.GetPod(member.Index)}. The operator resumes automatically";
         return member switch
         {
             { Pod.IsStranded: true } => new Blocked(
@@ -73,7 +82,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"the node of {name} does not respond, or its pod cannot finish terminating",
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
-            { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
+            { Server.HasDiskError: true } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} cannot write to its volume",
+                RepairVolumeAdvice
+            ),
             { Reply: { } reply } when reply.IsConnectionLimit || member.IsOverdue => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"cannot query {name}: {member.Error}",
@@ -89,18 +102,18 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} does not synchronize with the primary",
-                inspectPod
+                inspectPodAdvice
             ),
             { IsOverdue: true, Server: null, Pod.IsRunning: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down: {member.Error}",
                 $"Check the log of pod {Live.Names.GetPod(member.Index)}"
-                    + SuggestPodDeletion(member, ". If its process hangs, delete the pod")
+                    + SuggestPodDeletionIfSafe(member, ". If its process hangs, delete the pod")
             ),
             { IsOverdue: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down: {member.Error ?? "its pod is not ready"}",
-                inspectPod
+                inspectPodAdvice
             ),
             { Error: { } error } => new Progress($"{name}: {error}"),
             _ => new Progress($"{name} to start"),
@@ -113,11 +126,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { IsConnectionLimit: true } =>
                 "Restart the application that holds or leaks the connections. Then set config.timeout, or raise config.maxclients",
             { IsBusy: true } => "Wait for the script, or stop it with SCRIPT KILL or FUNCTION KILL"
-                + SuggestPodDeletion(member, $". If that fails, delete pod {Live.Names.GetPod(member.Index)}"),
+                + SuggestPodDeletionIfSafe(member, $". If that fails, delete pod {Live.Names.GetPod(member.Index)}"),
             _ => $"Check the log of pod {Live.Names.GetPod(member.Index)}, and revert any manual change of the server",
         };
 
-    private string SuggestPodDeletion(MemberLive member, string advice) =>
+    private string SuggestPodDeletionIfSafe(MemberLive member, string advice) =>
         Live.MayLoseDataInRestart(member)
             ? ". Keep the pod, because it may have the only copy of the data. See docs/valkey/repair.md"
             : advice;

@@ -8,14 +8,26 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Checks that a member can start, with its data, just before the operator replaces or adds its pod.</summary>
 internal static class PodStartChecks
 {
-    public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member) =>
-        (TemplateGuard.FindFailure(context) is { } failure ? context.WaitFor(failure) : null)
-        ?? ProtectOnlyCopy(context, member)
-        ?? FindRejection(context)
-        ?? (context.Live.MayBePrimary(member) ? DataChecks.Check(context, context.Accepted) : null)
-        ?? (member == context.Live.Primary ? WaitForAcceptance(context) : null)
-        ?? DataChecks.FitFilesIntoMemory(context, member)
-        ?? new Act(new RestartMember(member.Index));
+    public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member)
+    {
+        if (TemplateGuard.FindFailure(context) is { } failedMember)
+        {
+            return context.WaitFor(failedMember);
+        }
+
+        var objection = DecideOnlyCopyProtection(context, member) ?? FindRejection(context);
+        if (objection is null && context.Live.MayBePrimary(member))
+        {
+            objection = DataChecks.Check(context, context.Accepted);
+        }
+
+        if (objection is null && member == context.Live.Primary)
+        {
+            objection = DecidePendingAcceptance(context);
+        }
+
+        return objection ?? DataChecks.FitFilesIntoMemory(context, member) ?? new Act(new RestartMember(member.Index));
+    }
 
     /// <summary>A policy or a Secret can change while a step waits. The check of a refused manifest must not stop repairs.</summary>
     public static Decision<ValkeyStep>? FindRejection(PlanningContext context) =>
@@ -27,7 +39,9 @@ internal static class PodStartChecks
         };
 
     public static Decision<ValkeyStep>? WaitForDryRun(PlanningContext context) =>
-        context.Live.PodCheck is { Warning: { } doubt, IsPending: true } ? new Progress($"a result, because {doubt}") : null;
+        context.Live.PodCheck is { Warning: { } pendingReason, IsPending: true }
+            ? new Progress($"a result, because {pendingReason}")
+            : null;
 
     public static Decision<ValkeyStep>? RequireApprovalForLoss(PlanningContext context, MemberLive member)
     {
@@ -35,7 +49,7 @@ internal static class PodStartChecks
         return context.RequireApproval(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
     }
 
-    private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
+    private static Decision<ValkeyStep>? DecideOnlyCopyProtection(PlanningContext context, MemberLive member)
     {
         if (context.Live.MayLoseDataInRestart(member))
         {
@@ -49,7 +63,7 @@ internal static class PodStartChecks
     }
 
     /// <summary>A manifest that is not accepted yet may withdraw the restart of a serving primary.</summary>
-    private static Decision<ValkeyStep>? WaitForAcceptance(PlanningContext context) =>
+    private static Decision<ValkeyStep>? DecidePendingAcceptance(PlanningContext context) =>
         context is { IsNew: false, Live.Primary.IsDown: false } && context.Accepted != context.Desired.Spec
             ? AcceptanceRules.Decide(context)
             : null;

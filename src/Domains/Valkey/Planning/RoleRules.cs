@@ -11,23 +11,31 @@ internal static class RoleRules
     /// <summary>If the recorded primary is unreachable or has lost its role in a restart, the failover rules decide instead.</summary>
     public static Decision<ValkeyStep>? ResumeOperation(PlanningContext context)
     {
-        var runId = context.Record.Operation switch
+        var (record, primary) = (context.Record, context.Live.Primary);
+        if (Disputes.FindManualPrimary(context.Live) is not null)
+        {
+            return null;
+        }
+
+        if (primary.Server is { IsHandingOver: true })
+        {
+            return new Act(new AbortSwitchover(primary.Index));
+        }
+
+        var recordedRunId = record.Operation switch
         {
             Operation.Switchover switchover => switchover.RunId,
             Operation.Promotion promotion => promotion.RunId,
             _ => null,
         };
-        var primary = context.Live.Primary;
-        return primary.Server switch
+        if (recordedRunId is null || record.IsDisputed || primary.Server is null or { IsLoading: true })
         {
-            _ when Disputes.FindManualPrimary(context.Live) is not null => null,
-            { IsHandingOver: true } => new Act(new AbortSwitchover(primary.Index)),
-            _ when runId is null || context.Record.IsDisputed => null,
-            { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(
-                new Promote(primary.Index, IsFailover: context.Record.Operation is Operation.Promotion { IsFailover: true })
-            ),
-            _ => null,
-        };
+            return null;
+        }
+
+        var canResume = primary.Server.IsPrimary || primary.Server.RunId == recordedRunId;
+        var isFailover = record.Operation is Operation.Promotion { IsFailover: true };
+        return canResume ? new Act(new Promote(primary.Index, isFailover)) : null;
     }
 
     public static Decision<ValkeyStep>? RepairRoles(PlanningContext context)
@@ -43,56 +51,61 @@ internal static class RoleRules
             return new Act(new Promote(live.Primary.Index));
         }
 
-        if (
-            live.Replicas.FirstOrDefault(member => member.Server is { IsLoading: false } server && server.Follows != live.Primary.Index) is
-            { } stray
-        )
-        {
-            return new Act(new AttachReplica(stray.Index));
-        }
-
-        var needsFence = NeedsFence(context);
-        if (
-            needsFence != context.Record.IsFenced
-            || live.Members.Any(member =>
-                member.Server is { IsLoading: false } server && (server.IsFenced != needsFence || server.RequiresSeveralReplicas)
-            )
-        )
-        {
-            return new Act(new SetFence(needsFence));
-        }
-
-        // The fence and the stored data depend on these settings, so no mode and no blocker may keep them changed.
-        if (
-            live.Members.FirstOrDefault(member =>
-                member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixed()
-            ) is
-            { } edited
-        )
-        {
-            return new Act(new ApplySettings(edited.Index, IsOnlyFixed: true));
-        }
-
-        // Clients can reconnect to the previous primary before their node has seen the change of the Service.
-        return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
+        return DecideReplicaAttachment(live)
+            ?? DecideFenceRepair(context)
+            ?? DecideFixedSettingsRepair(live)
+            ?? DecideClientDisconnect(live);
     }
 
+    private static Act? DecideReplicaAttachment(ValkeyLive live)
+    {
+        var strayReplica = live.Replicas.FirstOrDefault(member =>
+            member.Server is { IsLoading: false } server && server.Follows != live.Primary.Index
+        );
+        return strayReplica is null ? null : new Act(new AttachReplica(strayReplica.Index));
+    }
+
+    private static Act? DecideFenceRepair(PlanningContext context)
+    {
+        var needsFence = NeedsFence(context);
+        var loadedServers = context.Live.Members.Select(member => member.Server).OfType<ServerState>().Where(server => !server.IsLoading);
+        var hasWrongFence = loadedServers.Any(server => server.IsFenced != needsFence || server.RequiresSeveralReplicas);
+        return needsFence != context.Record.IsFenced || hasWrongFence ? new Act(new SetFence(needsFence)) : null;
+    }
+
+    /// <summary>The fence and the stored data depend on these settings, so no mode and no blocker may keep them changed.</summary>
+    private static Act? DecideFixedSettingsRepair(ValkeyLive live)
+    {
+        var editedMember = live.Members.FirstOrDefault(member =>
+            member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixed()
+        );
+        return editedMember is null ? null : new Act(new ApplySettings(editedMember.Index, IsOnlyFixed: true));
+    }
+
+    /// <summary>Clients can reconnect to the previous primary before their node has seen the change of the Service.</summary>
+    private static Act? DecideClientDisconnect(ValkeyLive live) =>
+        live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
+
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
-    public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context) =>
-        context.Live is { HasPrimary: true, IsSettled: true } live
-        && live.Primary is { IsOutOfService: true, IsUnfitForPromotion: false }
-        && live.Routed == live.Primary.Index
-        && FailoverRules.HasUndisputedPrimary(context)
-        && Successors
+    public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context)
+    {
+        var live = context.Live;
+        var needsHandover =
+            live is { HasPrimary: true, IsSettled: true, Primary: { IsOutOfService: true, IsUnfitForPromotion: false } }
+            && live.Routed == live.Primary.Index
+            && FailoverRules.HasUndisputedPrimary(context);
+        if (!needsHandover)
+        {
+            return null;
+        }
+
+        var successor = Successors
             .Rank(live, live.Replicas)
-            .FirstOrDefault(member =>
-                live.IsHealthy(member)
-                && member is { IsUnfitForPromotion: false, Server.HasSkippedCommands: false }
-                && !live.WouldLackMemory(member.Server!.Settings!)
-            )
-            is { } target
-            ? new Act(new SwitchOver(target.Index))
-            : null;
+            .Where(live.IsHealthy)
+            .Where(member => member is { IsUnfitForPromotion: false, Server.HasSkippedCommands: false })
+            .FirstOrDefault(member => !live.WouldLackMemory(member.Server!.Settings!));
+        return successor is null ? null : new Act(new SwitchOver(successor.Index));
+    }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
     private static bool NeedsFence(PlanningContext context) =>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
@@ -9,15 +8,17 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Applies a planned change to one member at a time. The primary hands over its role before it restarts or leaves.</summary>
 internal static class RolloutRules
 {
-    public static Decision<ValkeyStep>? Decide(PlanningContext context) =>
-        ChooseNext(context) switch
+    public static Decision<ValkeyStep>? Decide(PlanningContext context)
+    {
+        var decision = context.IsNew ? null : DecideNextRolloutStep(context);
+        if (decision is Act(var step) && context is { Desired.IsFromRecord: true, Record.IsApplied: false })
         {
-            Act(var step)
-                when context is { Desired.IsFromRecord: true, Record.IsApplied: false }
-                    && (step is RestartMember or SwitchOver or RemoveReplica || step.Describe(context.Live).IsDisruptive) =>
-                WaitForManifest(),
-            var decision => decision,
-        };
+            var needsManifest = step is RestartMember or SwitchOver or RemoveReplica || step.Describe(context.Live).IsDisruptive;
+            return needsManifest ? WaitForManifest() : decision;
+        }
+
+        return decision;
+    }
 
     public static Decision<ValkeyStep> WaitForManifest() =>
         new Blocked(
@@ -26,178 +27,231 @@ internal static class RolloutRules
             "The change continues when the operator can use the manifest in Git"
         );
 
-    private static Decision<ValkeyStep>? ChooseNext(PlanningContext context) =>
-        context.IsNew
-            ? null
-            : KeepFailedMember(context)
-                ?? ObjectRules.DeleteRemoved(context)
-                ?? CheckVersions(context)
-                ?? Shrink(context)
-                ?? Grow(context)
-                ?? RestartReplica(context)
-                ?? MovePrimary(context)
-                ?? context.WaitUntilHealthy(context.Live.Members)
-                ?? EncryptLink(context.Live)
-                ?? ObjectRules.WaitForRemoval(
-                    context,
-                    context.Live.Slots.Skip(context.Record.Size).Where(slot => slot is not { Pod: null, Claim.IsForeign: true })
-                )
-                ?? ObjectRules.WaitForVolumes(context);
+    private static Decision<ValkeyStep>? DecideNextRolloutStep(PlanningContext context)
+    {
+        var removedSlots = context.Live.Slots.Skip(context.Record.Size).Where(slot => slot is not { Pod: null, Claim.IsForeign: true });
+        return DecideWaitForFailedLeavingMember(context)
+            ?? ObjectRules.DeleteRemoved(context)
+            ?? CheckVersions(context)
+            ?? DecideScaleDown(context)
+            ?? DecideScaleUp(context)
+            ?? DecideReplicaRestart(context)
+            ?? DecidePrimaryHandoverOrRestart(context)
+            ?? context.WaitUntilHealthy(context.Live.Members)
+            ?? DecideLinkEncryption(context.Live)
+            ?? ObjectRules.WaitForRemoval(context, removedSlots)
+            ?? ObjectRules.WaitForVolumes(context);
+    }
 
     /// <summary>A change may be the fix for a pod that cannot start, so this rule does not wait for a healthy cluster.</summary>
     public static Decision<ValkeyStep>? ReplaceFailedPod(PlanningContext context)
     {
-        var failed = context
+        var failedMember = context
             .Live.Replicas.Prepend(context.Live.Primary)
-            .FirstOrDefault(member => context.NeedsRestart(member) && (context.IsNew || (member.IsOverdue && MayReplace(member))));
-        return failed is null ? null : PodStartChecks.Restart(context, failed);
+            .Where(context.NeedsRestart)
+            .FirstOrDefault(member => context.IsNew || MayReplaceFailedPod(context, member));
+        return failedMember is null ? null : PodStartChecks.Restart(context, failedMember);
+    }
 
-        // A running server may hold the only copy of recent writes, unless the cluster has another primary or no other member.
-        bool MayReplace(MemberLive member) =>
-            member switch
-            {
-                _ when context.HasTemplateFailed => false,
-                _ when Disputes.FindManualPrimary(context.Live) is not null || Disputes.IsDisputed(context.Live) => member.Pod
-                    is { IsRunning: false },
-                _ when context.Record.Size == 1 => member.Server is null,
-                _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
-                _ when context.Live.HasPrimary && context.IsLeaving(member) => false,
-                _ => member.IsDown && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
-            };
+    /// <summary>A running server may hold the only copy of recent writes, unless there is another primary or no other member.</summary>
+    private static bool MayReplaceFailedPod(PlanningContext context, MemberLive member)
+    {
+        if (!member.IsOverdue || context.HasTemplateFailed)
+        {
+            return false;
+        }
+
+        var live = context.Live;
+        var hasStopped = member.Pod is { IsRunning: false };
+        if (Disputes.FindManualPrimary(live) is not null || Disputes.IsDisputed(live))
+        {
+            return hasStopped;
+        }
+
+        if (context.Record.Size == 1)
+        {
+            return member.Server is null;
+        }
+
+        if (member == live.Primary)
+        {
+            return hasStopped;
+        }
+
+        return live.HasPrimary ? member.IsDown && !context.IsLeaving(member) : member.IsDown && hasStopped;
     }
 
     public static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
     {
-        var member = context.Live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings } server && (server.Edits.Count > 0 || IsOutdated(settings))
-        );
+        var outdatedMember = context.Live.Members.FirstOrDefault(member => HasOutdatedSettings(member, context.Record));
 
         // The checks cover only the recorded primary's data.
-        var mayApply = !context.KeepsDrift && FailoverRules.HasUndisputedPrimary(context);
-        return member is not null && mayApply && DataChecks.Check(context, context.Accepted) is null
-            ? new Act(new ApplySettings(member.Index))
-            : null;
+        if (outdatedMember is null || context.KeepsDrift || !FailoverRules.HasUndisputedPrimary(context))
+        {
+            return null;
+        }
 
-        bool IsOutdated(ServerSettings settings) =>
-            settings != context.Record.Settings && context.Record.Settings.ListChangesFrom(settings).Any();
+        var isSafeForData = DataChecks.Check(context, context.Accepted) is null;
+        return isSafeForData ? new Act(new ApplySettings(outdatedMember.Index)) : null;
+    }
+
+    private static bool HasOutdatedSettings(MemberLive member, ValkeyRecord record)
+    {
+        if (member.Server is not { IsLoading: false, Settings: { } liveSettings } server)
+        {
+            return false;
+        }
+
+        if (server.Edits.Count > 0)
+        {
+            return true;
+        }
+
+        return liveSettings != record.Settings && record.Settings.ListChangesFrom(liveSettings).Any();
     }
 
     /// <summary>A changed password applies in every mode. The step also stores the role, so it needs an undisputed primary.</summary>
     public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context)
     {
-        var outdated = context.Live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false } server
-            && (server.HasOutdatedPasswords || (server.HasOtherPermissions && !context.KeepsDrift))
-        );
-        return outdated is not null && FailoverRules.HasUndisputedPrimary(context) ? new Act(new ApplyAccess(outdated.Index)) : null;
+        bool NeedsPermissions(ServerState server) => server.HasOtherPermissions && !context.KeepsDrift;
+        var outdatedMember = context
+            .Live.Members.Where(member => member.Server is { IsLoading: false })
+            .FirstOrDefault(member => member.Server!.HasOutdatedPasswords || NeedsPermissions(member.Server));
+        return outdatedMember is not null && FailoverRules.HasUndisputedPrimary(context)
+            ? new Act(new ApplyAccess(outdatedMember.Index))
+            : null;
     }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
-    public static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member =>
-            member is { Server: { } server, Pod.IsTerminating: false }
-            && server.Version != context.Accepted.Version
-            && !context.NeedsRestart(member)
-        )
-            is { } wrong
-            ? new Blocked(
-                ValkeyBlockers.WrongVersion,
-                $"{context.GetName(wrong)} runs {wrong.Server!.Version} instead of {context.Accepted.Version}",
-                "Correct spec.image, including its digest, or spec.version"
-            )
-            : null;
-
-    /// <summary>Removing the member would erase the evidence against a template that no other replica could test.</summary>
-    private static Decision<ValkeyStep>? KeepFailedMember(PlanningContext context) =>
-        context.Accepted.Size == 1
-        && TemplateGuard.FindFailure(context) is { } failure
-        && (failure.Index < context.Record.Size || failure.Server is null)
-        && context.IsLeaving(failure)
-        && ListStaying(context).Any(context.IsOutdated)
-            ? context.WaitFor(failure)
-            : null;
-
-    private static Decision<ValkeyStep>? Shrink(PlanningContext context)
+    public static Decision<ValkeyStep>? CheckVersions(PlanningContext context)
     {
-        var last = context.Live.Members.Last();
-        if (!context.IsLeaving(last) || !ListStaying(context).All(context.Live.IsHealthy))
+        var mismatchedMember = context
+            .Live.Members.Where(member => member is { Server: not null, Pod.IsTerminating: false })
+            .FirstOrDefault(member => member.Server!.Version != context.Accepted.Version && !context.NeedsRestart(member));
+        if (mismatchedMember is null)
         {
             return null;
         }
 
-        if (ListStaying(context).FirstOrDefault(member => member.HasEndangeredFiles) is { } endangered)
+        return new Blocked(
+            ValkeyBlockers.WrongVersion,
+            $"{context.GetName(mismatchedMember)} runs {mismatchedMember.Server!.Version} instead of {context.Accepted.Version}",
+            "Correct spec.image, including its digest, or spec.version"
+        );
+    }
+
+    /// <summary>Removing the member would erase the evidence against a template that no other replica could test.</summary>
+    private static Decision<ValkeyStep>? DecideWaitForFailedLeavingMember(PlanningContext context)
+    {
+        var failedMember = context.Accepted.Size == 1 ? TemplateGuard.FindFailure(context) : null;
+        if (failedMember is null)
         {
-            var cause = endangered.Claim is { IsTerminating: true } ? "its PVC is being deleted" : "it cannot rewrite its append-only file";
+            return null;
+        }
+
+        var isMemberOrUnresponsive = failedMember.Index < context.Record.Size || failedMember.Server is null;
+        var mustStay = isMemberOrUnresponsive && context.IsLeaving(failedMember) && ListStayingMembers(context).Any(context.IsOutdated);
+        return mustStay ? context.WaitFor(failedMember) : null;
+    }
+
+    private static Decision<ValkeyStep>? DecideScaleDown(PlanningContext context)
+    {
+        var lastMember = context.Live.Members.Last();
+        if (!context.IsLeaving(lastMember) || !ListStayingMembers(context).All(context.Live.IsHealthy))
+        {
+            return null;
+        }
+
+        if (ListStayingMembers(context).FirstOrDefault(member => member.HasEndangeredFiles) is { } endangeredMember)
+        {
+            var cause = endangeredMember.Claim is { IsTerminating: true }
+                ? "its PVC is being deleted"
+                : "it cannot rewrite its append-only file";
             return new Blocked(
                 ValkeyBlockers.MemberDown,
-                $"{context.GetName(endangered)} needs the other members, because {cause}",
+                $"{context.GetName(endangeredMember)} needs the other members, because {cause}",
                 "Revert spec.size, and follow docs/valkey/repair.md"
             );
         }
 
-        if (last != context.Live.Primary)
+        if (lastMember != context.Live.Primary)
         {
             // A missed query must not skip the detachment.
-            var wait = last is { Server: null, Pod.IsRunning: true } ? WaitUntilStable(context, []) : null;
-            return wait ?? new Act(new RemoveReplica(last.Index));
+            var wait = lastMember is { Server: null, Pod.IsRunning: true } ? DecideWaitUntilStable(context, []) : null;
+            return wait ?? new Act(new RemoveReplica(lastMember.Index));
         }
 
         // The disruption budget allows no restart until a failed member has left.
-        return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
+        return context.Live.Members.All(context.Live.IsHealthy) ? null : DecidePrimaryHandoverOrRestart(context);
     }
 
     /// <summary>Restarts wait for a new member, because its pod could take their node, or may show that the template fails.</summary>
-    private static Decision<ValkeyStep>? Grow(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideScaleUp(PlanningContext context)
     {
-        if (context.Live.Joining is not { } member)
+        if (context.Live.Joining is not { } joiningMember)
         {
             return null;
         }
 
-        if (ObjectRules.IsStarted(context, member) && member is { Server: not null, Pod.IsTerminating: false })
+        if (ObjectRules.IsStarted(context, joiningMember) && joiningMember is { Server: not null, Pod.IsTerminating: false })
         {
-            return new Act(new WriteRecord(context.Record with { Size = member.Index + 1 }, $"{context.GetName(member)} has started"));
+            return new Act(
+                new WriteRecord(context.Record with { Size = joiningMember.Index + 1 }, $"{context.GetName(joiningMember)} has started")
+            );
         }
 
         if (context.WaitUntilHealthy(context.Live.Members) is { } waitForMember)
         {
             // A restart may be the fix for a member that stays unhealthy.
-            return context.Live.Members.Any(other => other.HasLastingFailure) ? null : waitForMember;
+            return context.Live.Members.Any(member => member.HasLastingFailure) ? null : waitForMember;
         }
 
-        if (!ObjectRules.IsStarted(context, member))
+        if (!ObjectRules.IsStarted(context, joiningMember))
         {
-            return ObjectRules.WaitForRemoval(context, [member])
+            return ObjectRules.WaitForRemoval(context, [joiningMember])
                 ?? PodStartChecks.FindRejection(context)
-                ?? new Act(new AddReplica(member.Index));
+                ?? new Act(new AddReplica(joiningMember.Index));
         }
 
         const string Alternative = "If the other members must make room first, revert spec.size and raise it in a later commit";
-        var wait = context.WaitFor(member);
+        var wait = context.WaitFor(joiningMember);
         return wait.Blocker is { } blocker ? new Blocked(blocker.Kind, blocker.Reason, $"{blocker.Remediation}. {Alternative}") : wait;
     }
 
-    private static Decision<ValkeyStep>? RestartReplica(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideReplicaRestart(PlanningContext context)
     {
-        var live = context.Live;
-        var replica = live
-            .Replicas.Where(member => !context.IsLeaving(member) && context.NeedsRestart(member))
-            .MinBy(member => (live.IsHealthy(member), member.Pod!.IsReady, !member.HasLastingFailure));
+        // An unhealthy replica goes first, unless the primary needs it for writes.
+        var replica = context
+            .Live.Replicas.Where(member => !context.IsLeaving(member) && context.NeedsRestart(member))
+            .OrderBy(context.Live.IsHealthy)
+            .ThenBy(member => member.Pod!.IsReady)
+            .ThenByDescending(member => member.HasLastingFailure)
+            .FirstOrDefault();
         if (replica is null)
         {
             return null;
         }
 
-        // An unhealthy replica goes first, unless the primary needs it for writes.
-        var others = ListNeeded(context).Except([replica]);
-        var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        bool IsRestarting(MemberLive other) =>
-            other == live.Primary ? other.Pod is { IsTerminating: true } : !live.IsSynchronized(other) && !other.HasLastingFailure;
-        var awaited = others.Where(other => isInUse || (replica.Pod!.IsReady && IsRestarting(other)));
-        return WaitUntilStable(context, awaited) ?? PodStartChecks.Restart(context, replica);
+        return DecideWaitUntilStable(context, ListMembersToAwait(context, replica)) ?? PodStartChecks.Restart(context, replica);
     }
 
-    private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
+    private static IEnumerable<MemberLive> ListMembersToAwait(PlanningContext context, MemberLive replicaToRestart)
+    {
+        var live = context.Live;
+        var otherMembers = ListMembersNeededForRestart(context).Except([replicaToRestart]);
+        var isReplicating = live.IsSynchronized(replicaToRestart) && !replicaToRestart.HasLastingFailure;
+        if (live.IsHealthy(replicaToRestart) || live.IsLastLink(replicaToRestart) || isReplicating)
+        {
+            return otherMembers;
+        }
+
+        return replicaToRestart.Pod!.IsReady ? otherMembers.Where(member => IsRestarting(live, member)) : [];
+    }
+
+    private static bool IsRestarting(ValkeyLive live, MemberLive member) =>
+        member == live.Primary ? member.Pod is { IsTerminating: true } : !live.IsSynchronized(member) && !member.HasLastingFailure;
+
+    private static Decision<ValkeyStep>? DecidePrimaryHandoverOrRestart(PlanningContext context)
     {
         var primary = context.Live.Primary;
         if (!context.IsLeaving(primary) && !context.NeedsRestart(primary))
@@ -206,36 +260,44 @@ internal static class RolloutRules
         }
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
-        var replicas = ListNeeded(context).Where(member => member != primary).ToList();
-        var target = Successors.Rank(context.Live, replicas).FirstOrDefault();
+        var replicas = ListMembersNeededForRestart(context).Where(member => member != primary).ToList();
+        var successor = Successors.Rank(context.Live, replicas).FirstOrDefault();
         if (primary.Server is { HasDiskError: true })
         {
             return context.WaitFor(primary);
         }
 
-        if (target is null && (context.IsLeaving(primary) || (context.Accepted.Size > 1 && !primary.IsOutOfService)))
+        if (successor is not null)
+        {
+            return DecideWaitUntilStable(context, replicas) ?? DecideHandover(context, successor);
+        }
+
+        var needsSuccessor = context.Accepted.Size > 1 && !primary.IsOutOfService;
+        if (context.IsLeaving(primary) || needsSuccessor)
         {
             return null;
         }
 
-        return WaitUntilStable(context, replicas)
-            ?? (target is null ? PodStartChecks.Restart(context, primary) : HandOver(context, target));
+        return DecideWaitUntilStable(context, replicas) ?? PodStartChecks.Restart(context, primary);
     }
 
     /// <summary>A member that has restarted with TLS keeps its stored link, because its primary may not have had TLS yet.</summary>
-    private static Act? EncryptLink(ValkeyLive live) =>
-        live.Replicas.FirstOrDefault(member => !member.Server!.HasTlsLink && live.CanLinkOverTls(member.Index, live.Primary.Index))
-            is { } replica
-            ? new(new AttachReplica(replica.Index))
-            : null;
+    private static Act? DecideLinkEncryption(ValkeyLive live)
+    {
+        var plaintextReplica = live
+            .Replicas.Where(member => !member.Server!.HasTlsLink)
+            .FirstOrDefault(member => live.CanLinkOverTls(member.Index, live.Primary.Index));
+        return plaintextReplica is null ? null : new Act(new AttachReplica(plaintextReplica.Index));
+    }
 
-    private static Decision<ValkeyStep> HandOver(PlanningContext context, MemberLive target)
+    private static Decision<ValkeyStep> DecideHandover(PlanningContext context, MemberLive successor)
     {
         var loss =
-            $"{context.GetName(target)} could not run some commands, so a handover may lose writes. "
+            $"{context.GetName(successor)} could not run some commands, so a handover may lose writes. "
             + "To copy the data again instead, delete its pod while the primary serves";
         if (
-            target.Server!.HasSkippedCommands && context.RequireApproval(new("skipped commands", target.Server.RunId, loss)) is { } approval
+            successor.Server!.HasSkippedCommands
+            && context.RequireApproval(new("skipped commands", successor.Server.RunId, loss)) is { } approval
         )
         {
             return approval;
@@ -248,18 +310,18 @@ internal static class RolloutRules
                 $"Check the logs of both members, or reduce the writes. "
                     + $"The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
             )
-            : new Act(new SwitchOver(target.Index));
+            : new Act(new SwitchOver(successor.Index));
     }
 
-    private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
+    private static Decision<ValkeyStep>? DecideWaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
 
     /// <summary>Lists the members that a restart waits for. If clients cannot connect, the fix does not wait for failed members.</summary>
-    private static IEnumerable<MemberLive> ListNeeded(PlanningContext context) =>
-        ListStaying(context)
+    private static IEnumerable<MemberLive> ListMembersNeededForRestart(PlanningContext context) =>
+        ListStayingMembers(context)
             .Except([context.Live.Primary])
             .Append(context.Live.Primary)
             .Where(member => !(member.IsOutOfService && context.Live.Primary.IsOutOfService));
 
-    private static IEnumerable<MemberLive> ListStaying(PlanningContext context) => context.Live.Members.Take(context.Accepted.Size);
+    private static IEnumerable<MemberLive> ListStayingMembers(PlanningContext context) => context.Live.Members.Take(context.Accepted.Size);
 }

@@ -22,22 +22,23 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     private ImmutableList<(int Target, string Reason, long At)> FailedHandovers { get; init; } = [];
 
     /// <summary>The time at which each process last failed to store its role.</summary>
-    private ImmutableDictionary<string, long> Rejections { get; init; } = [];
+    private ImmutableDictionary<string, long> RejectionTimeByRunId { get; init; } = [];
 
-    private ImmutableDictionary<string, long> RejectedTargets { get; init; } = [];
+    private ImmutableDictionary<string, long> RejectionTimeByTarget { get; init; } = [];
 
     /// <summary>The processes that were asked to rewrite their files, each with the start of its rewrite, if it has started.</summary>
-    private ImmutableDictionary<string, long?> Rewrites { get; init; } = [];
+    private ImmutableDictionary<string, long?> RewriteStartByRunId { get; init; } = [];
 
     /// <param name="failure">Null if the step has completed.</param>
     public StepHistory Add(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
-        var history = SelectCurrent(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
+        string GetRunId(int index) => live.Slots[index].Server!.RunId;
+        var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
         return (step, failure) switch
         {
             (RewriteFiles(var index), null or { Write: not null }) => history with
             {
-                Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null ? time.GetTimestamp() : null),
+                RewriteStartByRunId = history.RewriteStartByRunId.SetItem(GetRunId(index), failure is null ? time.GetTimestamp() : null),
             },
             (_, { Write: Write.HandOver { Target: var target } }) => history with
             {
@@ -45,43 +46,46 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             },
             (_, { IsRejected: true, Write: Write.ToServer(var index) }) => history with
             {
-                Rejections = history.Rejections.SetItem(GetRunId(index), time.GetTimestamp()),
+                RejectionTimeByRunId = history.RejectionTimeByRunId.SetItem(GetRunId(index), time.GetTimestamp()),
             },
             _ when step.FindTarget(live) is { } target => history with
             {
-                RejectedTargets = failure is null
-                    ? history.RejectedTargets.Remove(target)
-                    : history.RejectedTargets.SetItem(target, time.GetTimestamp()),
+                RejectionTimeByTarget = failure is null
+                    ? history.RejectionTimeByTarget.Remove(target)
+                    : history.RejectionTimeByTarget.SetItem(target, time.GetTimestamp()),
             },
             (SwitchOver or FailOver, null) => history with { FailedHandovers = [] },
             _ => history,
         };
-
-        string GetRunId(int index) => live.Slots[index].Server!.RunId;
     }
 
     public ValkeyLive ApplyTo(ValkeyLive live, TimeProvider time)
     {
-        var history = SelectCurrent(live);
+        var history = ResetIfSpecChanged(live);
+        bool IsRecent(long failedAt) => time.GetElapsedTime(failedAt) < FailureLifetime;
         return live with
         {
-            FailedStep = FailedStep is var (name, failedAt) && time.GetElapsedTime(failedAt) < FailureLifetime ? name : null,
-            RejectedTargets =
-            [
-                .. from entry in history.RejectedTargets where time.GetElapsedTime(entry.Value) < FailureLifetime select entry.Key,
-            ],
-            HandoverError =
-                history.FailedHandovers is { Count: >= MaxAttempts } and [.., var (_, reason, at)]
-                && time.GetElapsedTime(at) < HandoverPause
-                    ? reason
-                    : null,
-            Slots = [.. live.Slots.Select(member => history.MarkIfFailing(history.MarkIfRewritten(member, time), time))],
+            FailedStep = FailedStep is { } failedStep && IsRecent(failedStep.At) ? failedStep.Name : null,
+            RejectedTargets = [.. history.RejectionTimeByTarget.Keys.Where(target => IsRecent(history.RejectionTimeByTarget[target]))],
+            HandoverError = history.FindHandoverPauseReason(time),
+            Slots = [.. live.Slots.Select(member => history.AddRecentFailures(history.MarkIfRewritten(member, time), time))],
         };
+    }
+
+    private string? FindHandoverPauseReason(TimeProvider time)
+    {
+        if (FailedHandovers.Count < MaxAttempts)
+        {
+            return null;
+        }
+
+        var lastFailure = FailedHandovers[^1];
+        return time.GetElapsedTime(lastFailure.At) < HandoverPause ? lastFailure.Reason : null;
     }
 
     private MemberLive MarkIfRewritten(MemberLive member, TimeProvider time)
     {
-        if (member.Server is not { } server || !Rewrites.TryGetValue(server.RunId, out var startedAt))
+        if (member.Server is not { } server || !RewriteStartByRunId.TryGetValue(server.RunId, out var startedAt))
         {
             return member;
         }
@@ -91,13 +95,15 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return member with { HasAttemptedRewrite = true, Server = hasSucceeded ? server with { MemoryToLoad = 0 } : server };
     }
 
-    private MemberLive MarkIfFailing(MemberLive member, TimeProvider time) =>
+    private MemberLive AddRecentFailures(MemberLive member, TimeProvider time) =>
         member with
         {
-            CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < FailureLifetime,
+            CannotStoreRole =
+                RejectionTimeByRunId.TryGetValue(member.Server?.RunId ?? "", out var rejectedAt)
+                && time.GetElapsedTime(rejectedAt) < FailureLifetime,
             FailedHandovers = FailedHandovers.Count(failure => failure.Target == member.Index),
         };
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>
-    private StepHistory SelectCurrent(ValkeyLive live) => Spec == live.Record?.Spec ? this : new(live.Record?.Spec);
+    private StepHistory ResetIfSpecChanged(ValkeyLive live) => Spec == live.Record?.Spec ? this : new(live.Record?.Spec);
 }

@@ -12,10 +12,10 @@ internal static class TemplateGuard
     public static MemberLive? FindFailure(PlanningContext context)
     {
         var live = context.Live;
-        var updated = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
-        var hasWorked = updated.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member));
-        var failure = hasWorked ? null : updated.Find(member => !context.NeedsRestart(member));
-        return failure is null || HasEarlierApproval(context) ? null : failure;
+        var updatedMembers = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
+        var hasWorked = updatedMembers.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member));
+        var failedMember = hasWorked ? null : updatedMembers.Find(member => !context.NeedsRestart(member));
+        return failedMember is null || HasEarlierApproval(context) ? null : failedMember;
     }
 
     public static Decision<ValkeyStep>? AddAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
@@ -23,10 +23,10 @@ internal static class TemplateGuard
         if (
             decision is Blocked { Blocker: { } blocker }
             && context.Live.Members.Any(context.IsOutdated)
-            && FindFailure(context) is { } failure
+            && FindFailure(context) is { } failedMember
         )
         {
-            var advice = $"The rollout has stopped at {context.GetName(failure)}. Repair that member, or revert the change";
+            var advice = $"The rollout has stopped at {context.GetName(failedMember)}. Repair that member, or revert the change";
             return new Blocked(blocker with { Remediation = $"{blocker.Remediation}. {advice}" });
         }
 
@@ -34,9 +34,16 @@ internal static class TemplateGuard
     }
 
     /// <summary>A replica cannot become ready without a primary, and a fenced primary cannot without a replica.</summary>
-    private static bool WaitsOnlyForOthers(ValkeyLive live, MemberLive member) =>
-        member is { Server.IsLoading: false, Pod: { IsTerminating: false, HasUnreadySidecar: false } }
-        && (member == live.Primary ? !member.HasLastingFailure : live is { HasPrimary: false, Primary.Pod: not { IsReady: true } });
+    private static bool WaitsOnlyForOthers(ValkeyLive live, MemberLive member)
+    {
+        var hasStarted = member is { Server.IsLoading: false, Pod: { IsTerminating: false, HasUnreadySidecar: false } };
+        if (!hasStarted)
+        {
+            return false;
+        }
+
+        return member == live.Primary ? !member.HasLastingFailure : live is { HasPrimary: false, Primary.Pod: not { IsReady: true } };
+    }
 
     private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
     {

@@ -13,9 +13,9 @@ internal static class ValkeyForecast
     {
         var forecast = Simulate(desired, start);
         var isCreated = start.Record?.Uid != forecast.End.Record?.Uid;
-        var changes = SpecChanges
-            .List((isCreated ? null : start.Record?.Spec) ?? desired.Spec with { Restore = null, Import = null }, desired.Spec)
-            .Select(change => $"{change.Name} {change.Before} -> {change.After}");
+        var existingSpec = isCreated ? null : start.Record?.Spec;
+        var baselineSpec = existingSpec ?? desired.Spec with { Restore = null, Import = null };
+        var changes = SpecChanges.List(baselineSpec, desired.Spec).Select(change => $"{change.Name} {change.Before} -> {change.After}");
         var steps = forecast.Actions;
         var summary = new PlanSummary(
             Add: steps.Count(step => step is AddReplica) + (isCreated ? 1 : 0),
@@ -23,22 +23,7 @@ internal static class ValkeyForecast
             Replace: 0,
             Restart: steps.Count(step => step is RestartMember)
         );
-        ImmutableArray<string> assumptions =
-            summary.Add + summary.Restart > 0 ? ["each new pod fits the quotas and nodes, starts and synchronizes"] : [];
-        if (steps.Any(step => step is GrowClaim))
-        {
-            assumptions = assumptions.Add("the storage driver expands the mounted volumes");
-        }
-
-        if (forecast.Stop is null && start.Members.Any(member => member.Server is { HasDiskError: true } or { HasRewriteError: true }))
-        {
-            assumptions = assumptions.Add("the members can write their files again");
-        }
-
-        if (start.Primary.Server is { IsFull: true } && forecast.Stop is null)
-        {
-            assumptions = assumptions.Add("the change makes room for new data");
-        }
+        ImmutableArray<string> assumptions = [.. ListAssumptions(start, forecast, summary)];
 
         var location = desired.Manifest.Entry;
         return new(
@@ -64,7 +49,7 @@ internal static class ValkeyForecast
             start.Cluster,
             start with
             {
-                Slots = [.. start.Slots.Select(member => MarkIfFailing(start, member))],
+                Slots = [.. start.Slots.Select(member => MarkIfStaysUnhealthy(start, member))],
             },
             live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
@@ -73,24 +58,53 @@ internal static class ValkeyForecast
             isSuspended: desired.Manifest.IsSuspended
         );
 
+    private static IEnumerable<string> ListAssumptions(ValkeyLive start, Forecast<ValkeyLive, ValkeyStep> forecast, PlanSummary summary)
+    {
+        if (summary.Add + summary.Restart > 0)
+        {
+            yield return "each new pod fits the quotas and nodes, starts and synchronizes";
+        }
+
+        if (forecast.Actions.Any(step => step is GrowClaim))
+        {
+            yield return "the storage driver expands the mounted volumes";
+        }
+
+        var planCompletes = forecast.Stop is null;
+        if (planCompletes && start.Members.Any(member => member.Server is { HasDiskError: true } or { HasRewriteError: true }))
+        {
+            yield return "the members can write their files again";
+        }
+
+        if (planCompletes && start.Primary.Server is { IsFull: true })
+        {
+            yield return "the change makes room for new data";
+        }
+    }
+
     /// <summary>A replica that follows the wrong process recovers with the failover.</summary>
-    private static MemberLive MarkIfFailing(ValkeyLive live, MemberLive member) =>
-        live.FollowsOrphan(member)
-            ? member with
-            {
-                IsOverdue = false,
-            }
-            : member with
-            {
-                StaysUnhealthy = member.IsOverdue || live.IsStalled(member),
-            };
+    private static MemberLive MarkIfStaysUnhealthy(ValkeyLive live, MemberLive member)
+    {
+        if (live.FollowsOrphan(member))
+        {
+            return member with { IsOverdue = false };
+        }
+
+        return member with
+        {
+            StaysUnhealthy = member.IsOverdue || live.IsStalled(member),
+        };
+    }
 
     /// <summary>The figure "primary" is the index of the member.</summary>
     private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive before, ValkeyLive after) =>
-        [new("primary", before.Primary.Index, after.Primary.Index), new("synchronized replicas", CountLinked(before), CountLinked(after))];
+        [
+            new("primary", before.Primary.Index, after.Primary.Index),
+            new("synchronized replicas", CountLinkedReplicas(before), CountLinkedReplicas(after)),
+        ];
 
     /// <summary>After a handover, the other replicas stay synchronized through the previous primary until they are attached.</summary>
-    private static int CountLinked(ValkeyLive live) => live.Replicas.Count(member => member.Server is { HasContact: true });
+    private static int CountLinkedReplicas(ValkeyLive live) => live.Replicas.Count(member => member.Server is { HasContact: true });
 
     private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
     {
@@ -117,17 +131,19 @@ internal static class ValkeyForecast
             yield return "clients need the new password as soon as the primary has moved or restarted";
         }
 
-        if (record.Spec.Tls is { } current && desired.Spec.Tls is { } next && current.MemberSecret != next.MemberSecret)
+        if (record.Spec.Tls is { } oldTls && desired.Spec.Tls is { } newTls && oldTls.MemberSecret != newTls.MemberSecret)
         {
             yield return "clients that do not trust the CA of the new certificate can no longer connect";
         }
 
-        foreach (var user in (record.Spec.Users ?? []).ExceptBy((desired.Spec.Users ?? []).Select(user => user.Name), user => user.Name))
+        var oldUserNames = (record.Spec.Users ?? []).Select(user => user.Name);
+        var newUserNames = (desired.Spec.Users ?? []).Select(user => user.Name);
+        foreach (var deletedUserName in oldUserNames.Except(newUserNames))
         {
-            yield return $"user {user.Name} is deleted, and its connections are closed";
+            yield return $"user {deletedUserName} is deleted, and its connections are closed";
         }
 
-        if (record.Spec.Backup is { } backup && desired.Spec.Backup?.KeepsLessThan(backup) == true)
+        if (record.Spec.Backup is { } oldBackup && desired.Spec.Backup is { } newBackup && newBackup.KeepsLessThan(oldBackup))
         {
             yield return "the lower retention deletes older backups within minutes, and a revert does not restore them";
         }

@@ -15,7 +15,7 @@ internal static class ValkeyModel
     public static ValkeyLive Apply(ValkeyLive live, Write write) =>
         write switch
         {
-            Write.Store(var record) when record.Spec != live.Record?.Spec => Accept(live, record),
+            Write.Store(var record) when record.Spec != live.Record?.Spec => PredictAcceptedSpec(live, record),
             Write.Store(var record) => live with { Record = record },
             Write.Apply({ Type: ObjectType.StatefulSet, Index: var index }) when live.Slots[index] is { Pod: null, IsOverdue: true } =>
                 Apply(live.WithMember(index, member => member with { IsOverdue = false }), write),
@@ -44,7 +44,7 @@ internal static class ValkeyModel
                         }
                 ),
             Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
-            Write.ExpandClaim(var index, var size) => live.WithMember(index, member => Expand(member, size)),
+            Write.ExpandClaim(var index, var size) => live.WithMember(index, member => PredictExpandedClaim(member, size)),
             // A new primary neither repairs nor breaks the link of a stalled replica.
             Write.SetRole(var index, { } follows) when follows != index && live.Slots[index].StaysUnhealthy => live.WithMember(
                 index,
@@ -60,9 +60,13 @@ internal static class ValkeyModel
     /// <summary>Returns the same instance if nothing would change without the operator.</summary>
     public static ValkeyLive Advance(ValkeyLive live)
     {
-        if (live.Terminating.RemoveAll(id => IsStranded(live, id)) is [_, ..] deleted)
+        if (live.Terminating.RemoveAll(id => IsStranded(live, id)) is [_, ..] deletedObjects)
         {
-            return live with { Objects = live.Objects.RemoveRange(deleted), Terminating = live.Terminating.RemoveRange(deleted) };
+            return live with
+            {
+                Objects = live.Objects.RemoveRange(deletedObjects),
+                Terminating = live.Terminating.RemoveRange(deletedObjects),
+            };
         }
 
         ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => Advance(live, member))];
@@ -70,31 +74,33 @@ internal static class ValkeyModel
     }
 
     /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>
-    private static ValkeyLive Accept(ValkeyLive live, ValkeyRecord record)
+    private static ValkeyLive PredictAcceptedSpec(ValkeyLive live, ValkeyRecord record)
     {
-        var (before, after) = (live.Record?.Spec ?? record.Spec, record.Spec);
-        var changesUsers = before.Users != after.Users || before.Metrics is null != after.Metrics is null;
-        var keepsPasswords = before.PasswordSecret == after.PasswordSecret && !changesUsers;
-        var keepsCertificate = after.Tls is not null && before.Tls?.MemberSecret == after.Tls.MemberSecret;
+        var (oldSpec, newSpec) = (live.Record?.Spec ?? record.Spec, record.Spec);
+        var togglesMetrics = (oldSpec.Metrics is null) != (newSpec.Metrics is null);
+        var changesUsers = oldSpec.Users != newSpec.Users || togglesMetrics;
+        var keepsPasswords = oldSpec.PasswordSecret == newSpec.PasswordSecret && !changesUsers;
+        var keepsCertificate = newSpec.Tls is not null && oldSpec.Tls?.MemberSecret == newSpec.Tls.MemberSecret;
+        var keepsOperation = live.Record is null || live.Record.Operation == record.Operation;
         return live with
         {
             Record = record,
-            Source = live.Record is null || live.Record.Operation == record.Operation ? live.Source : default,
+            Source = keepsOperation ? live.Source : default,
             HandoverError = null,
             PasswordError = keepsPasswords ? live.PasswordError : null,
             Certificate = live.Certificate is { } certificate && !keepsCertificate ? certificate with { Error = null } : live.Certificate,
-            Slots = [.. live.Slots.Select(Reset)],
+            Slots = [.. live.Slots.Select(member => ResetForNewSpec(member, changesUsers))],
         };
-
-        MemberLive Reset(MemberLive member) =>
-            member with
-            {
-                HasAttemptedRewrite = false,
-                FailedHandovers = 0,
-                StoresOtherUsers = changesUsers && member.Server is null,
-                Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
-            };
     }
+
+    private static MemberLive ResetForNewSpec(MemberLive member, bool changesUsers) =>
+        member with
+        {
+            HasAttemptedRewrite = false,
+            FailedHandovers = 0,
+            StoresOtherUsers = changesUsers && member.Server is null,
+            Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
+        };
 
     private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyLive live) =>
         write switch
@@ -112,9 +118,9 @@ internal static class ValkeyModel
                 Settings = settings,
                 Edits = [],
                 IsFull =
-                    server is { IsFull: true, Settings: { } before }
-                    && settings.GetMaxMemory() <= before.GetMaxMemory()
-                    && settings.RankPolicy() <= before.RankPolicy(),
+                    server is { IsFull: true, Settings: { } oldSettings }
+                    && settings.GetMaxMemory() <= oldSettings.GetMaxMemory()
+                    && settings.RankPolicy() <= oldSettings.RankPolicy(),
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
@@ -133,19 +139,24 @@ internal static class ValkeyModel
             return member;
         }
 
-        if (live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index)) is not { } hash)
+        if (live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index)) is not { } templateHash)
         {
             return new(member.Index) { Claim = member.Claim is { IsTerminating: false } ? member.Claim : null };
         }
 
         if (member.Pod is not { IsTerminating: false })
         {
-            return member is { Pod: null, IsOverdue: true } ? member : Start(live, member, hash);
+            return member is { Pod: null, IsOverdue: true } ? member : PredictStartedMember(live, member, templateHash);
         }
 
+        return PredictMemberWithPod(live, member, member.Pod);
+    }
+
+    private static MemberLive PredictMemberWithPod(ValkeyLive live, MemberLive member, PodLive pod)
+    {
         if (
-            member.Server is { Follows: >= 0 and { } upstream } follower
-            && live.Slots[upstream].Pod is null or { IsTerminating: true, IsStranded: false }
+            member.Server is { Follows: >= 0 and { } upstreamIndex } follower
+            && live.Slots[upstreamIndex].Pod is null or { IsTerminating: true, IsStranded: false }
         )
         {
             return member with { Server = follower with { IsLinked = false } };
@@ -170,7 +181,7 @@ internal static class ValkeyModel
         var isLinked = followsPrimary || server.Follows == ServerState.ImportedServer;
         return member with
         {
-            Pod = member.Pod with { IsReady = server.IsPrimary || isLinked },
+            Pod = pod with { IsReady = server.IsPrimary || isLinked },
             Claim = member.Claim is { ExpansionError: null } claim ? claim with { SizeBeforeExpansion = null } : member.Claim,
             Server = server with
             {
@@ -188,7 +199,7 @@ internal static class ValkeyModel
     private static bool IsStranded(ValkeyLive live, ObjectId id) =>
         id.Type == ObjectType.StatefulSet && live.Slots[id.Index].Pod is { IsStranded: true };
 
-    private static MemberLive Expand(MemberLive member, Quantity size) =>
+    private static MemberLive PredictExpandedClaim(MemberLive member, Quantity size) =>
         member with
         {
             Claim = member.Claim! with { Size = size, ExpansionError = member.Claim.Size > size ? null : member.Claim.ExpansionError },
@@ -197,48 +208,51 @@ internal static class ValkeyModel
             IsOverdue = member.IsOverdue && member.Server is not { HasDiskError: true },
         };
 
-    private static MemberLive Start(ValkeyLive live, MemberLive member, string hash)
+    private static MemberLive PredictStartedMember(ValkeyLive live, MemberLive member, string templateHash)
     {
         var record = live.Record!;
-        var hasRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
-        int? storedRole = member.Index == record.Primary ? null : record.Primary;
+        var hasStoredRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
+        int? storedUpstreamIndex = member.Index == record.Primary ? null : record.Primary;
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
-        var (version, limit, tls) = (record.Spec.Version, record.Spec.FormatMemoryLimit(), record.Spec.TlsMode);
-        if (hash != record.ComputeTemplateHash())
+        var (version, memoryLimit, tls) = (record.Spec.Version, record.Spec.FormatMemoryLimit(), record.Spec.TlsMode);
+        if (templateHash != record.ComputeTemplateHash())
         {
-            var twin = live.Slots.FirstOrDefault(other => other.Pod?.Hash == hash);
-            (version, limit) = (twin?.Server?.Version ?? record.HighestVersion ?? version, twin?.Pod?.TemplateMemoryLimit ?? limit);
-            tls = twin?.Pod?.Tls ?? tls;
+            var memberWithSameTemplate = live.Slots.FirstOrDefault(slot => slot.Pod?.Hash == templateHash);
+            (version, memoryLimit) = (
+                memberWithSameTemplate?.Server?.Version ?? record.HighestVersion ?? version,
+                memberWithSameTemplate?.Pod?.TemplateMemoryLimit ?? memoryLimit
+            );
+            tls = memberWithSameTemplate?.Pod?.Tls ?? tls;
         }
 
+        var resumesTlsLink = tls == TlsMode.Allowed && member.StoresTlsLink;
+        var usesTlsLink = tls == TlsMode.Required || resumesTlsLink;
+        var follows = hasStoredRole ? storedUpstreamIndex : member.Index;
         return new(member.Index)
         {
-            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false)
+            Pod = new(PlannedId, templateHash, IsRunning: true, IsReady: false)
             {
-                MemoryLimit = limit,
-                TemplateMemoryLimit = limit,
+                MemoryLimit = memoryLimit,
+                TemplateMemoryLimit = memoryLimit,
                 Tls = tls,
                 MountsBackup = record is { Operation: Operation.Bootstrap, Spec.Restore: not null },
             },
-            Claim = hasRole ? member.Claim : newClaim,
-            Server = new(PlannedId, hasRole ? storedRole : member.Index, version)
+            Claim = hasStoredRole ? member.Claim : newClaim,
+            Server = new(PlannedId, follows, version)
             {
                 Settings = record.Settings,
-                IsFenced = hasRole && record.IsFenced,
-                HasTlsLink = hasRole && (tls == TlsMode.Required || (tls == TlsMode.Allowed && member.StoresTlsLink)),
-                HasOutdatedPasswords = hasRole ? member.StoresOtherUsers : ValkeyUser.List(record.Spec, live.Names).Count > 1,
+                IsFenced = hasStoredRole && record.IsFenced,
+                HasTlsLink = hasStoredRole && usesTlsLink,
+                HasOutdatedPasswords = hasStoredRole ? member.StoresOtherUsers : ValkeyUser.List(record.Spec, live.Names).Count > 1,
             },
         };
     }
 
-    private static ValkeyLive WithoutDrift(ValkeyLive live, string target) =>
-        live with
-        {
-            Drifts =
-            [
-                .. from fact in live.Drifts
-                where fact.Target != target
-                select fact.Workload == target ? fact with { AwaitsRevert = false } : fact,
-            ],
-        };
+    private static ValkeyLive WithoutDrift(ValkeyLive live, string target)
+    {
+        var remainingDrifts = live
+            .Drifts.Where(fact => fact.Target != target)
+            .Select(fact => fact.Workload == target ? fact with { AwaitsRevert = false } : fact);
+        return live with { Drifts = [.. remainingDrifts] };
+    }
 }

@@ -16,7 +16,7 @@ internal static class ValkeyPlanner
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
             new("create", LifecycleRules.CreateRecord),
-            new("free-space", FreeSpace),
+            new("free-space", DecideExpansionAfterFailedStep),
             new("resume", RoleRules.ResumeOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("roles", RoleRules.RepairRoles),
@@ -29,13 +29,19 @@ internal static class ValkeyPlanner
             new("access", RolloutRules.ApplyAccess),
             new("settings", RolloutRules.ApplySettings),
             new("retry-evidence", EvidenceRules.Decide),
-            new("await-repair", context => Wait(context, AwaitRepair(context))),
+            new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideWaitForRepair(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("await-primary", context => Wait(context, TemplateGuard.AddAdvice(context, FailoverRules.Decide(context)))),
+            new(
+                "await-primary",
+                context => DecideWaitOrVolumeExpansion(context, TemplateGuard.AddAdvice(context, FailoverRules.Decide(context)))
+            ),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("await-bootstrap", context => Wait(context, BootstrapRules.Decide(context))),
-            new("await-members", context => Wait(context, TemplateGuard.AddAdvice(context, RolloutRules.Decide(context)))),
+            new("await-bootstrap", context => DecideWaitOrVolumeExpansion(context, BootstrapRules.Decide(context))),
+            new(
+                "await-members",
+                context => DecideWaitOrVolumeExpansion(context, TemplateGuard.AddAdvice(context, RolloutRules.Decide(context)))
+            ),
             new("retry-volumes", ObjectRules.ExpandVolumes),
             new("finish", LifecycleRules.Finish)
         );
@@ -51,20 +57,25 @@ internal static class ValkeyPlanner
                 ?? ObjectRules.ExpandVolumes(context);
 
     /// <summary>A failover can end an outage without the repair, so its approval comes first.</summary>
-    private static Decision<ValkeyStep>? AwaitRepair(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideWaitForRepair(PlanningContext context)
     {
         var repair = ObjectRules.Apply(context) ?? ObjectRules.Revert(context) ?? RolloutRules.ReplaceFailedPod(context);
-        if (repair is null || FailoverRules.Decide(context)?.Blocker is not { } failover || !failover.NeedsApproval())
+        if (repair is null)
         {
-            return repair;
+            return null;
         }
 
-        return repair.Blocker is { } blocker ? AddNote(failover, "a repair is blocked", blocker) : null;
+        if (FailoverRules.Decide(context)?.Blocker is { } failoverBlocker && failoverBlocker.NeedsApproval())
+        {
+            return repair.Blocker is { } repairBlocker ? DecideCombinedBlock(failoverBlocker, "a repair is blocked", repairBlocker) : null;
+        }
+
+        return repair;
     }
 
     /// <summary>A failed expansion may be the reason for a wait, so it is repeated and reported unless it would hide an approval.</summary>
-    private static Decision<ValkeyStep>? Wait(PlanningContext context, Decision<ValkeyStep>? decision) =>
-        AddRefusal(context, decision) switch
+    private static Decision<ValkeyStep>? DecideWaitOrVolumeExpansion(PlanningContext context, Decision<ValkeyStep>? decision) =>
+        DecideWaitOrRefusal(context, decision) switch
         {
             null => null,
             { Blocker: { } blocker } approval when blocker.NeedsApproval() => approval,
@@ -72,23 +83,33 @@ internal static class ValkeyPlanner
         };
 
     /// <summary>The manifest in Git may be the fix for the wait, so the status shows what keeps it from being accepted.</summary>
-    private static Decision<ValkeyStep>? AddRefusal(PlanningContext context, Decision<ValkeyStep>? wait)
+    private static Decision<ValkeyStep>? DecideWaitOrRefusal(PlanningContext context, Decision<ValkeyStep>? wait)
     {
-        var isPending = wait is not null && context.Accepted != context.Desired.Spec;
-        if (!isPending || AcceptanceRules.Decide(context) is not { Blocker: { } refusal } refused)
+        if (wait is null || context.Accepted == context.Desired.Spec)
         {
             return wait;
         }
 
-        return wait!.Blocker is { } blocker && blocker.NeedsApproval()
-            ? AddNote(blocker, "the manifest in Git is not accepted", refusal)
-            : refused;
+        var acceptance = AcceptanceRules.Decide(context);
+        if (acceptance?.Blocker is null)
+        {
+            return wait;
+        }
+
+        return wait.Blocker is { } waitBlocker && waitBlocker.NeedsApproval()
+            ? DecideCombinedBlock(waitBlocker, "the manifest in Git is not accepted", acceptance.Blocker)
+            : acceptance;
     }
 
-    private static Decision<ValkeyStep>.Blocked AddNote(Blocker blocker, string subject, Blocker other) =>
-        new(blocker with { Remediation = $"{blocker.Remediation}. In addition, {subject}: {other.Reason}. {other.Remediation}" });
+    private static Decision<ValkeyStep>.Blocked DecideCombinedBlock(Blocker blocker, string subject, Blocker secondBlocker) =>
+        new(
+            blocker with
+            {
+                Remediation = $"{blocker.Remediation}. In addition, {subject}: {secondBlocker.Reason}. {secondBlocker.Remediation}",
+            }
+        );
 
     /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
-    private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
+    private static Decision<ValkeyStep>? DecideExpansionAfterFailedStep(PlanningContext context) =>
         context.MayLackSpace ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context) : null;
 }
