@@ -103,8 +103,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             return null;
         }
 
-        var none = ImmutableSortedDictionary<string, string>.Empty;
-        var manifest = new ValkeyManifest(cluster, new(record.Path, 1, 1), BlobId: "", none, none, record.Spec)
+        var emptyMap = ImmutableSortedDictionary<string, string>.Empty;
+        var manifest = new ValkeyManifest(cluster, new(record.Path, 1, 1), BlobId: "", emptyMap, emptyMap, record.Spec)
         {
             Policy = source.Policy,
             Suspend = record.IsSuspended,
@@ -120,7 +120,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, TimeSpan dryRunWait, CancellationToken cancellationToken)
     {
-        var live = FindHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
+        var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.Deletes(live.Record))
         {
             return live with
@@ -129,7 +129,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        live = live with { PodCheck = await CheckManifestAsync(desired, live, dryRunWait, cancellationToken) };
+        live = live with { PodCheck = await RunManifestPreflightAsync(desired, live, dryRunWait, cancellationToken) };
         if (live.Record is not { } record)
         {
             return live with { Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")] };
@@ -143,21 +143,26 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return await new SecretsObserver(Services, View).AddFactsAsync(live with { Drifts = drifts }, record.Spec, cancellationToken);
     }
 
-    private async Task<PodCheck?> CheckManifestAsync(
+    private async Task<PodCheck?> RunManifestPreflightAsync(
         ValkeyDesired desired,
         ValkeyLive live,
         TimeSpan dryRunWait,
         CancellationToken cancellationToken
     )
     {
-        var pod = ValkeyReplacements.FindProposedPod(desired, live, View);
-        if (pod is null && live.Record?.Spec.ChangesSecrets(desired.Spec) != true)
+        var proposedPod = ValkeyReplacements.FindProposedPod(desired, live, View);
+        var changesSecrets = live.Record is { } record && record.Spec.ChangesSecrets(desired.Spec);
+        if (proposedPod is null && !changesSecrets)
         {
             return null;
         }
 
-        return await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken)
-            ?? (pod is null ? null : await Preflight.CheckManifestAsync(pod, cancellationToken, dryRunWait));
+        if (await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken) is { } missingPrerequisite)
+        {
+            return missingPrerequisite;
+        }
+
+        return proposedPod is null ? null : await Preflight.CheckManifestAsync(proposedPod, cancellationToken, dryRunWait);
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(
@@ -186,10 +191,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
     {
-        var planned = DecideChange(desired, live);
-        return BackupRules.Decide(desired, live, planned.Decision) is { } step
+        var plannerResult = DecideChange(desired, live);
+        return BackupRules.Decide(desired, live, plannerResult.Decision) is { } step
             ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
-            : planned;
+            : plannerResult;
     }
 
     private (Decision<ValkeyStep> Decision, string Rule) DecideChange(ValkeyDesired desired, ValkeyLive live)
@@ -228,7 +233,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
     protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive live, ValkeyStep step) =>
-        (false, step is DeleteObject ? false : null);
+        (Urgent: false, HasStarted: step is DeleteObject ? false : null);
 
     protected override PodReplacement? FindReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
         ValkeyReplacements.Find(desired, live, step);
@@ -270,7 +275,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
         finally
         {
-            _histories[live.Cluster] = FindHistory(live.Cluster).Add(live, step, execution.Failure, Services.Time);
+            _histories[live.Cluster] = GetStepHistory(live.Cluster).Add(live, step, execution.Failure, Services.Time);
         }
     }
 
@@ -302,12 +307,12 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override ImmutableArray<DriftEntry> ExplainDrift(ValkeyDesired desired, ImmutableArray<DriftEntry> entries)
     {
-        var pause = desired.Manifest.IsSuspended ? "no action while spec.suspend is true" : null;
+        var pauseReason = desired.Manifest.IsSuspended ? "no action while spec.suspend is true" : null;
         return
         [
             .. from entry in entries
             let mode = ValkeyStateDrift.IsAlwaysCorrected(entry.Fact) ? DriftMode.Correct : desired.Mode
-            select ClusterReport.ExplainDrift([entry], mode, pause)[0],
+            select ClusterReport.ExplainDrift([entry], mode, pauseReason)[0],
         ];
     }
 
@@ -333,5 +338,5 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         _histories.TryRemove(cluster, out _);
     }
 
-    private StepHistory FindHistory(ClusterKey cluster) => _histories.GetValueOrDefault(cluster) ?? new(Spec: null);
+    private StepHistory GetStepHistory(ClusterKey cluster) => _histories.GetValueOrDefault(cluster) ?? new(Spec: null);
 }

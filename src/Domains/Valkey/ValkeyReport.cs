@@ -13,19 +13,24 @@ internal static class ValkeyReport
     public static ClusterReport Create(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
     {
         var phase = DecisionReport.GetPhase(decision, desired.Manifest.IsSuspended);
-        var step = DecisionReport.DescribeCurrentStep(decision, chosen => chosen.Describe(live).Sentence, note);
+        var currentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note);
         var isDeleted = desired.Deletes(live.Record);
-        var ready = CheckReadiness(live);
+        var readyCondition = ReportReadiness(live);
 
         // Another blocker, such as a rejected write, must not hide the approval that ends an outage.
         if (live.Record is not null && FailoverRules.Decide(new(desired, live))?.Blocker is { } failover)
         {
-            ready = ready with { Message = $"{ready.Message}. Failover: {failover.Reason}. {failover.Remediation}" };
+            readyCondition = readyCondition with
+            {
+                Message = $"{readyCondition.Message}. Failover: {failover.Reason}. {failover.Remediation}",
+            };
         }
 
-        var primary = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
-        var size = Math.Max(desired.Spec.Size, live.Members.Count());
         var uid = live.Record?.Uid ?? live.LastUid ?? desired.Source.RecordedStatus?.Uid;
+        var hasDeletionStoppedPrimary = isDeleted && !live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index));
+        var hasExisted = uid is not null || live.Routed is not null;
+        var shouldServe = hasExisted && !hasDeletionStoppedPrimary && live.Record?.Operation is not Operation.Bootstrap;
+        var reportedMembers = live.Members.Where(member => !isDeleted || member.Pod is not null);
         return new()
         {
             Cluster = desired.Cluster,
@@ -35,66 +40,72 @@ internal static class ValkeyReport
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
             Spec = desired.Manifest.WrittenSpec,
             Phase = phase,
-            Summary =
-                isDeleted && phase == ClusterPhase.Converged
-                    ? "deleted"
-                    : $"{live.Members.Count(member => DescribeMember(live, member).Healthy)}/{size} healthy, {primary}",
-            CurrentStep = step,
+            Summary = isDeleted && phase == ClusterPhase.Converged ? "deleted" : SummarizeHealth(desired, live),
+            CurrentStep = currentStep,
             Blocker = decision.Blocker,
             Certificates = ListCertificates(live),
-            Members =
-            [
-                .. live.Members.Where(member => !isDeleted || member.Pod is not null).Select(member => DescribeMember(live, member)),
-            ],
+            Members = [.. reportedMembers.Select(member => DescribeMember(live, member))],
             Conditions =
             [
-                ready,
-                new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", step ?? "No changes are in progress"),
-                .. Condition.ReportOutage(
-                    ready,
-                    shouldServe: (!isDeleted || live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index)))
-                        && (uid is not null || live.Routed is not null)
-                        && live.Record?.Operation is not Operation.Bootstrap
-                ),
+                readyCondition,
+                new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
+                .. Condition.ReportOutage(readyCondition, shouldServe),
                 .. ReportSharedNode(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),
-                .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
-                select new Condition(
-                    Condition.DataAtRisk,
-                    true,
-                    "ClaimDeleted",
-                    $"PVC {live.Names.GetClaim(member.Index)} is deleted when its pod ends"
-                ),
+                .. ReportDeletedClaim(live, isDeleted),
             ],
         };
     }
 
+    private static string SummarizeHealth(ValkeyDesired desired, ValkeyLive live)
+    {
+        var healthyCount = live.Members.Count(member => DescribeMember(live, member).Healthy);
+        var memberCount = Math.Max(desired.Spec.Size, live.Members.Count());
+        var primaryText = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
+        return $"{healthyCount}/{memberCount} healthy, {primaryText}";
+    }
+
+    private static IEnumerable<Condition> ReportDeletedClaim(ValkeyLive live, bool isClusterDeleted)
+    {
+        if (!isClusterDeleted && live.Members.FirstOrDefault(member => member.Claim is { IsTerminating: true }) is { } affectedMember)
+        {
+            var message = $"PVC {live.Names.GetClaim(affectedMember.Index)} is deleted when its pod ends";
+            yield return new(Condition.DataAtRisk, true, "ClaimDeleted", message);
+        }
+    }
+
     public static ImmutableArray<CertificateReport> ListCertificates(ValkeyLive live)
     {
-        if (live is not { Record.Spec.Tls: { } tls, Certificate.Stored: { } stored })
+        if (live is not { Record.Spec.Tls: { } tls, Certificate.Stored: { } storedCertificate })
         {
             return [];
         }
 
         // Another issuer has its own schedule, so its renewal counts as late only in the last tenth of the lifetime.
         var renewsAt = tls.MemberSecret is null
-            ? CertificateAuthority.ComputeRenewalTime(stored.NotBefore, stored.NotAfter)
-            : stored.NotAfter - ((stored.NotAfter - stored.NotBefore) / 10);
-        return [new(live.Names.Certificate, stored.NotAfter, renewsAt)];
+            ? CertificateAuthority.ComputeRenewalTime(storedCertificate.NotBefore, storedCertificate.NotAfter)
+            : storedCertificate.NotAfter - ((storedCertificate.NotAfter - storedCertificate.NotBefore) / 10);
+        return [new(live.Names.Certificate, storedCertificate.NotAfter, renewsAt)];
     }
 
-    private static IEnumerable<Condition> ReportPreviousCertificate(ValkeyLive live) =>
-        live
-            .Members.Where(member => member is { HasTls: true, Server.CertificateSerial: not null } && live.Certificate?.Stored is not null)
-            .Where(member => member.Server!.CertificateSerial!.TrimStart('0') != live.Certificate!.Stored!.Serial.TrimStart('0'))
-            .Take(1)
-            .Select(member => new Condition(
-                "CertificateLoaded",
-                false,
-                "PreviousCertificate",
-                $"{live.Names.GetMember(member.Index)} still serves its previous certificate. If this lasts five minutes, check its log"
-            ));
+    private static IEnumerable<Condition> ReportPreviousCertificate(ValkeyLive live)
+    {
+        if (live.Certificate?.Stored is not { } storedCertificate)
+        {
+            yield break;
+        }
+
+        var outdatedMember = live
+            .Members.Where(member => member is { HasTls: true, Server.CertificateSerial: not null })
+            .FirstOrDefault(member => member.Server!.CertificateSerial!.TrimStart('0') != storedCertificate.Serial.TrimStart('0'));
+        if (outdatedMember is not null)
+        {
+            var name = live.Names.GetMember(outdatedMember.Index);
+            var message = $"{name} still serves its previous certificate. If this lasts five minutes, check its log";
+            yield return new("CertificateLoaded", false, "PreviousCertificate", message);
+        }
+    }
 
     private static IEnumerable<Condition> ReportSkippedCommands(ValkeyLive live) =>
         from member in live.Members.Where(member => member.Server is { HasSkippedCommands: true }).Take(1)
@@ -107,105 +118,121 @@ internal static class ValkeyReport
         );
 
     /// <summary>Kubernetes does not move a pod back after a drain.</summary>
-    private static IEnumerable<Condition> ReportSharedNode(ValkeyLive live) =>
-        live
-            .Members.GroupBy(member => member.Pod?.Node)
-            .Where(node => live.Record!.Size >= 3 && node.Key is not null && node.Count() > 1)
-            .Where(node => node.Contains(live.Primary) || live.Replicas.All(node.Contains))
-            .Take(1)
-            .Select(node => new Condition(
-                "Spread",
-                false,
-                "SharedNode",
-                $"If node {node.Key} fails, writes stop until you intervene, because it holds {node.Count()} members. "
-                    + "When another node has room, delete the pod of a replica on that node, and its PVC if the volume is local"
-            ));
+    private static IEnumerable<Condition> ReportSharedNode(ValkeyLive live)
+    {
+        if (live.Record is not { Size: >= 3 })
+        {
+            yield break;
+        }
 
-    private static Condition CheckReadiness(ValkeyLive live) =>
+        var criticalNode = live
+            .Members.GroupBy(member => member.Pod?.Node)
+            .Where(nodeMembers => nodeMembers.Key is not null && nodeMembers.Count() > 1)
+            .FirstOrDefault(nodeMembers => nodeMembers.Contains(live.Primary) || live.Replicas.All(nodeMembers.Contains));
+        if (criticalNode is not null)
+        {
+            var message =
+                $"If node {criticalNode.Key} fails, writes stop until you intervene, because it holds {criticalNode.Count()} members. "
+                + "When another node has room, delete the pod of a replica on that node, and its PVC if the volume is local";
+            yield return new("Spread", false, "SharedNode", message);
+        }
+    }
+
+    private static Condition ReportReadiness(ValkeyLive live)
+    {
+        if (live.Record is null)
+        {
+            return ReportReadinessWithoutRecord(live);
+        }
+
+        return ReportUnresponsivePrimary(live, live.Record) ?? ReportRivalPrimary(live) ?? ReportRecordedPrimaryReadiness(live);
+    }
+
+    private static Condition ReportReadinessWithoutRecord(ValkeyLive live) =>
         live switch
         {
-            { Record: null, Obstacle: null, Routed: null } => new("Ready", false, "NoPrimary", "The client Service selects no member"),
-            { Record: null, Routed: { } routed } when !MayServe(live.Slots[routed]) => new(
-                "Ready",
-                false,
+            { Obstacle: null, Routed: null } => CreateNotReady("NoPrimary", "The client Service selects no member"),
+            { Routed: { } routedIndex } when !MayServe(live.Slots[routedIndex]) => CreateNotReady(
                 "NoPrimary",
                 "The client Service selects a member that is not ready or rejects writes"
             ),
-            { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
-            { Primary.Reply: { AffectsAllClients: true } reply } when live.Routed == live.Primary.Index => new(
-                "Ready",
-                false,
-                "ErrorReply",
-                $"The primary is running, but {reply}"
-            ),
-            { Primary: { Server: null, Pod.IsReady: true } }
-                when !live.Record.IsFenced || live.Replicas.Any(member => member.Pod is { IsReady: true }) => new(
-                "Ready",
-                null,
-                "PrimaryUnreachable",
-                "The operator cannot query the primary"
-            ),
-            _ when Disputes.FindManualPrimary(live) is { } manual && MayServe(manual) => new(
-                "Ready",
-                null,
-                "ManualPrimary",
-                "The client Service selects another member than the recorded primary"
-            ),
-            _ when (live.IsSettled && live.Replicas.Any(live.FollowsOrphan)) || (live.HasPrimary && Disputes.IsDisputed(live)) => new(
-                "Ready",
-                live.Routed is { } routed && MayServe(live.Slots[routed]) ? null : false,
-                "DisputedPrimary",
-                "A second primary may have served, so clients may see outdated data until you approve one"
-            ),
-            { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
-            { Primary.Server.HasExpiredCertificate: true } => new(
-                "Ready",
-                false,
+            _ => CreateUnknownReadiness("NoRecord", "The primary is unknown"),
+        };
+
+    private static Condition? ReportUnresponsivePrimary(ValkeyLive live, ValkeyRecord record)
+    {
+        if (live.Primary.Reply is { AffectsAllClients: true } reply && live.Routed == live.Primary.Index)
+        {
+            return CreateNotReady("ErrorReply", $"The primary is running, but {reply}");
+        }
+
+        var mayAcceptWrites = !record.IsFenced || live.Replicas.Any(member => member.Pod is { IsReady: true });
+        return live.Primary is { Server: null, Pod.IsReady: true } && mayAcceptWrites
+            ? CreateUnknownReadiness("PrimaryUnreachable", "The operator cannot query the primary")
+            : null;
+    }
+
+    private static Condition? ReportRivalPrimary(ValkeyLive live)
+    {
+        if (Disputes.FindManualPrimary(live) is { } manualPrimary && MayServe(manualPrimary))
+        {
+            return CreateUnknownReadiness("ManualPrimary", "The client Service selects another member than the recorded primary");
+        }
+
+        var hasOrphanedProcess = live.IsSettled && live.Replicas.Any(live.FollowsOrphan);
+        var hasDisputedPrimary = live.HasPrimary && Disputes.IsDisputed(live);
+        if (!hasOrphanedProcess && !hasDisputedPrimary)
+        {
+            return null;
+        }
+
+        const string Reason = "DisputedPrimary";
+        const string Message = "A second primary may have served, so clients may see outdated data until you approve one";
+        var mayRoutedMemberServe = live.Routed is { } routedIndex && MayServe(live.Slots[routedIndex]);
+        return mayRoutedMemberServe ? CreateUnknownReadiness(Reason, Message) : CreateNotReady(Reason, Message);
+    }
+
+    private static Condition ReportRecordedPrimaryReadiness(ValkeyLive live)
+    {
+        var isRoutedToReadyPrimary = live.Routed == live.Primary.Index && live.Primary.Pod is { IsReady: true, IsTerminating: false };
+        return live.Primary.Server switch
+        {
+            _ when !live.HasPrimary => CreateNotReady("NoPrimary", "The recorded primary is not serving"),
+            { HasExpiredCertificate: true } => CreateNotReady(
                 "CertificateExpired",
                 "Neither clients nor replicas can connect with TLS, because the primary's certificate has expired"
             ),
-            { Primary.Server: { HasDiskError: false } primary } when primary.LacksReplica ?? live.IsPrimaryAlone => new(
-                "Ready",
-                false,
+            { HasDiskError: false } primary when primary.LacksReplica ?? live.IsPrimaryAlone => CreateNotReady(
                 "NoReplica",
                 "The primary rejects writes, and after a restart also reads, until a replica is connected. "
                     + "If none can return, set size: 1, which deletes the PVCs of the removed members"
             ),
-            _ when live.Routed != live.Primary.Index || live.Primary.Pod is not { IsReady: true, IsTerminating: false } => new(
-                "Ready",
-                false,
-                "NotRouted",
-                "The client Service does not lead to the primary"
-            ),
-            { Primary.Server.HasDiskError: true } => new(
-                "Ready",
-                false,
-                "DiskError",
-                "The primary rejects writes, because it cannot write to its volume"
-            ),
-
-            { Primary.Server.IsFull: true } => new(
-                "Ready",
-                false,
-                "MemoryFull",
-                "The primary rejects new data, because it has reached maxmemory"
-            ),
-            _ when live.Drifts.Any(fact => AffectsRoute(live, fact)) => new(
-                "Ready",
-                null,
+            _ when !isRoutedToReadyPrimary => CreateNotReady("NotRouted", "The client Service does not lead to the primary"),
+            { HasDiskError: true } => CreateNotReady("DiskError", "The primary rejects writes, because it cannot write to its volume"),
+            { IsFull: true } => CreateNotReady("MemoryFull", "The primary rejects new data, because it has reached maxmemory"),
+            _ when live.Drifts.Any(fact => AffectsRoute(live, fact)) => CreateUnknownReadiness(
                 "ServiceChanged",
                 "The selector or the ports of the client Service differ from Git, so clients may not reach the primary"
             ),
             _ => new("Ready", true, "Serving", "The primary serves clients"),
         };
+    }
 
-    private static bool AffectsRoute(ValkeyLive live, DriftFact fact) =>
-        fact.IsDrift
-        && fact.Target == $"Service/{live.Names.ClientService}"
-        && (
-            fact.Path.StartsWith("spec.selector", StringComparison.Ordinal)
-            || (fact.Git is not null && fact.Path.StartsWith("spec.ports", StringComparison.Ordinal))
-        );
+    private static Condition CreateNotReady(string reason, string message) => new("Ready", false, reason, message);
+
+    private static Condition CreateUnknownReadiness(string reason, string message) => new("Ready", null, reason, message);
+
+    private static bool AffectsRoute(ValkeyLive live, DriftFact fact)
+    {
+        if (!fact.IsDrift || fact.Target != $"Service/{live.Names.ClientService}")
+        {
+            return false;
+        }
+
+        var changesSelector = fact.Path.StartsWith("spec.selector", StringComparison.Ordinal);
+        var changesDesiredPort = fact.Git is not null && fact.Path.StartsWith("spec.ports", StringComparison.Ordinal);
+        return changesSelector || changesDesiredPort;
+    }
 
     private static bool MayServe(MemberLive member) =>
         member is { Pod.IsReady: true, Server: null or { IsPrimary: true, HasDiskError: false, LacksReplica: not true, IsFull: false } };
@@ -240,10 +267,11 @@ internal static class ValkeyReport
 
     private static ImmutableArray<Figure> ListFigures(ServerState server)
     {
-        var limit = server.Settings?.GetMaxMemory();
+        var maxMemory = server.Settings?.GetMaxMemory();
+        var limit = maxMemory == long.MaxValue ? null : maxMemory;
         return
         [
-            new("memory", server.UsedMemory, limit == long.MaxValue ? null : limit, ByteSize.Format(server.UsedMemory)),
+            new("memory", server.UsedMemory, limit, ByteSize.Format(server.UsedMemory)),
             new("keys", server.Keys, null, $"{server.Keys}"),
         ];
     }

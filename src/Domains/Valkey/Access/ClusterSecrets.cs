@@ -20,15 +20,16 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
 
     /// <exception cref="IOException">The Secret is missing or forbidden.</exception>
     /// <exception cref="HttpIOException">The API server is unavailable.</exception>
-    public async Task<V1Secret> RequireAsync(string name, CancellationToken cancellationToken) =>
-        await ReadAsync(name, cancellationToken) switch
+    public async Task<V1Secret> RequireAsync(string name, CancellationToken cancellationToken)
+    {
+        var (secret, error) = await ReadSecretOrErrorAsync(name, cancellationToken);
+        if (secret is null && error is null)
         {
-            (null, null) => throw new HttpIOException(
-                HttpRequestError.Unknown,
-                $"cannot read Secret {name}: the API server is unavailable"
-            ),
-            var (secret, error) => secret ?? throw new IOException(error),
-        };
+            throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable");
+        }
+
+        return secret ?? throw new IOException(error);
+    }
 
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken) =>
@@ -40,41 +41,47 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
     {
         var secret = user.Secret == names.Secret ? FindGenerated(user.Secret) : await RequireAsync(user.Secret, cancellationToken);
         var password = ReadKey(secret, user.Secret, user.Key);
-        return CertificateSecret.ReadText(secret!, $"previous-{user.Key}") is { } previous ? [password, previous] : [password];
+        return CertificateSecret.ReadText(secret!, $"previous-{user.Key}") is { } previousPassword
+            ? [password, previousPassword]
+            : [password];
     }
 
-    public Task<UserPasswords[]> TryReadPasswordsAsync(IEnumerable<ValkeyUser> users, CancellationToken cancellationToken)
-    {
-        return Task.WhenAll(users.Select(TryReadAsync));
+    public Task<UserPasswords[]> TryReadPasswordsAsync(IEnumerable<ValkeyUser> users, CancellationToken cancellationToken) =>
+        Task.WhenAll(users.Select(user => ReadPasswordsOrErrorAsync(user, cancellationToken)));
 
-        async Task<UserPasswords> TryReadAsync(ValkeyUser user)
+    private async Task<UserPasswords> ReadPasswordsOrErrorAsync(ValkeyUser user, CancellationToken cancellationToken)
+    {
+        try
         {
-            try
-            {
-                return new(user, await ReadPasswordsAsync(user, cancellationToken), Error: null);
-            }
-            catch (IOException error)
-            {
-                return new(user, Passwords: null, error is HttpIOException ? null : error.Message);
-            }
+            return new(user, await ReadPasswordsAsync(user, cancellationToken), Error: null);
+        }
+        catch (IOException error)
+        {
+            var isTransient = error is HttpIOException;
+            return new(user, Passwords: null, Error: isTransient ? null : error.Message);
         }
     }
 
     /// <summary>Returns null if the API server is unavailable.</summary>
-    public async Task<bool?> IsForeignAsync(string name, CancellationToken cancellationToken) =>
-        await ReadAsync(name, cancellationToken) switch
+    public async Task<bool?> IsForeignAsync(string name, CancellationToken cancellationToken)
+    {
+        var (secret, error) = await ReadSecretOrErrorAsync(name, cancellationToken);
+        var isApiServerUnavailable = secret is null && error is null;
+        if (isApiServerUnavailable)
         {
-            (null, null) => null,
-            var (secret, _) => secret is not null && !Ownership.IsOwned(secret.Metadata, services.Owner),
-        };
+            return null;
+        }
+
+        return secret is not null && !Ownership.IsOwned(secret.Metadata, services.Owner);
+    }
 
     /// <summary>Returns neither a Secret nor an error if the API server is unavailable.</summary>
-    private async Task<(V1Secret? Secret, string? Error)> ReadAsync(string name, CancellationToken cancellationToken)
+    private async Task<(V1Secret? Secret, string? Error)> ReadSecretOrErrorAsync(string name, CancellationToken cancellationToken)
     {
-        var unavailable = new V1Secret { Metadata = new() { Name = name } };
+        var unavailableMarker = new V1Secret { Metadata = new() { Name = name } };
         var reader = new SecretReader(services.Kubernetes, "gitops-operator-valkey");
-        var result = await reader.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailable);
-        return result.Secret == unavailable ? default : result;
+        var secretRead = await reader.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailableMarker);
+        return secretRead.Secret == unavailableMarker ? default : secretRead;
     }
 
     private static string ReadKey(V1Secret? secret, string name, string key) =>

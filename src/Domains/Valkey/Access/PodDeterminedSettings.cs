@@ -9,16 +9,16 @@ internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<str
 {
     public const string Password = "primaryauth";
 
-    private const string Buffers = "client-output-buffer-limit";
-    private const string InternalPassword = "the internal password";
+    private const string BufferLimitSetting = "client-output-buffer-limit";
+    private const string InternalPasswordPlaceholder = "the internal password";
 
-    private static readonly Dictionary<string, string> WithoutFiles = new()
+    private static readonly Dictionary<string, string> SettingsWithoutFiles = new()
     {
         ["appendonly"] = "no",
         ["repl-diskless-load"] = "flush-before-load",
     };
 
-    private static readonly Dictionary<string, string> WithTls = new()
+    private static readonly Dictionary<string, string> TlsSettings = new()
     {
         ["tls-port"] = $"{ValkeyNames.TlsPort}",
         ["tls-cert-file"] = "/tls/tls.crt",
@@ -29,51 +29,52 @@ internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<str
     };
 
     /// <summary>The settings to query, in addition to <see cref="ServerSettings.Names"/>.</summary>
-    public static ImmutableArray<string> Names { get; } = ["port", "bind", "primaryuser", Password, "tls-replication", .. WithTls.Keys];
+    public static ImmutableArray<string> Names { get; } = ["port", "bind", "primaryuser", Password, "tls-replication", .. TlsSettings.Keys];
 
     /// <summary>Reads the settings that the manifest determines directly.</summary>
     public ServerSettings ReadOtherSettings() =>
-        ServerSettings.Create(name => pod.WritesNoFiles && WithoutFiles.ContainsKey(name) ? null : config.GetValueOrDefault(name));
+        ServerSettings.Create(name => pod.WritesNoFiles && SettingsWithoutFiles.ContainsKey(name) ? null : config.GetValueOrDefault(name));
 
     public ValueList<SettingEdit> ListEdits(ServerState server, string internalPassword)
     {
-        var found = new Dictionary<string, string>(config)
+        var liveValueByName = new Dictionary<string, string>(config)
         {
-            [Buffers] = SettingFormat.FindReplicaBuffer(config[Buffers]),
-            [Password] = config[Password] == internalPassword ? InternalPassword : "another password",
+            [BufferLimitSetting] = SettingFormat.FindReplicaBuffer(config[BufferLimitSetting]),
+            [Password] = config[Password] == internalPassword ? InternalPasswordPlaceholder : "another password",
         };
-        var comparisons = ListExpected(server).Select(setting => new SettingEdit(setting.Key, found[setting.Key], setting.Value));
+        var comparisons = ListExpectedSettings(server)
+            .Select(setting => new SettingEdit(setting.Key, Found: liveValueByName[setting.Key], Expected: setting.Value));
         return [.. comparisons.Where(setting => setting.Found != setting.Expected)];
     }
 
-    private Dictionary<string, string> ListExpected(ServerState server)
+    private Dictionary<string, string> ListExpectedSettings(ServerState server)
     {
-        var expected = new Dictionary<string, string>(pod.WritesNoFiles ? WithoutFiles : [])
+        var expectedValueByName = new Dictionary<string, string>(pod.WritesNoFiles ? SettingsWithoutFiles : [])
         {
             ["bind"] = "* -::*",
             ["port"] = pod.Tls == TlsMode.Required ? "0" : $"{ValkeyNames.Port}",
         };
-        if (long.TryParse(pod.TemplateMemoryLimit, CultureInfo.InvariantCulture, out var limit) && limit > 0)
+        if (long.TryParse(pod.TemplateMemoryLimit, CultureInfo.InvariantCulture, out var memoryLimit) && memoryLimit > 0)
         {
-            expected[Buffers] = $"replica {limit / 4} 0 0";
+            expectedValueByName[BufferLimitSetting] = $"replica {memoryLimit / 4} 0 0";
         }
 
         if (server.Follows != ServerState.ImportedServer)
         {
-            expected["primaryuser"] = ValkeyNames.InternalUser;
-            expected[Password] = InternalPassword;
+            expectedValueByName["primaryuser"] = ValkeyNames.InternalUser;
+            expectedValueByName[Password] = InternalPasswordPlaceholder;
         }
 
         if (pod.Tls == TlsMode.Disabled)
         {
-            return expected;
+            return expectedValueByName;
         }
 
         if (!server.IsPrimary)
         {
-            expected["tls-replication"] = server.HasTlsLink ? "yes" : "no";
+            expectedValueByName["tls-replication"] = server.HasTlsLink ? "yes" : "no";
         }
 
-        return expected.Concat(WithTls).ToDictionary();
+        return expectedValueByName.Concat(TlsSettings).ToDictionary();
     }
 }

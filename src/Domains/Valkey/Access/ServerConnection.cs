@@ -41,26 +41,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             }
 
             await ServerProbe.CheckAsync(stream, user, password, cancellationToken);
-            var options = new ConfigurationOptions
-            {
-                EndPoints = { endpoint },
-                User = user,
-                Password = password,
-                Tunnel = new SingleStream(stream),
-                AllowAdmin = true,
-                AbortOnConnectFail = true,
-                Ssl = false,
-                ConnectRetry = 1,
-                ConnectTimeout = TimeoutMilliseconds,
-                AsyncTimeout = TimeoutMilliseconds,
-                BacklogPolicy = BacklogPolicy.FailFast,
-                Protocol = RedisProtocol.Resp2,
-                CommandMap = Commands,
-                ConfigurationChannel = "",
-                TieBreaker = "",
-                ConfigCheckSeconds = 0,
-                IncludeDetailInExceptions = false,
-            };
+            var options = CreateClientOptions(endpoint, stream, user, password);
             var connection = new ServerConnection(await ConnectAsync(options, cancellationToken), stream);
             stream = null;
             return connection;
@@ -123,6 +104,28 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         stream.Dispose();
     }
 
+    private static ConfigurationOptions CreateClientOptions(DnsEndPoint endpoint, Stream stream, string? user, string? password) =>
+        new()
+        {
+            EndPoints = { endpoint },
+            User = user,
+            Password = password,
+            Tunnel = new SingleStream(stream),
+            AllowAdmin = true,
+            AbortOnConnectFail = true,
+            Ssl = false,
+            ConnectRetry = 1,
+            ConnectTimeout = TimeoutMilliseconds,
+            AsyncTimeout = TimeoutMilliseconds,
+            BacklogPolicy = BacklogPolicy.FailFast,
+            Protocol = RedisProtocol.Resp2,
+            CommandMap = Commands,
+            ConfigurationChannel = "",
+            TieBreaker = "",
+            ConfigCheckSeconds = 0,
+            IncludeDetailInExceptions = false,
+        };
+
     private static async Task<ConnectionMultiplexer> ConnectAsync(ConfigurationOptions options, CancellationToken cancellationToken)
     {
         var connecting = ConnectionMultiplexer.ConnectAsync(options);
@@ -145,7 +148,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
 
     private sealed class SingleStream(Stream stream) : Tunnel
     {
-        private Stream? _unused = stream;
+        private Stream? _unclaimedStream = stream;
 
         public override ValueTask<EndPoint?> GetSocketConnectEndpointAsync(EndPoint endpoint, CancellationToken cancellationToken) =>
             default;
@@ -155,7 +158,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             ConnectionType connectionType,
             Socket? socket,
             CancellationToken cancellationToken
-        ) => new(Interlocked.Exchange(ref _unused, null) ?? throw new IOException("the connection was closed"));
+        ) => new(Interlocked.Exchange(ref _unclaimedStream, null) ?? throw new IOException("the connection was closed"));
     }
 }
 

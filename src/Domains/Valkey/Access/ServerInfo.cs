@@ -6,11 +6,11 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>A response to <c>INFO</c> (https://valkey.io/commands/info/).</summary>
 internal sealed class ServerInfo(string text)
 {
-    private const int Databases = 16;
+    private const int MaxDatabaseCount = 16;
 
     private static readonly Version FirstIncompatibleRedis = new(7, 3);
 
-    private readonly ILookup<string, string> _values = text.Split("\r\n")
+    private readonly ILookup<string, string> _valuesByField = text.Split("\r\n")
         .Select(line => line.Split(':', 2))
         .ToLookup(pair => pair[0], pair => pair[^1]);
 
@@ -20,73 +20,98 @@ internal sealed class ServerInfo(string text)
 
     public bool IsHandingOver => this["master_failover_state"] is not (null or "no-failover");
 
-    private string? this[string name] => _values[name].FirstOrDefault();
+    private string? this[string name] => _valuesByField[name].FirstOrDefault();
 
     /// <param name="index">The index of the member that has responded.</param>
     public ServerState ToState(ValkeyNames names, int index, ImportSource? import)
     {
         var isLinked = this["master_link_status"] == "up";
         var isLoading = this["loading"] == "1";
-        var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
-        var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
+        var offset = IsPrimary ? ParseNumber(this["master_repl_offset"]) : ParseNumber(this["slave_repl_offset"]);
 
         // A replica that has no position in a replication stream reports 0 or 1.
         var hasOffset = offset > 1 && !isLoading;
-        var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
         var hasRewriteError = this["aof_last_bgrewrite_status"] == "err";
-        var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
-        var canEvict = this["maxmemory_policy"]?.Split('-')[0] switch
-        {
-            "noeviction" => false,
-            "volatile" => databases.Exists(counts => !counts.First().Split(',').Contains("expires=0")),
-            _ => true,
-        };
-        return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
+        var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
+        var isHealthyRewriteScheduled = isRewriteScheduled && !hasRewriteError;
+        var isRetryScheduled = isRewriteScheduled && hasRewriteError;
+        var databases = _valuesByField.Where(field => field.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
+        var millisecondsAboveMaxMemory = ParseNumber(this["current_eviction_exceeded_time"]);
+        var uncountedMemory = ParseNumber(this["mem_not_counted_for_evict"]) ?? 0;
+        var upstreamIndex = IsPrimary ? (int?)null : FindUpstreamIndex(names, index, import);
+        return new(RunId, upstreamIndex, ParseVersion(this["valkey_version"]))
         {
             IsLinked = isLinked,
             HasTlsLink = ParseNumber(this["master_port"]) == ValkeyNames.TlsPort && names.FindIndex(this["master_host"]) is not null,
             CertificateSerial = this["tls_server_cert_serial"],
             HasExpiredCertificate =
                 this["tls_server_cert_serial"] is not (null or "none") && ParseNumber(this["tls_server_cert_expires_in_seconds"]) <= 0,
-            Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
+            Silence = GetTimeSincePrimaryContact(isLinked),
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,
-            Keys = databases.Sum(counts => ParseNumber(counts.First().Split('=', ',').ElementAtOrDefault(1)) ?? 0),
+            Keys = databases.Sum(database => ParseKeyCount(database.First())),
             IsLoading = isLoading,
             IsCopying = this["master_sync_in_progress"] == "1",
             IsHandingOver = IsHandingOver,
-            LacksReplica = this["min_slaves_good_slaves"] is { } count ? count == "0" : null,
-            HasForeignReplica = _values
-                .Where(entry => entry.Key.StartsWith("slave", StringComparison.Ordinal))
-                .Any(entry =>
-                    entry.First().Split('=', ',') is ["ip", var host, _, _, "state", "online", ..] && names.FindIndex(host) is null
-                ),
+            LacksReplica = this["min_slaves_good_slaves"] is { } replicaCount ? replicaCount == "0" : null,
+            HasForeignReplica = HasReplicaOutsideCluster(names),
             HasDiskError = this["aof_last_write_status"] == "err",
-            IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
+            IsRewriting = this["aof_rewrite_in_progress"] == "1" || isHealthyRewriteScheduled,
             RewriteDuration = TimeSpan.FromSeconds(Math.Clamp(ParseNumber(this["aof_last_rewrite_time_sec"]) ?? 0, 0, int.MaxValue)),
             HasForked = this["rdb_bgsave_in_progress"] == "1" || this["aof_rewrite_in_progress"] == "1",
             HasRewriteError = hasRewriteError,
-            LacksCurrentFiles = this["aof_enabled"] == "0" || (isRewriteScheduled && hasRewriteError),
+            LacksCurrentFiles = this["aof_enabled"] == "0" || isRetryScheduled,
             HasSkippedCommands = ParseNumber(this["unexpected_error_replies"]) > 0,
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
-            IsFull = !canEvict && this["maxmemory"] != "0" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
-            UsedMemory = ParseNumber(this["used_memory"]) - (ParseNumber(this["mem_not_counted_for_evict"]) ?? 0) ?? long.MaxValue,
+            IsFull = !CanEvictKeys(databases) && this["maxmemory"] != "0" && millisecondsAboveMaxMemory >= 1000,
+            UsedMemory = (ParseNumber(this["used_memory"]) - uncountedMemory) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
             IsIncompatible =
                 ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis
                 || this["cluster_enabled"] == "1"
-                || databases.Any(entry => ParseNumber(entry.Key[2..]) >= Databases),
+                || databases.Exists(database => ParseNumber(database.Key["db".Length..]) >= MaxDatabaseCount),
         };
     }
 
-    private int FindUpstream(ValkeyNames names, int index, ImportSource? import) =>
-        $"{this["master_host"]}:{this["master_port"]}" switch
+    private TimeSpan GetTimeSincePrimaryContact(bool isLinked)
+    {
+        var fieldName = isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds";
+        var seconds = ParseNumber(this[fieldName]);
+        return seconds is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(seconds.Value) : TimeSpan.MaxValue;
+    }
+
+    private bool CanEvictKeys(List<IGrouping<string, string>> databases) =>
+        this["maxmemory_policy"]?.Split('-')[0] switch
         {
-            var address when address == $"{import}" => ServerState.ImportedServer,
-            _ when ParseNumber(this["master_port"]) is not (ValkeyNames.Port or ValkeyNames.TlsPort) => ServerState.UnknownServer,
-            _ when this["master_host"] == ValkeyNames.Loopback => index,
-            _ => names.FindIndex(this["master_host"]) ?? ServerState.UnknownServer,
+            "noeviction" => false,
+            "volatile" => databases.Exists(database => !database.First().Split(',').Contains("expires=0")),
+            _ => true,
         };
+
+    private bool HasReplicaOutsideCluster(ValkeyNames names) =>
+        _valuesByField
+            .Where(field => field.Key.StartsWith("slave", StringComparison.Ordinal))
+            .Select(field => field.First().Split('=', ','))
+            .Any(replicaWords => replicaWords is ["ip", var host, _, _, "state", "online", ..] && names.FindIndex(host) is null);
+
+    private static long ParseKeyCount(string databaseStatistics) =>
+        ParseNumber(databaseStatistics.Split('=', ',').ElementAtOrDefault(1)) ?? 0;
+
+    private int FindUpstreamIndex(ValkeyNames names, int ownIndex, ImportSource? import)
+    {
+        var (host, port) = (this["master_host"], this["master_port"]);
+        if ($"{host}:{port}" == $"{import}")
+        {
+            return ServerState.ImportedServer;
+        }
+
+        if (ParseNumber(port) is not (ValkeyNames.Port or ValkeyNames.TlsPort))
+        {
+            return ServerState.UnknownServer;
+        }
+
+        return host == ValkeyNames.Loopback ? ownIndex : names.FindIndex(host) ?? ServerState.UnknownServer;
+    }
 
     private static long? ParseNumber(string? digits) => long.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? number : null;
 

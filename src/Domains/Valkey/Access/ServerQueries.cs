@@ -12,7 +12,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 {
     public const string Fence = "min-replicas-to-write";
 
-    private const string AnnouncedHost = "replica-announce-ip";
+    private const string AnnouncedHostSetting = "replica-announce-ip";
 
     private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
 
@@ -35,63 +35,53 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         MemberLive member,
         ImportSource? import,
         CancellationToken cancellationToken
-    ) =>
-        QueryAsync(
-            async token =>
-            {
-                using var connection = await ConnectAsync(member, token);
-                string[] query = ["CONFIG", "GET", AnnouncedHost, Fence, .. ServerSettings.Names, .. PodDeterminedSettings.Names];
-                var config = (await connection.SendAsync(query, token))
-                    .ToDictionary()
-                    .ToDictionary(entry => entry.Key, entry => $"{entry.Value}");
-                if (config.GetValueOrDefault(AnnouncedHost) != names.GetHost(member.Index))
-                {
-                    throw new IOException("another member responds at the pod's IP address");
-                }
-
-                var state = (await connection.ReadInfoAsync(token)).ToState(names, member.Index, import);
-                var clients = state.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST"], token)}";
-                var users = new ServerUsers((string[])(await connection.SendAsync(["ACL", "LIST"], token))!);
-                var settings = new PodDeterminedSettings(member.Pod!, config);
-                return state with
-                {
-                    Users = users,
-                    IsFenced = config[Fence] != "0",
-                    RequiresSeveralReplicas = config[Fence] is not ("0" or "1"),
-                    Settings = settings.ReadOtherSettings(),
-                    Edits = settings.ListEdits(state, Secrets.InternalPassword),
-                    HasStrandedClients = clients.Split('\n').Any(client => IsApplication(client.Split(' '), users)),
-                };
-            },
-            cancellationToken
-        );
+    ) => RunQueryCatchingErrorsAsync(token => ReadMemberStateAsync(member, import, token), cancellationToken);
 
     public Task<(ServerState? State, IOException? Error)> QuerySourceAsync(ImportSource source, CancellationToken cancellationToken) =>
-        QueryAsync(
-            async token =>
-            {
-                // The member resolves a short name in the cluster's namespace, which may not be the operator's.
-                var host = source.Host.Contains('.', StringComparison.Ordinal)
-                    ? source.Host
-                    : $"{source.Host}.{names.Cluster.Namespace}.svc";
-                var password = await Secrets.ReadPasswordAsync(source.PasswordSecret, token);
-                using var connection = await ServerConnection.OpenAsync(
-                    services.Connections,
-                    new(host, source.Port),
-                    user: null,
-                    password,
-                    token
-                );
-                return (await connection.ReadInfoAsync(token)).ToState(names, ServerState.ImportedServer, import: null);
-            },
-            cancellationToken
-        );
+        RunQueryCatchingErrorsAsync(token => ReadSourceStateAsync(source, token), cancellationToken);
+
+    private async Task<ServerState> ReadMemberStateAsync(MemberLive member, ImportSource? import, CancellationToken cancellationToken)
+    {
+        using var connection = await ConnectAsync(member, cancellationToken);
+        string[] configQuery = ["CONFIG", "GET", AnnouncedHostSetting, Fence, .. ServerSettings.Names, .. PodDeterminedSettings.Names];
+        var configReply = await connection.SendAsync(configQuery, cancellationToken);
+        var config = configReply.ToDictionary().ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        if (config.GetValueOrDefault(AnnouncedHostSetting) != names.GetHost(member.Index))
+        {
+            throw new IOException("another member responds at the pod's IP address");
+        }
+
+        var server = (await connection.ReadInfoAsync(cancellationToken)).ToState(names, member.Index, import);
+        var clientList = server.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST"], cancellationToken)}";
+        var aclReply = await connection.SendAsync(["ACL", "LIST"], cancellationToken);
+        var users = new ServerUsers((string[])aclReply!);
+        var podSettings = new PodDeterminedSettings(member.Pod!, config);
+        return server with
+        {
+            Users = users,
+            IsFenced = config[Fence] != "0",
+            RequiresSeveralReplicas = config[Fence] is not ("0" or "1"),
+            Settings = podSettings.ReadOtherSettings(),
+            Edits = podSettings.ListEdits(server, Secrets.InternalPassword),
+            HasStrandedClients = clientList.Split('\n').Any(client => IsApplicationClient(client.Split(' '), users)),
+        };
+    }
+
+    private async Task<ServerState> ReadSourceStateAsync(ImportSource source, CancellationToken cancellationToken)
+    {
+        // The member resolves a short name in the cluster's namespace, which may not be the operator's.
+        var host = source.Host.Contains('.', StringComparison.Ordinal) ? source.Host : $"{source.Host}.{names.Cluster.Namespace}.svc";
+        var password = await Secrets.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
+        var address = new ServerAddress(host, source.Port);
+        using var connection = await ServerConnection.OpenAsync(services.Connections, address, user: null, password, cancellationToken);
+        return (await connection.ReadInfoAsync(cancellationToken)).ToState(names, ServerState.ImportedServer, import: null);
+    }
 
     /// <summary>A connection belongs to the default user until it has authenticated, so new connections are ignored.</summary>
-    private static bool IsApplication(string[] fields, ServerUsers users) =>
-        !fields.Contains("age=0") && users.Applications.Any(user => fields.Contains($"user={user}"));
+    private static bool IsApplicationClient(string[] clientFields, ServerUsers users) =>
+        !clientFields.Contains("age=0") && users.Applications.Any(user => clientFields.Contains($"user={user}"));
 
-    private async Task<(ServerState? State, IOException? Error)> QueryAsync(
+    private async Task<(ServerState? State, IOException? Error)> RunQueryCatchingErrorsAsync(
         Func<CancellationToken, Task<ServerState>> queryAsync,
         CancellationToken cancellationToken
     )

@@ -26,7 +26,10 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     /// <summary>The PVC also has room for the file in progress, and for one that awaits its upload.</summary>
     public V1PersistentVolumeClaim RenderClaim()
     {
-        var gibibytes = ((_settings.Keep + 2) * EstimateBytes(record.Spec) >> 30) + 1;
+        const int TemporaryFileCount = 2;
+        const int GibibyteShift = 30;
+        var totalBytes = (_settings.Keep + TemporaryFileCount) * EstimateBytes(record.Spec);
+        var gibibytes = (totalBytes >> GibibyteShift) + 1;
         return new V1PersistentVolumeClaim
         {
             Metadata = RenderMetadata(
@@ -46,20 +49,20 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     /// <param name="member">The source's current template, because a pending change may have an image or a node that does not work.</param>
     public V1Pod RenderPod(MemberLive source, V1PodSpec member, BackupAction.Start attempt, string operatorImage)
     {
-        var server = member.Containers.First(container => container.Name == ValkeyNames.Application);
+        var serverContainer = member.Containers.First(container => container.Name == ValkeyNames.Application);
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
         var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] containers =
         [
-            RenderSave(source, file, operatorImage),
-            RenderCheck(server, file),
-            ToolPods.RenderOperatorTool(BackupPod.StoreContainer, operatorImage, _settings.Store, storeArguments, Mount()),
+            RenderSaveContainer(source, file, operatorImage),
+            RenderCheckContainer(serverContainer, file),
+            ToolPods.RenderOperatorTool(BackupPod.StoreContainer, operatorImage, _settings.Store, storeArguments, RenderVolumeMount()),
         ];
         foreach (var container in containers)
         {
-            container.SecurityContext = server.SecurityContext;
-            container.TerminationMessagePolicy = server.TerminationMessagePolicy;
+            container.SecurityContext = serverContainer.SecurityContext;
+            container.TerminationMessagePolicy = serverContainer.TerminationMessagePolicy;
         }
 
         var volume = new V1Volume
@@ -69,7 +72,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         };
         var annotations = BackupPod
             .RenderAnnotations(attempt)
-            .UnionBy(KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations), entry => entry.Key);
+            .UnionBy(KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations), annotation => annotation.Key);
         return new V1Pod
         {
             Metadata = RenderMetadata(_names.BackupPod, ListSchedulableLabels(member), annotations.ToDictionary()),
@@ -77,13 +80,15 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
-    private V1Container RenderSave(MemberLive source, BackupFile file, string operatorImage)
+    private V1Container RenderSaveContainer(MemberLive source, BackupFile file, string operatorImage)
     {
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
-        var usesTls = source.Pod!.Tls == TlsMode.Required || (source.Pod.Tls == TlsMode.Allowed && record.Spec.Tls is not null);
-        var endpoint = $"{_names.GetHost(source.Index)}:{(usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port)}";
+        var keepsOptionalTls = source.Pod!.Tls == TlsMode.Allowed && record.Spec.Tls is not null;
+        var usesTls = source.Pod.Tls == TlsMode.Required || keepsOptionalTls;
+        var port = usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port;
+        var endpoint = $"{_names.GetHost(source.Index)}:{port}";
         string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{source.Server!.Version}"];
-        var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, Mount());
+        var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, RenderVolumeMount());
         container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.PasswordVariable, _names.Secret, ValkeyNames.InternalPasswordKey));
         if (usesTls)
         {
@@ -94,18 +99,18 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     }
 
     /// <summary>The check loads one key at a time. It requests little memory, but one key can be as large as all data.</summary>
-    private V1Container RenderCheck(V1Container server, BackupFile file) =>
+    private V1Container RenderCheckContainer(V1Container serverContainer, BackupFile file) =>
         new()
         {
             Name = "check",
-            Image = server.Image,
+            Image = serverContainer.Image,
             Command = ["/bin/sh", "-c", $"valkey-check-rdb {file.PartialPath}"],
             Resources = new()
             {
                 Requests = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("50m"), ["memory"] = new("32Mi") },
                 Limits = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("1"), ["memory"] = new(record.Spec.FormatMemoryLimit()) },
             },
-            VolumeMounts = [Mount()],
+            VolumeMounts = [RenderVolumeMount()],
         };
 
     /// <summary>Omits the labels by which the members' required anti-affinity could keep the pod off every node.</summary>
@@ -113,25 +118,29 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     {
         var labels = KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels);
         labels[ObjectLabels.Cluster] = desired.Cluster.Name;
-        var avoidedKeys = (member.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).SelectMany(term =>
-            (term.LabelSelector?.MatchLabels?.Keys ?? []).Concat((term.LabelSelector?.MatchExpressions ?? []).Select(match => match.Key))
-        );
-        return labels.ExceptBy(avoidedKeys, label => label.Key).ToDictionary();
+        var antiAffinityKeys = new List<string>();
+        foreach (var term in member.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])
+        {
+            antiAffinityKeys.AddRange(term.LabelSelector?.MatchLabels?.Keys ?? []);
+            antiAffinityKeys.AddRange(term.LabelSelector?.MatchExpressions?.Select(expression => expression.Key) ?? []);
+        }
+
+        return labels.ExceptBy(antiAffinityKeys, label => label.Key).ToDictionary();
     }
 
     private V1ObjectMeta RenderMetadata(string name, Dictionary<string, string> labels, IDictionary<string, string> annotations)
     {
-        var ownLabels = _names.BackupSelector;
-        ownLabels[ObjectLabels.ManagedBy] = ObjectLabels.FieldManager;
-        ownLabels[ObjectLabels.Owner] = desired.Owner.Label;
+        var operatorLabels = _names.BackupSelector;
+        operatorLabels[ObjectLabels.ManagedBy] = ObjectLabels.FieldManager;
+        operatorLabels[ObjectLabels.Owner] = desired.Owner.Label;
         return new()
         {
             Name = name,
             NamespaceProperty = desired.Cluster.Namespace,
-            Labels = ownLabels.UnionBy(labels, label => label.Key).ToDictionary(),
+            Labels = operatorLabels.UnionBy(labels, label => label.Key).ToDictionary(),
             Annotations = annotations,
         };
     }
 
-    private static V1VolumeMount Mount() => new() { Name = Volume, MountPath = $"/{Volume}" };
+    private static V1VolumeMount RenderVolumeMount() => new() { Name = Volume, MountPath = $"/{Volume}" };
 }

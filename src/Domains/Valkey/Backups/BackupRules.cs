@@ -35,29 +35,50 @@ internal static class BackupRules
         {
             BackupAction.DeletePod(var uid) => new DeleteBackupPod(uid),
             BackupAction.Record(var history) => new RecordBackup(history),
-            BackupAction.Start attempt when planned is not Decision<ValkeyStep>.Progress => Start(desired, live, backups!, attempt),
+            BackupAction.Start attempt when planned is not Decision<ValkeyStep>.Progress => DecideBackupStart(
+                desired,
+                live,
+                backups!,
+                attempt
+            ),
             _ => null,
         };
     }
 
-    public static ClusterReport AddStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live) =>
-        FindBackups(desired, live) is { } backups
-            ? report with
-            {
-                Backup = backups.CreateReport(),
-                Conditions = report.Conditions.AddRange(backups.ReportConditions(live.Names.BackupClaim)),
-            }
-            : report;
+    public static ClusterReport AddStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live)
+    {
+        if (FindBackups(desired, live) is not { } backups)
+        {
+            return report;
+        }
 
-    private static ScheduledBackups? FindBackups(ValkeyDesired desired, ValkeyLive live) =>
-        live is { Record: { } record, Backup: { } observed }
-            ? new(desired.Deletes(record) ? null : record.Spec.Backup, record.Backups, observed, record.Uid)
-            : null;
+        return report with
+        {
+            Backup = backups.CreateReport(),
+            Conditions = report.Conditions.AddRange(backups.ReportConditions(live.Names.BackupClaim)),
+        };
+    }
+
+    private static ScheduledBackups? FindBackups(ValkeyDesired desired, ValkeyLive live)
+    {
+        if (live.Record is null || live.Backup is null)
+        {
+            return null;
+        }
+
+        var settings = desired.Deletes(live.Record) ? null : live.Record.Spec.Backup;
+        return new(settings, live.Record.Backups, live.Backup, live.Record.Uid);
+    }
 
     private static bool IsServing(ValkeyDesired desired, ValkeyLive live) =>
         live is { HasPrimary: true, Record.Operation: null } && FailoverRules.HasUndisputedPrimary(new(desired, live));
 
-    private static BackupStep Start(ValkeyDesired desired, ValkeyLive live, ScheduledBackups backups, BackupAction.Start attempt)
+    private static BackupStep DecideBackupStart(
+        ValkeyDesired desired,
+        ValkeyLive live,
+        ScheduledBackups backups,
+        BackupAction.Start attempt
+    )
     {
         var violations = new PolicyViolations(desired.Manifest.Policy, "Valkey", desired.Manifest with { Spec = live.Record!.Spec });
         if ((violations.Cluster ?? violations.Pods) is { } violation)
@@ -65,13 +86,18 @@ internal static class BackupRules
             return new RecordBackup(backups.RecordFailure($"the repository's policy forbids the pod: {violation.Message}").History);
         }
 
-        return ChooseSource(live) is { } source
+        return ChooseSourceMember(live) is { } source
             ? new StartBackup(source.Index, attempt)
             : new RecordBackup(backups.RecordFailure("no replica has a complete copy of the primary's data").History);
     }
 
     /// <summary>The pod connects as a replica, so it must stay away from a primary whose fence counts replicas.</summary>
-    private static MemberLive? ChooseSource(ValkeyLive live) =>
-        live.Replicas.LastOrDefault(member => live.IsSynchronized(member) && member.Server is { HasSkippedCommands: false })
-        ?? (live.Record!.IsFenced ? null : live.Primary);
+    private static MemberLive? ChooseSourceMember(ValkeyLive live)
+    {
+        var completeReplica = live.Replicas.LastOrDefault(member =>
+            live.IsSynchronized(member) && member.Server is { HasSkippedCommands: false }
+        );
+        var unfencedPrimary = live.Record!.IsFenced ? null : live.Primary;
+        return completeReplica ?? unfencedPrimary;
+    }
 }

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
@@ -15,8 +16,8 @@ namespace GitOpsOperator.Domains.Valkey.Backups;
 /// <summary>Observes and writes the Kubernetes objects of backups.</summary>
 internal sealed class BackupRunner(DomainServices services, KubernetesView view, ValkeyOptions options)
 {
-    private const string UnknownImage = "cannot determine the operator's image";
-    private const string SetImage = "Set valkey.image in the operator's configuration";
+    private const string UnknownImageError = "cannot determine the operator's image";
+    private const string SetImageAdvice = "Set valkey.image in the operator's configuration";
 
     /// <summary>A slow admission webhook must not hold the loop for as long as a primary needs to count as failed.</summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(5);
@@ -25,39 +26,42 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
     private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
 
     /// <summary>The errors of attempts that have created no pod, until the next step records them.</summary>
-    private readonly ConcurrentDictionary<ClusterKey, string> _startErrors = new();
+    private readonly ConcurrentDictionary<ClusterKey, string> _startErrorByCluster = new();
 
     /// <summary>Resolves the image only for a restore that is still pending, because that can take a request in every pass.</summary>
-    public async Task<ValkeyDesired> AddImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken) =>
-        LacksImage(desired, record) && await _images.ReadAsync(cancellationToken) is { } image
-            ? desired with
-            {
-                OperatorImage = image,
-            }
-            : desired;
+    public async Task<ValkeyDesired> AddImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
+    {
+        var image = LacksRestoreImage(desired, record) ? await _images.ReadAsync(cancellationToken) : null;
+        return image is null ? desired : desired with { OperatorImage = image };
+    }
 
     /// <summary>Rejects a manifest whose first pod could not download its data. A plan outside the operator cannot check this.</summary>
-    public static ValkeyLive RequireImage(ValkeyDesired desired, ValkeyLive live) =>
-        LacksImage(desired, live.Record)
-            ? live with
-            {
-                PodCheck = new(new(ValkeyBlockers.OperatorImage, $"{UnknownImage}, which downloads the backup", SetImage), null),
-            }
-            : live;
+    public static ValkeyLive RequireImage(ValkeyDesired desired, ValkeyLive live)
+    {
+        if (!LacksRestoreImage(desired, live.Record))
+        {
+            return live;
+        }
+
+        var rejection = new Blocker(ValkeyBlockers.OperatorImage, $"{UnknownImageError}, which downloads the backup", SetImageAdvice);
+        return live with { PodCheck = new(rejection, Warning: null) };
+    }
 
     public BackupLive? Observe(ValkeyLive live)
     {
         var pod = view.Pods.Find(live.Cluster.Namespace, live.Names.BackupPod);
-        var ownPod = pod is not null && Ownership.IsOwned(pod.Metadata, services.Owner) ? pod : null;
-        if (live.Record is not { } record || (record.Spec.Backup is null && ownPod is null))
+        var ownedPod = pod is not null && Ownership.IsOwned(pod.Metadata, services.Owner) ? pod : null;
+        var record = live.Record;
+        var usesBackups = record?.Spec.Backup is not null || ownedPod is not null;
+        if (record is null || !usesBackups)
         {
             return null;
         }
 
         var claim = view.Claims.Find(live.Cluster.Namespace, live.Names.BackupClaim);
         var limits = new BackupLimits(services.Grace, BackupRendering.EstimateBytes(record.Spec));
-        var observed = BackupLive.Read(ownPod, claim, services.Time.GetUtcNow(), limits);
-        return _startErrors.TryGetValue(live.Cluster, out var error) ? observed with { StartError = error } : observed;
+        var backup = BackupLive.Read(ownedPod, claim, services.Time.GetUtcNow(), limits);
+        return _startErrorByCluster.TryGetValue(live.Cluster, out var error) ? backup with { StartError = error } : backup;
     }
 
     public async Task<StepOutcome> RunAsync(ValkeyDesired desired, ValkeyLive live, BackupStep step, CancellationToken cancellationToken)
@@ -65,9 +69,15 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         Forget(live.Cluster);
         switch (step)
         {
-            case StartBackup start when await TryStartAsync(desired, live, start, cancellationToken) is { } error:
-                _startErrors[live.Cluster] = error;
-                return new StepOutcome.NotYet(error);
+            case StartBackup start:
+                var startError = await StartBackupOrReturnErrorAsync(desired, live, start, cancellationToken);
+                if (startError is not null)
+                {
+                    _startErrorByCluster[live.Cluster] = startError;
+                    return new StepOutcome.NotYet(startError);
+                }
+
+                break;
             case DeleteBackupPod(var uid):
                 var key = new ObjectKey(live.Cluster.Namespace, live.Names.BackupPod);
                 await _objects.DeleteAsync(_objects.Kinds.Pods, key, desired.Owner, uid, cancellationToken);
@@ -79,36 +89,44 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         return new StepOutcome.Done();
     }
 
-    public void Forget(ClusterKey cluster) => _startErrors.TryRemove(cluster, out _);
+    public void Forget(ClusterKey cluster) => _startErrorByCluster.TryRemove(cluster, out _);
 
-    private static bool LacksImage(ValkeyDesired desired, ValkeyRecord? record) =>
+    private static bool LacksRestoreImage(ValkeyDesired desired, ValkeyRecord? record) =>
         desired.OperatorImage is null
         && (desired.Spec.Restore ?? record?.Spec.Restore)?.Store is not null
         && record is null or { IsDeleted: true } or { Operation: Operation.Bootstrap };
 
     /// <summary>Returns the error instead of throwing it, because a rejected backup must not block the cluster.</summary>
-    private async Task<string?> TryStartAsync(ValkeyDesired desired, ValkeyLive live, StartBackup step, CancellationToken cancellationToken)
+    private async Task<string?> StartBackupOrReturnErrorAsync(
+        ValkeyDesired desired,
+        ValkeyLive live,
+        StartBackup step,
+        CancellationToken cancellationToken
+    )
     {
         using var timeout = new CancellationTokenSource(StartLimit, services.Time);
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            if (await _images.ReadAsync(limited.Token) is not { } image)
+            if (await _images.ReadAsync(linkedCancellation.Token) is not { } image)
             {
-                return $"{UnknownImage}. {SetImage}";
+                return $"{UnknownImageError}. {SetImageAdvice}";
             }
 
-            if (view.StatefulSets.Find(live.Cluster.Namespace, live.Names.GetMember(step.Index))?.Spec?.Template.Spec is not { } member)
+            if (
+                view.StatefulSets.Find(live.Cluster.Namespace, live.Names.GetMember(step.Index))?.Spec?.Template.Spec
+                is not { } memberPodSpec
+            )
             {
                 return $"StatefulSet {live.Names.GetMember(step.Index)} is missing";
             }
 
             var rendering = new BackupRendering(desired, live.Record!);
-            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), limited.Token);
+            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), linkedCancellation.Token);
             await _objects.ApplyAsync(
                 _objects.Kinds.Pods,
-                rendering.RenderPod(live.Slots[step.Index], member, step.Attempt, image),
-                limited.Token
+                rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image),
+                linkedCancellation.Token
             );
             return null;
         }

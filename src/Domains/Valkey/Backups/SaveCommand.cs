@@ -47,41 +47,48 @@ internal static class SaveCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var source =
-                    ValkeyFields.ParseEndpoint(parsed.GetRequiredValue(endpoint))
-                    ?? throw new CommandException("invalid endpoint: use HOST:PORT");
-                var password =
-                    Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
-                try
-                {
-                    await using var connection = await ConnectAsync(new(source.Host, source.Port), cancellationToken);
-                    await using var server = Environment.GetEnvironmentVariable(AuthorityVariable) is { } trustBundle
-                        ? await ServerTls.AuthenticateAsync(connection, trustBundle, cancellationToken)
-                        : connection;
-                    await SaveAsync(server, password, parsed.GetRequiredValue(release), parsed.GetRequiredValue(file), cancellationToken);
-                    return ExitCode.Success;
-                }
-                catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
-                {
-                    throw new CommandException($"cannot copy the data of {source}: {error.Message}");
-                }
+                await ConnectAndSaveAsync(
+                    parsed.GetRequiredValue(endpoint),
+                    parsed.GetRequiredValue(release),
+                    parsed.GetRequiredValue(file),
+                    cancellationToken
+                );
+                return ExitCode.Success;
             }
         );
         return command;
     }
 
+    private static async Task ConnectAndSaveAsync(string endpoint, string release, string path, CancellationToken cancellationToken)
+    {
+        var source = ValkeyFields.ParseEndpoint(endpoint) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
+        var password = Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
+        try
+        {
+            await using var connection = await ConnectWithRetriesAsync(new(source.Host, source.Port), cancellationToken);
+            await using var server = Environment.GetEnvironmentVariable(AuthorityVariable) is { } trustBundle
+                ? await ServerTls.AuthenticateAsync(connection, trustBundle, cancellationToken)
+                : connection;
+            await SaveAsync(server, password, release, path, cancellationToken);
+        }
+        catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"cannot copy the data of {source}: {error.Message}");
+        }
+    }
+
     /// <exception cref="IOException">The server has rejected a command or has not sent all data, or the file cannot be written.</exception>
     internal static async Task SaveAsync(Stream server, string password, string release, string path, CancellationToken cancellationToken)
     {
-        await SendAsync(server, ["AUTH", ValkeyNames.InternalUser, password], "+OK", cancellationToken);
-        await SendAsync(server, ["REPLCONF", "capa", "eof", "rdb-only", "1", "version", release], "+OK", cancellationToken);
-        var header = await SendAsync(server, ["SYNC"], "$", cancellationToken);
+        await SendAndReadReplyAsync(server, ["AUTH", ValkeyNames.InternalUser, password], "+OK", cancellationToken);
+        await SendAndReadReplyAsync(server, ["REPLCONF", "capa", "eof", "rdb-only", "1", "version", release], "+OK", cancellationToken);
+        var header = await SendAndReadReplyAsync(server, ["SYNC"], "$", cancellationToken);
 
         // With rdb-only, the server closes the connection after the file.
         await using var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite);
         await server.CopyToAsync(file, cancellationToken);
         var isComplete = header.StartsWith(MarkerPrefix, StringComparison.Ordinal)
-            ? TryRemoveMarker(file, Encoding.ASCII.GetBytes(header[MarkerPrefix.Length..]))
+            ? TruncateAndVerifyEndMarker(file, Encoding.ASCII.GetBytes(header[MarkerPrefix.Length..]))
             : header == $"${file.Length}";
         if (!isComplete)
         {
@@ -92,28 +99,29 @@ internal static class SaveCommand
     }
 
     /// <summary>Retries, because a network plugin needs some time to admit a new pod.</summary>
-    private static async Task<Stream> ConnectAsync(DnsEndPoint address, CancellationToken cancellationToken)
+    private static async Task<Stream> ConnectWithRetriesAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
+        static void ReportStall() => Console.Error.WriteLine($"The server has sent nothing for {Duration.Format(StallLimit)}");
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return new StallLimitedStream(
-                    await PodConnections.ConnectDirectlyAsync(address, cancellationToken),
-                    StallLimit,
-                    ReportStall
-                );
+                var connection = await PodConnections.ConnectDirectlyAsync(address, cancellationToken);
+                return new StallLimitedStream(connection, StallLimit, ReportStall);
             }
             catch (SocketException error) when (attempt < ConnectAttempts && error.SocketErrorCode != SocketError.TimedOut)
             {
                 await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken);
             }
         }
-
-        static void ReportStall() => Console.Error.WriteLine($"The server has sent nothing for {Duration.Format(StallLimit)}");
     }
 
-    private static async Task<string> SendAsync(Stream server, string[] command, string expected, CancellationToken cancellationToken)
+    private static async Task<string> SendAndReadReplyAsync(
+        Stream server,
+        string[] command,
+        string expectedReplyPrefix,
+        CancellationToken cancellationToken
+    )
     {
         await server.WriteAsync(Encoding.UTF8.GetBytes(ServerProbe.Encode(command)), cancellationToken);
         var reply = "";
@@ -122,23 +130,23 @@ internal static class SaveCommand
             reply = await ServerProbe.ReadLineAsync(server, cancellationToken);
         }
 
-        return reply.StartsWith(expected, StringComparison.Ordinal)
+        return reply.StartsWith(expectedReplyPrefix, StringComparison.Ordinal)
             ? reply
             : throw new IOException($"{command[0]} failed: {reply.TrimStart('-')}");
     }
 
     /// <summary>A server that writes no file cannot announce the length, so it ends the data with a random marker.</summary>
-    private static bool TryRemoveMarker(FileStream file, byte[] marker)
+    private static bool TruncateAndVerifyEndMarker(FileStream file, byte[] marker)
     {
         if (file.Length < marker.Length)
         {
             return false;
         }
 
-        var end = new byte[marker.Length];
+        var fileEnding = new byte[marker.Length];
         file.Position = file.Length - marker.Length;
-        file.ReadExactly(end);
+        file.ReadExactly(fileEnding);
         file.SetLength(file.Length - marker.Length);
-        return end.AsSpan().SequenceEqual(marker);
+        return fileEnding.AsSpan().SequenceEqual(marker);
     }
 }

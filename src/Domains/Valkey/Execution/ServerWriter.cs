@@ -13,18 +13,20 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     private static readonly TimeSpan HandoverLimit = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
-    private static readonly string[] StoreOnVolume = ["CONFIG", "REWRITE"];
+    private static readonly string[] RewriteConfigCommand = ["CONFIG", "REWRITE"];
 
-    private readonly Dictionary<int, ServerConnection> _connections = [];
+    private readonly Dictionary<int, ServerConnection> _connectionByIndex = [];
 
     /// <summary>Connects before the first write of a step, which keeps the pause of a switchover short.</summary>
     /// <exception cref="IOException">A member is unreachable or has restarted.</exception>
     public async Task ConnectAsync(IEnumerable<int> indexes, CancellationToken cancellationToken)
     {
-        foreach (var index in indexes.Except(_connections.Keys).ToList())
+        foreach (var index in indexes.Except(_connectionByIndex.Keys).ToList())
         {
-            var connection = _connections[index] = await queries.ConnectAsync(live.Slots[index], cancellationToken);
-            if ((await connection.ReadInfoAsync(cancellationToken)).RunId != live.Slots[index].Server?.RunId)
+            var connection = await queries.ConnectAsync(live.Slots[index], cancellationToken);
+            _connectionByIndex[index] = connection;
+            var serverInfo = await connection.ReadInfoAsync(cancellationToken);
+            if (serverInfo.RunId != live.Slots[index].Server?.RunId)
             {
                 throw new IOException($"{live.Names.GetMember(index)} has restarted since the observation");
             }
@@ -34,29 +36,23 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     public async Task SendAsync(Write.ToServer write, ValkeyRecord record, CancellationToken cancellationToken)
     {
         await ConnectAsync([write.Index], cancellationToken);
-        var server = _connections[write.Index];
+        var server = _connectionByIndex[write.Index];
         var sending = write switch
         {
-            Write.SetRole { Follows: ServerState.ImportedServer } => ImportAsync(
+            Write.SetRole { Follows: ServerState.ImportedServer } => StartImportAsync(
                 server,
                 ((Operation.Bootstrap)record.Operation!).Import!,
                 cancellationToken
             ),
-            Write.SetRole { Follows: var follows } => server.SendTogetherAsync(
-                [
-                    SetCredentials(ValkeyNames.InternalUser, queries.Secrets.InternalPassword),
-                    SetFence(record.IsFenced),
-                    .. SetLinkTransport(write.Index, live.CanLinkOverTls(write.Index, follows)),
-                    CreateRoleCommand(write.Index, follows),
-                    StoreOnVolume,
-                ],
+            Write.SetRole setRole => server.SendTogetherAsync(CreateRoleTransaction(setRole, record), cancellationToken),
+            Write.SetFence { IsFenced: var isFenced } => server.SendTogetherAsync(
+                [CreateFenceCommand(isFenced), RewriteConfigCommand],
                 cancellationToken
             ),
-            Write.SetFence { IsFenced: var isFenced } => server.SendTogetherAsync([SetFence(isFenced), StoreOnVolume], cancellationToken),
 
             Write.SetSettings { Settings: var settings } => SetSettingsAsync(write.Index, settings, cancellationToken),
-            Write.SetAccess => SetAccessAsync(live.Slots[write.Index], record.Spec, cancellationToken),
-            Write.HandOver { Target: var target } => HandOverAsync(write.Index, target, cancellationToken),
+            Write.SetAccess => SetUsersAsync(live.Slots[write.Index], record.Spec, cancellationToken),
+            Write.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
             Write.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
             Write.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
             Write.Disconnect => server.SendTogetherAsync(
@@ -74,31 +70,31 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
 
     public void Dispose()
     {
-        foreach (var connection in _connections.Values)
+        foreach (var connection in _connectionByIndex.Values)
         {
             connection.Dispose();
         }
     }
 
     /// <summary>The role is not stored, so that a restarted member never sends the internal password to the imported server.</summary>
-    private async Task ImportAsync(ServerConnection server, ImportSource source, CancellationToken cancellationToken)
+    private async Task StartImportAsync(ServerConnection server, ImportSource source, CancellationToken cancellationToken)
     {
         var password = await queries.Secrets.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
         await server.SendTogetherAsync(
-            [SetCredentials("", password ?? ""), ["REPLICAOF", source.Host, $"{source.Port}"]],
+            [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", source.Host, $"{source.Port}"]],
             cancellationToken
         );
     }
 
     private async Task SetSettingsAsync(int index, ServerSettings settings, CancellationToken cancellationToken)
     {
-        var (server, observed) = (_connections[index], live.Slots[index].Server!);
-        if (settings.ListChangesFrom(observed.Settings!).Any())
+        var (server, observedServer) = (_connectionByIndex[index], live.Slots[index].Server!);
+        if (settings.ListChangesFrom(observedServer.Settings!).Any())
         {
-            await server.SendAsync(CreateSetCommand(settings, observed.Settings!), cancellationToken);
+            await server.SendAsync(CreateSetCommand(settings, observedServer.Settings!), cancellationToken);
         }
 
-        foreach (var edit in observed.Edits)
+        foreach (var edit in observedServer.Edits)
         {
             var value = edit.Name == PodDeterminedSettings.Password ? queries.Secrets.InternalPassword : edit.Expected;
             await server.SendAsync(["CONFIG", "SET", edit.Name, value], cancellationToken);
@@ -106,54 +102,65 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     }
 
     /// <summary>Leaves a user unchanged while its password cannot be read. The volume stores the users for a restart.</summary>
-    private async Task SetAccessAsync(MemberLive member, ValkeySpec spec, CancellationToken cancellationToken)
+    private async Task SetUsersAsync(MemberLive member, ValkeySpec spec, CancellationToken cancellationToken)
     {
         var users = ValkeyUser.List(spec, live.Names);
-        var passwords = await queries.Secrets.TryReadPasswordsAsync(users, cancellationToken);
-        var updates = passwords
-            .Where(entry => entry.AppliesTo(member))
-            .Select(entry => ServerUsers.CreateSetCommand(entry.User, entry.Passwords!));
+        var passwordReads = await queries.Secrets.TryReadPasswordsAsync(users, cancellationToken);
+        var updates = passwordReads
+            .Where(passwordRead => passwordRead.AppliesTo(member))
+            .Select(passwordRead => ServerUsers.CreateSetCommand(passwordRead.User, passwordRead.Passwords!));
         var deletions = member
             .Server!.Users!.Names.Except(users.Select(user => user.Name))
             .Select(name => new[] { "ACL", "DELUSER", name });
-        await _connections[member.Index].SendTogetherAsync([.. updates, .. deletions, StoreOnVolume], cancellationToken);
+        await _connectionByIndex[member.Index].SendTogetherAsync([.. updates, .. deletions, RewriteConfigCommand], cancellationToken);
     }
 
-    private async Task HandOverAsync(int index, int target, CancellationToken cancellationToken)
+    private async Task HandOverAsync(int primaryIndex, int targetIndex, CancellationToken cancellationToken)
     {
-        var primary = _connections[index];
+        var primary = _connectionByIndex[primaryIndex];
 
         // The primary identifies the target by the port of its link, and then connects to that port.
-        var usesTls = live.Slots[target].Server!.HasTlsLink;
-        foreach (var command in SetLinkTransport(index, usesTls))
+        var usesTls = live.Slots[targetIndex].Server!.HasTlsLink;
+        foreach (var command in CreateLinkTransportCommands(primaryIndex, usesTls))
         {
             await primary.SendAsync(command, cancellationToken);
         }
 
         var startedAt = services.Time.GetTimestamp();
         await primary.SendAsync(
-            ["FAILOVER", "TO", live.Names.GetHost(target), FormatPort(usesTls), "TIMEOUT", $"{HandoverLimit.TotalMilliseconds}"],
+            ["FAILOVER", "TO", live.Names.GetHost(targetIndex), FormatPort(usesTls), "TIMEOUT", $"{HandoverLimit.TotalMilliseconds}"],
             cancellationToken
         );
         while ((await primary.ReadInfoAsync(cancellationToken)).IsHandingOver)
         {
             // The server's timeout does not cover a target that freezes after it has caught up. If it applies, it must expire first.
             var isOverdue = services.Time.GetElapsedTime(startedAt) > HandoverLimit * 1.1;
-            await (
-                isOverdue
-                    ? primary.SendAsync(["FAILOVER", "ABORT"], cancellationToken)
-                    : Task.Delay(PollInterval, services.Time, cancellationToken)
-            );
+            if (isOverdue)
+            {
+                await primary.SendAsync(["FAILOVER", "ABORT"], cancellationToken);
+            }
+            else
+            {
+                await Task.Delay(PollInterval, services.Time, cancellationToken);
+            }
         }
 
-        if (
-            (await primary.ReadInfoAsync(cancellationToken)).IsPrimary
-            || !(await _connections[target].ReadInfoAsync(cancellationToken)).IsPrimary
-        )
+        var hasSteppedDown = !(await primary.ReadInfoAsync(cancellationToken)).IsPrimary;
+        var hasTargetTakenOver = hasSteppedDown && (await _connectionByIndex[targetIndex].ReadInfoAsync(cancellationToken)).IsPrimary;
+        if (!hasTargetTakenOver)
         {
-            throw new IOException($"{live.Names.GetMember(target)} did not take over within {Duration.Format(HandoverLimit)}");
+            throw new IOException($"{live.Names.GetMember(targetIndex)} did not take over within {Duration.Format(HandoverLimit)}");
         }
     }
+
+    private string[][] CreateRoleTransaction(Write.SetRole write, ValkeyRecord record) =>
+        [
+            CreateCredentialsCommand(ValkeyNames.InternalUser, queries.Secrets.InternalPassword),
+            CreateFenceCommand(record.IsFenced),
+            .. CreateLinkTransportCommands(write.Index, live.CanLinkOverTls(write.Index, write.Follows)),
+            CreateRoleCommand(write.Index, write.Follows),
+            RewriteConfigCommand,
+        ];
 
     private string[] CreateRoleCommand(int index, int? follows) =>
         follows switch
@@ -164,7 +171,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         };
 
     /// <summary>A build without TLS lacks the setting.</summary>
-    private string[][] SetLinkTransport(int index, bool usesTls)
+    private string[][] CreateLinkTransportCommands(int index, bool usesTls)
     {
         string[] command = ["CONFIG", "SET", "tls-replication", usesTls ? "yes" : "no"];
         return live.Slots[index].HasTls ? [command] : [];
@@ -172,7 +179,8 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
 
     private static string FormatPort(bool usesTls) => $"{(usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port)}";
 
-    private static string[] SetCredentials(string user, string password) => ["CONFIG", "SET", "primaryuser", user, "primaryauth", password];
+    private static string[] CreateCredentialsCommand(string user, string password) =>
+        ["CONFIG", "SET", "primaryuser", user, "primaryauth", password];
 
-    private static string[] SetFence(bool isFenced) => ["CONFIG", "SET", ServerQueries.Fence, isFenced ? "1" : "0"];
+    private static string[] CreateFenceCommand(bool isFenced) => ["CONFIG", "SET", ServerQueries.Fence, isFenced ? "1" : "0"];
 }

@@ -34,21 +34,22 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     public async Task<StepOutcome> RunAsync(ValkeyStep step, CancellationToken cancellationToken)
     {
         // A decision from an outdated record could turn the current primary into a replica.
-        var stored = await OwnedObjects.FindAsync(Kinds.ConfigMaps, GetKey(live.Names.Record), cancellationToken);
-        if (stored?.ResourceVersion() != _recordVersion)
+        var recordConfigMap = await OwnedObjects.FindAsync(Kinds.ConfigMaps, GetKey(live.Names.Record), cancellationToken);
+        if (recordConfigMap?.ResourceVersion() != _recordVersion)
         {
             return new StepOutcome.NotYet("the record has changed since the observation");
         }
 
         var queries = new ServerQueries(services, view, live.Names);
         using var servers = new ServerWriter(services, queries, live);
-        Write? current = null;
+        Write? currentWrite = null;
         try
         {
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                await queries.Secrets.ReadPasswordsAsync(ValkeyUser.List(_record!.Spec, live.Names)[0], cancellationToken);
+                var defaultUser = ValkeyUser.List(_record!.Spec, live.Names)[0];
+                await EnsurePasswordExistsAsync(queries.Secrets, defaultUser, cancellationToken);
             }
 
             var writes = step.ListWrites(live);
@@ -58,41 +59,51 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             );
             foreach (var write in writes)
             {
-                current = write;
+                currentWrite = write;
                 services.Leadership.EnsureLeader();
-                try
-                {
-                    await (
-                        write is Write.ToServer command
-                            ? servers.SendAsync(command, _record!, cancellationToken)
-                            : SendAsync(write, cancellationToken)
-                    );
-                }
-                catch (IOException) when (write is Write.ToServer { IsOptional: true })
-                {
-                    // A later step repeats this write and reports its error.
-                }
+                await SendWriteAsync(write, servers, cancellationToken);
             }
 
             Failure = null;
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
-            Failure = new(error.Message, current, error is RejectedChangeException);
+            Failure = new(error.Message, currentWrite, error is RejectedChangeException);
         }
 
         return Failure is null ? new StepOutcome.Done() : new StepOutcome.NotYet(Failure.Reason);
     }
 
-    private Task SendAsync(Write write, CancellationToken cancellationToken) =>
+    private static async Task EnsurePasswordExistsAsync(ClusterSecrets secrets, ValkeyUser user, CancellationToken cancellationToken) =>
+        await secrets.ReadPasswordsAsync(user, cancellationToken);
+
+    private async Task SendWriteAsync(Write write, ServerWriter servers, CancellationToken cancellationToken)
+    {
+        if (write is not Write.ToServer serverWrite)
+        {
+            await SendToKubernetesAsync(write, cancellationToken);
+            return;
+        }
+
+        try
+        {
+            await servers.SendAsync(serverWrite, _record!, cancellationToken);
+        }
+        catch (IOException) when (serverWrite.IsOptional)
+        {
+            // A later step repeats this write and reports its error.
+        }
+    }
+
+    private Task SendToKubernetesAsync(Write write, CancellationToken cancellationToken) =>
         write switch
         {
-            Write.Store(var record) => StoreAsync(record, cancellationToken),
+            Write.Store(var record) => StoreRecordAsync(record, cancellationToken),
             Write.Apply({ Kind: V1Secret.KubeKind } id) => ApplySecretAsync(id, cancellationToken),
             Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
             Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
-            Write.Delete(var id) => DeleteAsync(id, cancellationToken),
+            Write.Delete(var id) => DeleteObjectAsync(id, cancellationToken),
             Write.DeletePod(var index) => DeletePodAsync(GetKey(live.Names.GetPod(index)), live.Slots[index], cancellationToken),
             Write.DeleteClaim(var index) => _objects.DeleteAsync(
                 Kinds.Claims,
@@ -110,48 +121,48 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
 
-    private async Task StoreAsync(ValkeyRecord record, CancellationToken cancellationToken)
+    private async Task StoreRecordAsync(ValkeyRecord record, CancellationToken cancellationToken)
     {
         _record = record;
-        var written =
+        var writtenConfigMap =
             await new RecordStore(services.Kubernetes).TryWriteAsync(Rendering.RenderRecord(), _recordVersion, cancellationToken)
             ?? throw new IOException("another writer has changed the record");
-        _recordVersion = written.ResourceVersion();
-        await _objects.WaitForCacheAsync(written, cancellationToken);
+        _recordVersion = writtenConfigMap.ResourceVersion();
+        await _objects.WaitForCacheAsync(writtenConfigMap, cancellationToken);
     }
 
     /// <summary>Reads the Secret from the API server, because an outdated cache must never cause new passwords or a new CA.</summary>
     private async Task ApplySecretAsync(ObjectId id, CancellationToken cancellationToken)
     {
-        var existing = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(id.GetName(live.Names)), cancellationToken);
+        var existingSecret = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(id.GetName(live.Names)), cancellationToken);
         var certificates = new MemberCertificates(new(services, view, live.Names), live.Names, services.Time.GetUtcNow());
-        var data = id.Type switch
+        var secretData = id.Type switch
         {
             ObjectType.Certificate => await certificates.CreateDataAsync(_record!.Spec.Tls!, cancellationToken),
-            ObjectType.Authority => existing?.Data ?? certificates.CreateAuthorityData(),
-            _ => AddPasswords(existing?.Data),
+            ObjectType.Authority => existingSecret?.Data ?? certificates.CreateAuthorityData(),
+            _ => AddMissingPasswords(existingSecret?.Data),
         };
-        await ApplyAsync(Rendering.Render(id, routed: null, new V1Secret { Data = data }), cancellationToken);
+        await ApplyAsync(Rendering.Render(id, routed: null, new V1Secret { Data = secretData }), cancellationToken);
     }
 
     /// <summary>A missing key of an existing Secret is not generated again, unless no client can have used it.</summary>
-    private Dictionary<string, byte[]> AddPasswords(IDictionary<string, byte[]>? existing)
+    private Dictionary<string, byte[]> AddMissingPasswords(IDictionary<string, byte[]>? existingPasswords)
     {
-        var data =
-            existing?.ToDictionary() ?? new() { [ValkeyNames.PasswordKey] = Generate(), [ValkeyNames.InternalPasswordKey] = Generate() };
+        static byte[] GeneratePassword() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 48, lowercase: true));
+        var passwordByKey =
+            existingPasswords?.ToDictionary()
+            ?? new() { [ValkeyNames.PasswordKey] = GeneratePassword(), [ValkeyNames.InternalPasswordKey] = GeneratePassword() };
         if (_record!.Spec.Metrics is not null)
         {
-            data.TryAdd(ValkeyNames.ExporterPasswordKey, Generate());
+            passwordByKey.TryAdd(ValkeyNames.ExporterPasswordKey, GeneratePassword());
         }
 
-        return data;
-
-        static byte[] Generate() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(48, lowercase: true));
+        return passwordByKey;
     }
 
     /// <summary>Without a list of differences, a revert applies the whole object.</summary>
-    private Task ApplyAsync(IKubernetesObject<V1ObjectMeta> item, CancellationToken cancellationToken) =>
-        _objects.RevertAsync(item, [], desired.Owner, cancellationToken);
+    private Task ApplyAsync(IKubernetesObject<V1ObjectMeta> renderedObject, CancellationToken cancellationToken) =>
+        _objects.RevertAsync(renderedObject, [], desired.Owner, cancellationToken);
 
     /// <summary>An eviction respects the disruption budget, so it cannot coincide with a node drain.</summary>
     private Task DeletePodAsync(ObjectKey key, MemberLive member, CancellationToken cancellationToken) =>
@@ -159,21 +170,21 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             ? _objects.EvictAsync(key, desired.Owner, member.Pod.Uid, cancellationToken)
             : _objects.DeleteAsync(Kinds.Pods, key, desired.Owner, member.Pod!.Uid, cancellationToken);
 
-    private Task DeleteAsync(ObjectId id, CancellationToken cancellationToken)
+    private Task DeleteObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
-        return id.Type switch
-        {
-            ObjectType.StatefulSet => DeleteAsAsync(Kinds.StatefulSets),
-            ObjectType.Settings => DeleteAsAsync(Kinds.ConfigMaps),
-            ObjectType.NetworkPolicy => DeleteAsAsync(Kinds.NetworkPolicies),
-            ObjectType.DisruptionBudget => DeleteAsAsync(Kinds.DisruptionBudgets),
-            ObjectType.PeerService or ObjectType.ClientService => DeleteAsAsync(Kinds.Services),
-            _ => throw new ArgumentOutOfRangeException(nameof(id)),
-        };
-
-        Task DeleteAsAsync<T>(WritableKind<T> kind)
+        Task DeleteOfKindAsync<T>(WritableKind<T> kind)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
             _objects.DeleteAsync(kind, GetKey(id.GetName(live.Names)), desired.Owner, id.Find(view, live.Names)?.Uid(), cancellationToken);
+
+        return id.Type switch
+        {
+            ObjectType.StatefulSet => DeleteOfKindAsync(Kinds.StatefulSets),
+            ObjectType.Settings => DeleteOfKindAsync(Kinds.ConfigMaps),
+            ObjectType.NetworkPolicy => DeleteOfKindAsync(Kinds.NetworkPolicies),
+            ObjectType.DisruptionBudget => DeleteOfKindAsync(Kinds.DisruptionBudgets),
+            ObjectType.PeerService or ObjectType.ClientService => DeleteOfKindAsync(Kinds.Services),
+            _ => throw new ArgumentOutOfRangeException(nameof(id)),
+        };
     }
 
     /// <summary>A revert keeps the current route, because only a dedicated step may send clients to another member.</summary>

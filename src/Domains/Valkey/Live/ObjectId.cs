@@ -45,15 +45,15 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             .Concat(Enumerable.Range(0, size).Select(ForMember));
 
     public static IEnumerable<ObjectId> ListRequired(ValkeyRecord record) =>
-        List(record.Size)
-            .Where(id =>
-                id.Type switch
-                {
-                    ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
-                    ObjectType.Certificate => record.Spec.Tls is not null,
-                    _ => true,
-                }
-            );
+        List(record.Size).Where(id => IsRequired(id.Type, record.Spec));
+
+    private static bool IsRequired(ObjectType type, ValkeySpec spec) =>
+        type switch
+        {
+            ObjectType.Authority => spec.Tls is { MemberSecret: null },
+            ObjectType.Certificate => spec.Tls is not null,
+            _ => true,
+        };
 
     public string GetName(ValkeyNames names) =>
         Type switch
@@ -88,41 +88,45 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
     /// </summary>
     public string ComputeHash(ValkeyRecord record)
     {
-        var (type, spec) = (Type, record.Spec);
-        var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? spec.Restore : null;
-        var tlsMode = spec.Tls is null ? null : $"{spec.TlsMode}";
+        var type = Type;
+        var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? record.Spec.Restore : null;
         return ResultCache
-            .For(spec)
+            .For(record.Spec)
             .GetOrCompute(
                 (type, record.Size, restore, record.HeldMaxMemory),
                 inputs: null,
-                () => ContentDigest.Compute([.. ListSettings().OfType<string>()])
+                () => ContentDigest.Compute([.. ListHashedSettings(type, record, restore).OfType<string>()])
             );
+    }
 
-        // A setting that a cluster does not use is null, so that a new field changes no existing hash.
-        string?[] ListSettings() =>
-            type switch
-            {
-                ObjectType.Secret => [spec.Metrics is null ? null : "metrics"],
-                ObjectType.Certificate when spec.Tls is { } tls => [JsonSerializer.Serialize(tls with { IsRequired = true })],
-                ObjectType.Settings => [record.Settings.Text],
-                ObjectType.PeerService or ObjectType.ClientService => [tlsMode],
-                ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, spec.Metrics is null ? null : "metrics"],
-                ObjectType.DisruptionBudget => [$"{record.Size}"],
-                ObjectType.StatefulSet =>
-                [
-                    spec.Repository,
-                    spec.Tag,
-                    spec.PasswordSecret ?? "",
-                    JsonSerializer.Serialize(spec.Resources),
-                    JsonSerializer.Serialize(spec.Pods),
-                    JsonSerializer.Serialize(restore),
-                    spec.StartSettings?.Text,
-                    tlsMode,
-                    spec.Metrics is null ? null : JsonSerializer.Serialize(spec.Metrics),
-                    spec.WritesNoFiles ? "no files" : null,
-                ],
-                _ => [],
-            };
+    /// <summary>A setting that a cluster does not use is null, so that a new field changes no existing hash.</summary>
+    private static string?[] ListHashedSettings(ObjectType type, ValkeyRecord record, RestoreSource? restore)
+    {
+        var spec = record.Spec;
+        var tlsMode = spec.Tls is null ? null : $"{spec.TlsMode}";
+        var metricsMarker = spec.Metrics is null ? null : "metrics";
+        return type switch
+        {
+            ObjectType.Secret => [metricsMarker],
+            ObjectType.Certificate when spec.Tls is { } tls => [JsonSerializer.Serialize(tls with { IsRequired = true })],
+            ObjectType.Settings => [record.Settings.Text],
+            ObjectType.PeerService or ObjectType.ClientService => [tlsMode],
+            ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker],
+            ObjectType.DisruptionBudget => [$"{record.Size}"],
+            ObjectType.StatefulSet =>
+            [
+                spec.Repository,
+                spec.Tag,
+                spec.PasswordSecret ?? "",
+                JsonSerializer.Serialize(spec.Resources),
+                JsonSerializer.Serialize(spec.Pods),
+                JsonSerializer.Serialize(restore),
+                spec.StartSettings?.Text,
+                tlsMode,
+                spec.Metrics is null ? null : JsonSerializer.Serialize(spec.Metrics),
+                spec.WritesNoFiles ? "no files" : null,
+            ],
+            _ => [],
+        };
     }
 }

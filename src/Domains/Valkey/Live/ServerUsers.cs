@@ -13,12 +13,12 @@ internal sealed class ServerUsers(string[] lines)
     /// <summary>The flags that the server adds by itself.</summary>
     private static readonly string[] ImpliedFlags = ["sanitize-payload", "alldbs"];
 
-    private readonly Dictionary<string, string[]> _words = lines
+    private readonly Dictionary<string, string[]> _ruleWordsByUser = lines
         .Select(line => line.Split(' '))
         .ToDictionary(words => words[1], words => words[2..]);
 
     /// <summary>The names of all users except the operator's own.</summary>
-    public IEnumerable<string> Names => _words.Keys.Where(name => name != ValkeyNames.InternalUser);
+    public IEnumerable<string> Names => _ruleWordsByUser.Keys.Where(name => name != ValkeyNames.InternalUser);
 
     /// <summary>The names of the users whose connections belong on the primary.</summary>
     public IEnumerable<string> Applications => Names.Where(name => name != ValkeyUser.ExporterName);
@@ -33,7 +33,7 @@ internal sealed class ServerUsers(string[] lines)
     public bool HasRules(string user, string rules) =>
         string.Join(' ', ListWords(user).Where(word => !IsHash(word) && !ImpliedFlags.Contains(word))) == $"on {rules}";
 
-    private string[] ListWords(string user) => _words.GetValueOrDefault(user, []);
+    private string[] ListWords(string user) => _ruleWordsByUser.GetValueOrDefault(user, []);
 
     private static bool IsHash(string word) => word.StartsWith('#');
 

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Live;
 /// <summary>One observation of a cluster.</summary>
 internal sealed record ValkeyLive(ClusterKey Cluster)
 {
-    private const double NearlyFull = 0.9;
+    private const double NearlyFullRatio = 0.9;
 
     public ValkeyNames Names => new(Cluster);
 
@@ -81,22 +81,42 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public MemberLive? Joining => Record is { } record && record.Size < record.Spec.Size ? Slots[record.Size] : null;
 
     /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
-    public bool HasNothingToLose =>
-        Record?.Operation is Operation.Bootstrap { Import: var source }
-        && (
-            source is null
-            || Primary
-                is { Server: { Keys: 0, IsLoading: false } }
-                    or { Claim: null or { IsUnbound: true }, Pod: null or { HasNeverStarted: true } }
-        );
+    public bool HasNothingToLose
+    {
+        get
+        {
+            if (Record?.Operation is not Operation.Bootstrap bootstrap)
+            {
+                return false;
+            }
+
+            var isPrimaryEmpty = Primary.Server is { Keys: 0, IsLoading: false };
+            var hasPrimaryNeverRun = Primary is { Claim: null or { IsUnbound: true }, Pod: null or { HasNeverStarted: true } };
+            return bootstrap.Import is null || isPrimaryEmpty || hasPrimaryNeverRun;
+        }
+    }
 
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 
     /// <summary>True from the time that a serving primary loses all replicas, until one is synchronized again.</summary>
-    public bool IsPrimaryAhead =>
-        Record is { IsFenced: true } record
-        && !(HasPrimary && Replicas.Any(IsSynchronized))
-        && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
+    public bool IsPrimaryAhead
+    {
+        get
+        {
+            if (Record is not { IsFenced: true } record)
+            {
+                return false;
+            }
+
+            if (HasPrimary && Replicas.Any(IsSynchronized))
+            {
+                return false;
+            }
+
+            var wasAhead = record.IsPrimaryAhead || LastAhead == record.Primary;
+            return wasAhead || (HasPrimary && MayHaveWrittenAlone(Primary.Server!));
+        }
+    }
 
     /// <summary>Returns true for the recorded primary, and for any member that may have served instead.</summary>
     public bool MayBePrimary(MemberLive member) =>
@@ -104,18 +124,20 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || MayBePrimary(member));
 
-    public bool MayLoseDataInRestart(MemberLive member) =>
-        MayHaveOnlyCopy(member)
-        && (
-            (
-                Record?.Spec.Storage is MemberStorage.Ephemeral
-                && member is not ({ Pod.HasNeverStarted: true } or { Server: { Keys: 0, IsLoading: false, IsPrimary: false } })
-            )
-            || member
-                is { Claim.IsTerminating: true }
-                    or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
-                    or { Server: null, Pod.IsReady: true }
-        );
+    public bool MayLoseDataInRestart(MemberLive member)
+    {
+        if (!MayHaveOnlyCopy(member))
+        {
+            return false;
+        }
+
+        var isKnownToBeEmpty = member is { Pod.HasNeverStarted: true } or { Server: { Keys: 0, IsLoading: false, IsPrimary: false } };
+        var hasEphemeralData = Record?.Spec.Storage is MemberStorage.Ephemeral && !isKnownToBeEmpty;
+        var isLosingVolume = member.Claim is { IsTerminating: true };
+        var hasOutdatedFiles = member.Server is { LacksCurrentFiles: true } or { HasDiskError: true };
+        var servesWithUnknownState = member is { Server: null, Pod.IsReady: true };
+        return hasEphemeralData || isLosingVolume || hasOutdatedFiles || servesWithUnknownState;
+    }
 
     public bool IsSynchronized(MemberLive member) =>
         member is { Server: { HasContact: true } server, Pod: not { IsTerminating: true } }
@@ -123,14 +145,21 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && !FollowsOrphan(member);
 
     /// <summary>Returns true if a replica hears from a primary's process that has outlived its pod, as after a forced deletion.</summary>
-    public bool FollowsOrphan(MemberLive member) =>
-        member.Server is { HasContact: true } server
-        && server.Follows == Primary.Index
-        && (
-            Primary.Server is { IsPrimary: true } primary
-                ? server.History != primary.History
-                : Primary is { IsDown: true, Pod: not { IsRunning: true } }
-        );
+    public bool FollowsOrphan(MemberLive member)
+    {
+        var hearsFromPrimary = member.Server is { HasContact: true } && member.Server.Follows == Primary.Index;
+        if (!hearsFromPrimary)
+        {
+            return false;
+        }
+
+        if (Primary.Server is { IsPrimary: true } primaryServer)
+        {
+            return member.Server!.History != primaryServer.History;
+        }
+
+        return Primary is { IsDown: true, Pod: not { IsRunning: true } };
+    }
 
     /// <summary>True if the primary's new pod runs, while a replica still hears from the previous process.</summary>
     public bool HasTwoPrimaryProcesses => Primary.Server is not null && Replicas.Any(FollowsOrphan);
@@ -149,24 +178,31 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
 
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
-    public bool IsStalled(MemberLive member) =>
-        HasPrimary
-        && member.Server is { IsLoading: false, IsCopying: false } server
-        && (
-            member.Index == Primary.Index
-                ? server.HasDiskError || member.Pod is { HasUnreadySidecar: true } || !IsPrimaryAlone
-                : server.Follows == Primary.Index
-        )
-        && !IsHealthy(member);
+    public bool IsStalled(MemberLive member)
+    {
+        if (HasPrimary && member.Server is { IsLoading: false, IsCopying: false } server && !IsHealthy(member))
+        {
+            var hasOwnFault = server.HasDiskError || member.Pod is { HasUnreadySidecar: true };
+            return member.Index == Primary.Index ? hasOwnFault || !IsPrimaryAlone : server.Follows == Primary.Index;
+        }
+
+        return false;
+    }
 
     /// <summary>Returns true if the settings lower maxmemory or change which keys are evicted, and leave the primary nearly full.</summary>
-    public bool WouldLackMemory(ServerSettings settings) =>
-        HasPrimary
-        && Primary.Server is { Settings: { } current }
-        && (settings.GetMaxMemory() < current.GetMaxMemory() || settings.RankPolicy() != current.RankPolicy())
-        && IsNearlyFull(settings);
+    public bool WouldLackMemory(ServerSettings settings)
+    {
+        var liveSettings = Primary.Server?.Settings;
+        if (!HasPrimary || liveSettings is null)
+        {
+            return false;
+        }
 
-    public bool IsNearlyFull(ServerSettings settings) => Primary.Server?.UsedMemory > NearlyFull * settings.GetMaxMemory();
+        var mayHoldLessData = settings.GetMaxMemory() < liveSettings.GetMaxMemory() || settings.RankPolicy() != liveSettings.RankPolicy();
+        return mayHoldLessData && IsNearlyFull(settings);
+    }
+
+    public bool IsNearlyFull(ServerSettings settings) => Primary.Server?.UsedMemory > NearlyFullRatio * settings.GetMaxMemory();
 
     /// <summary>Returns the hash of the template that a member runs, or will run when its pod returns.</summary>
     public string? FindTemplate(MemberLive member) =>
@@ -177,7 +213,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// handshake with itself.
     /// </summary>
     public bool CanLinkOverTls(int index, int? follows) =>
-        follows is >= 0 and { } upstream && upstream != index && Slots[index].HasTls && Slots[upstream].HasTls;
+        follows is >= 0 and { } upstreamIndex && upstreamIndex != index && Slots[index].HasTls && Slots[upstreamIndex].HasTls;
 
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
@@ -189,8 +225,15 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// The fence counts a replica that still loads its copy. A restarted primary begins a new history, and accepts no write until a replica
     /// shares it. The replicas' links alone prove nothing, because the primary may have exited just after its response.
     /// </summary>
-    private bool MayHaveWrittenAlone(ServerState primary) =>
-        primary is { IsFenced: false } or { HasForeignReplica: true }
-        || Replicas.Any(member => member.Server is { IsLoading: true })
-        || (primary.LacksReplica == true && Replicas.Any(member => member.Server is null || member.Server.History == primary.History));
+    private bool MayHaveWrittenAlone(ServerState primary)
+    {
+        var isFenceIneffective = primary is { IsFenced: false } or { HasForeignReplica: true };
+        if (isFenceIneffective || Replicas.Any(member => member.Server is { IsLoading: true }))
+        {
+            return true;
+        }
+
+        bool MayShareHistory(MemberLive member) => member.Server is null || member.Server.History == primary.History;
+        return primary is { LacksReplica: true } && Replicas.Any(MayShareHistory);
+    }
 }

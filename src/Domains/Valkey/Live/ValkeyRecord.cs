@@ -128,21 +128,18 @@ internal sealed record ValkeyRecord
         };
 
     /// <summary>Returns null if the text is not a record that this release can use.</summary>
-    public static ValkeyRecord? Parse(string? json) =>
-        StoredJson.TryDeserialize<ValkeyRecord>(json, Options)
-            is {
-                Format: CurrentFormat,
-                Primary: >= 0,
-                Size: <= ValkeyNames.MaxMembers,
-                Spec.Size: >= 1 and <= ValkeyNames.MaxMembers
-            } record
-        && record.Primary < record.Size
-            ? record with
-            {
-                RetiredRepairFlag = false,
-                RetiredMemoryLimits = null,
-            }
-            : null;
+    public static ValkeyRecord? Parse(string? json)
+    {
+        var record = StoredJson.TryDeserialize<ValkeyRecord>(json, Options);
+        if (record is not { Format: CurrentFormat })
+        {
+            return null;
+        }
+
+        var hasValidSizes = record is { Size: <= ValkeyNames.MaxMembers, Spec.Size: >= 1 and <= ValkeyNames.MaxMembers };
+        var hasValidPrimary = record.Primary >= 0 && record.Primary < record.Size;
+        return hasValidSizes && hasValidPrimary ? record with { RetiredRepairFlag = false, RetiredMemoryLimits = null } : null;
+    }
 
     /// <summary>Returns the hash of the pod template, which is the same for all members.</summary>
     public string ComputeTemplateHash() => ObjectId.ForMember(0).ComputeHash(this);

@@ -11,7 +11,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
 {
     public ImmutableArray<MemberLive> MarkOutdated() => [.. live.Slots.Select(MarkOutdated)];
 
-    public IEnumerable<DriftFact> Detect() => live.Members.SelectMany(Compare).Distinct();
+    public IEnumerable<DriftFact> Detect() => live.Members.SelectMany(CompareUsers).Distinct();
 
     private MemberLive MarkOutdated(MemberLive member)
     {
@@ -20,35 +20,44 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
             return member;
         }
 
-        var comparable = expected.Where(entry => entry.AppliesTo(member)).ToList();
-        var marked = server with
+        var comparableUsers = expected.Where(expectedUser => expectedUser.AppliesTo(member)).ToList();
+        var markedServer = server with
         {
-            HasOutdatedPasswords = comparable.Exists(entry => !users.AcceptsExactly(entry.User.Name, entry.Passwords!)),
+            HasOutdatedPasswords = comparableUsers.Exists(expectedUser =>
+                !users.AcceptsExactly(expectedUser.User.Name, expectedUser.Passwords!)
+            ),
             HasOtherPermissions =
-                comparable.Exists(entry => !users.HasRules(entry.User.Name, entry.User.Rules)) || ListUnknown(users).Any(),
+                comparableUsers.Exists(expectedUser => !users.HasRules(expectedUser.User.Name, expectedUser.User.Rules))
+                || ListUnknownUserNames(users).Any(),
         };
-        return member with { Server = marked };
+        return member with { Server = markedServer };
     }
 
-    private IEnumerable<DriftFact> Compare(MemberLive member)
+    private IEnumerable<DriftFact> CompareUsers(MemberLive member)
     {
-        var facts = expected.SelectMany(entry => CompareUser(member, entry));
-        return member.Server?.Users is { } users && live.Record!.IsApplied
-            ? facts.Concat(ListUnknown(users).Select(name => CreateUserFact(member, DisplayText.Shorten(name), "absent", "present")))
-            : facts;
-    }
-
-    private IEnumerable<DriftFact> CompareUser(MemberLive member, UserPasswords entry)
-    {
-        var (user, target, path) = (entry.User, $"Secret/{entry.User.Secret}", $"data.{entry.User.Key}");
-        if (!entry.AppliesTo(member) || member.Server?.Users is not { } users)
+        var facts = expected.SelectMany(expectedUser => CompareUser(member, expectedUser));
+        var users = member.Server?.Users;
+        if (users is null || !live.Record!.IsApplied)
         {
-            yield return DriftFact.CreateNotChecked(target, path, ExplainNotChecked(entry));
+            return facts;
+        }
+
+        var unknownUserNames = ListUnknownUserNames(users).Select(name => DisplayText.Shorten(name));
+        return facts.Concat(unknownUserNames.Select(name => CreateUserFact(member, name, desired: "absent", found: "present")));
+    }
+
+    private IEnumerable<DriftFact> CompareUser(MemberLive member, UserPasswords expectedUser)
+    {
+        var (user, target, path) = (expectedUser.User, $"Secret/{expectedUser.User.Secret}", $"data.{expectedUser.User.Key}");
+        var users = member.Server?.Users;
+        if (users is null || !expectedUser.AppliesTo(member))
+        {
+            yield return DriftFact.CreateNotChecked(target, path, ExplainNotChecked(expectedUser));
             yield break;
         }
 
         // A new or emptied member gets its users from the operator, so a missing user is not a manual change.
-        if (!users.AcceptsExactly(user.Name, entry.Passwords!))
+        if (!users.AcceptsExactly(user.Name, expectedUser.Passwords!))
         {
             const string Action = "applied without a restart";
             yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);
@@ -61,7 +70,8 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
         }
     }
 
-    private IEnumerable<string> ListUnknown(ServerUsers users) => users.Names.Except(expected.Select(entry => entry.User.Name));
+    private IEnumerable<string> ListUnknownUserNames(ServerUsers users) =>
+        users.Names.Except(expected.Select(expectedUser => expectedUser.User.Name));
 
     private DriftFact CreateUserFact(MemberLive member, string user, string desired, string found) =>
         new(
@@ -75,11 +85,13 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
             "corrected"
         );
 
-    private string ExplainNotChecked(UserPasswords entry) =>
-        (live.HasPrimary, entry.Passwords) switch
+    private string ExplainNotChecked(UserPasswords expectedUser)
+    {
+        if (!live.HasPrimary)
         {
-            (false, _) => "the cluster has no primary",
-            (_, null) => "the password cannot be read",
-            _ => "a member does not respond, or still uses another Secret",
-        };
+            return "the cluster has no primary";
+        }
+
+        return expectedUser.Passwords is null ? "the password cannot be read" : "a member does not respond, or still uses another Secret";
+    }
 }

@@ -21,27 +21,27 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
     {
         if (live.Record is null && await IsNamespaceMissingAsync(desired, cancellationToken))
         {
-            return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
+            return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), Warning: null);
         }
 
         var secrets = new ClusterSecrets(services, view, live.Names);
-        return await CheckGeneratedNamesAsync(secrets, desired, live, cancellationToken)
-            ?? await CheckPasswordsAsync(secrets, desired, live.Names, cancellationToken)
-            ?? await CheckCertificateAsync(secrets, desired.Spec.Tls, live.Names, cancellationToken);
+        return await FindSecretNameConflictAsync(secrets, desired, live, cancellationToken)
+            ?? await FindPasswordProblemAsync(secrets, desired, live.Names, cancellationToken)
+            ?? await FindCertificateProblemAsync(secrets, desired.Spec.Tls, live.Names, cancellationToken);
     }
 
     /// <summary>The cache holds only the operator's own Secrets.</summary>
-    private static async Task<PodCheck?> CheckGeneratedNamesAsync(
+    private static async Task<PodCheck?> FindSecretNameConflictAsync(
         ClusterSecrets secrets,
         ValkeyDesired desired,
         ValkeyLive live,
         CancellationToken cancellationToken
     )
     {
-        var missing = ObjectId
+        var missingSecrets = ObjectId
             .ListRequired(desired.CreateRecord())
             .Where(id => id.Kind == V1Secret.KubeKind && !live.Objects.ContainsKey(id));
-        foreach (var name in missing.Select(id => id.GetName(live.Names)))
+        foreach (var name in missingSecrets.Select(id => id.GetName(live.Names)))
         {
             var isForeign = await secrets.IsForeignAsync(name, cancellationToken);
             if (isForeign is null)
@@ -52,7 +52,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
             if (isForeign.Value)
             {
                 var reason = $"Secret {name} has another owner, and the operator needs that name";
-                return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your data to a Secret with another name"), null);
+                return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your data to a Secret with another name"), Warning: null);
             }
         }
 
@@ -60,7 +60,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
     }
 
     /// <summary>The API server accepts a pod whose Secret does not exist.</summary>
-    private static async Task<PodCheck?> CheckPasswordsAsync(
+    private static async Task<PodCheck?> FindPasswordProblemAsync(
         ClusterSecrets secrets,
         ValkeyDesired desired,
         ValkeyNames names,
@@ -70,15 +70,17 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         var users = ValkeyUser
             .List(desired.Spec with { Metrics = null }, names)
             .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null);
-        return Array.Find(await secrets.TryReadPasswordsAsync(users, cancellationToken), entry => entry.Passwords is null) switch
+        var passwordReads = await secrets.TryReadPasswordsAsync(users, cancellationToken);
+        var failedRead = Array.Find(passwordReads, passwordRead => passwordRead.Passwords is null);
+        return failedRead switch
         {
             null => null,
-            { Error: { } error } => new(ValkeyBlockers.CreatePasswordBlocker(error), null),
+            { Error: { } error } => new(ValkeyBlockers.CreatePasswordBlocker(error), Warning: null),
             _ => PodCheck.CreatePending("cannot read its password"),
         };
     }
 
-    private async Task<PodCheck?> CheckCertificateAsync(
+    private async Task<PodCheck?> FindCertificateProblemAsync(
         ClusterSecrets secrets,
         ValkeyTls? tls,
         ValkeyNames names,
@@ -100,7 +102,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         {
             return error is HttpIOException
                 ? PodCheck.CreatePending("cannot read its certificate")
-                : new(certificates.CreateBlocker(tls, error.Message), null);
+                : new(certificates.CreateBlocker(tls, error.Message), Warning: null);
         }
     }
 

@@ -15,25 +15,28 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// </summary>
 internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames names, DateTimeOffset now)
 {
-    private V1Secret? Mounted => secrets.FindGenerated(names.Certificate);
+    private V1Secret? MountedSecret => secrets.FindGenerated(names.Certificate);
 
     /// <param name="tls">The accepted settings, or null to read only the stored certificate.</param>
     public async Task<CertificateLive> ObserveAsync(ValkeyTls? tls, CancellationToken cancellationToken)
     {
-        var stored = Mounted is { } mounted ? StoredCertificate.Read(mounted) : null;
-        var live = new CertificateLive(stored) { HasGeneratedCa = stored is not null && HasGeneratedCa() };
+        var storedCertificate = MountedSecret is { } mounted ? StoredCertificate.Read(mounted) : null;
+        var certificate = new CertificateLive(storedCertificate) { HasGeneratedCa = storedCertificate is not null && HasGeneratedCa() };
         try
         {
             return tls switch
             {
-                null => live,
-                { MemberSecret: { } name } => live with { IsOutdated = DiffersFrom(await ReadSourceAsync(name, cancellationToken)) },
-                _ => live with { IsOutdated = NeedsRenewal(stored) },
+                null => certificate,
+                { MemberSecret: { } name } => certificate with
+                {
+                    IsOutdated = MountedSecretDiffersFrom(await ReadSourceAsync(name, cancellationToken)),
+                },
+                _ => certificate with { IsOutdated = NeedsRenewal(storedCertificate) },
             };
         }
         catch (IOException error)
         {
-            return error is HttpIOException ? live : live with { Error = CreateBlocker(tls!, error.Message) };
+            return error is HttpIOException ? certificate : certificate with { Error = CreateBlocker(tls!, error.Message) };
         }
     }
 
@@ -43,13 +46,13 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
         if (tls.MemberSecret is { } name)
         {
             var source = await ReadSourceAsync(name, cancellationToken);
-            return CertificateSecret.CreateData(CertificateSecret.ReadKeyPair(source)!, AddPreviousIssuers(ReadTrust(source)));
+            return CertificateSecret.CreateData(CertificateSecret.ReadKeyPair(source)!, AddPreviousIssuers(ReadTrustBundle(source)));
         }
 
-        var secret = FindAuthority() ?? throw new IOException($"Secret {names.Authority} does not exist");
+        var secret = FindValidAuthoritySecret() ?? throw new IOException($"Secret {names.Authority} does not exist");
         var authority = CertificateSecret.ReadKeyPair(secret)!;
-        var pair = CertificateAuthority.Issue(authority, new(names.ClientService, tls.ListNames(names)), tls.Duration, now);
-        return CertificateSecret.CreateData(pair, AddPreviousIssuers(authority.Certificate));
+        var issuedKeyPair = CertificateAuthority.Issue(authority, new(names.ClientService, tls.ListNames(names)), tls.Duration, now);
+        return CertificateSecret.CreateData(issuedKeyPair, AddPreviousIssuers(authority.Certificate));
     }
 
     public Dictionary<string, byte[]> CreateAuthorityData()
@@ -72,28 +75,38 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
 
     private bool HasGeneratedCa() =>
         ResultCache
-            .For(Mounted!)
+            .For(MountedSecret!)
             .GetOrCompute(
                 nameof(HasGeneratedCa),
                 inputs: null,
-                () => CertificateAuthority.ContainsGeneratedCa(ReadTrust(Mounted), ValkeyNames.Application, names.Cluster.Name)
+                () => CertificateAuthority.ContainsGeneratedCa(ReadTrustBundle(MountedSecret), ValkeyNames.Application, names.Cluster.Name)
             );
 
-    private bool NeedsRenewal(StoredCertificate? stored) =>
-        FindAuthority() is { } authority
-        && (
-            stored?.Issuer != LoadedAuthority.Load(authority, now).KeyId
-            || !stored.Trusted.Contains(stored.Issuer)
-            || now >= CertificateAuthority.ComputeRenewalTime(stored.NotBefore, stored.NotAfter)
-        );
+    private bool NeedsRenewal(StoredCertificate? storedCertificate)
+    {
+        if (FindValidAuthoritySecret() is not { } authority)
+        {
+            return false;
+        }
 
-    private bool DiffersFrom(V1Secret source) =>
-        Mounted is not { } mounted
-        || StoredCertificate.Read(mounted) is null
-        || ReadCertificate(source) != ReadCertificate(mounted)
-        || !ReadTrust(mounted).StartsWith(FormatBundle(ReadTrust(source), []), StringComparison.Ordinal);
+        return storedCertificate?.Issuer != LoadedAuthority.Load(authority, now).KeyId
+            || !storedCertificate.Trusted.Contains(storedCertificate.Issuer)
+            || now >= CertificateAuthority.ComputeRenewalTime(storedCertificate.NotBefore, storedCertificate.NotAfter);
+    }
 
-    private V1Secret? FindAuthority()
+    private bool MountedSecretDiffersFrom(V1Secret source)
+    {
+        var mountedSecret = MountedSecret;
+        if (mountedSecret is null || StoredCertificate.Read(mountedSecret) is null)
+        {
+            return true;
+        }
+
+        return ReadCertificate(source) != ReadCertificate(mountedSecret)
+            || !ReadTrustBundle(mountedSecret).StartsWith(FormatBundle(ReadTrustBundle(source), additions: []), StringComparison.Ordinal);
+    }
+
+    private V1Secret? FindValidAuthoritySecret()
     {
         var secret = secrets.FindGenerated(names.Authority);
         return secret is not null && LoadedAuthority.Load(secret, now).Error is { } error ? throw new IOException(error) : secret;
@@ -102,16 +115,17 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     /// <summary>Each kubelet updates its member's files at another time, so the previous certificate must remain trusted.</summary>
     private string AddPreviousIssuers(string trustBundle)
     {
-        using var verifier = new ChainVerifier(ReadTrust(Mounted));
-        return FormatBundle(trustBundle, verifier.FindIssuers(ReadCertificate(Mounted)) ?? []);
+        using var verifier = new ChainVerifier(ReadTrustBundle(MountedSecret));
+        return FormatBundle(trustBundle, verifier.FindIssuers(ReadCertificate(MountedSecret)) ?? []);
     }
 
     private static string FormatBundle(string trustBundle, string[] additions) =>
         string.Concat(TrustBundle.Read(trustBundle).Select(authority => authority.Pem).Union(additions).Select(pem => $"{pem}\n"));
 
-    private static string ReadTrust(V1Secret? secret) => Read(secret, CertificateSecret.TrustKey);
+    private static string ReadTrustBundle(V1Secret? secret) => ReadKeyOrEmpty(secret, CertificateSecret.TrustKey);
 
-    private static string ReadCertificate(V1Secret? secret) => Read(secret, CertificateSecret.CertificateKey);
+    private static string ReadCertificate(V1Secret? secret) => ReadKeyOrEmpty(secret, CertificateSecret.CertificateKey);
 
-    private static string Read(V1Secret? secret, string key) => secret is null ? "" : CertificateSecret.ReadText(secret, key) ?? "";
+    private static string ReadKeyOrEmpty(V1Secret? secret, string key) =>
+        secret is null ? "" : CertificateSecret.ReadText(secret, key) ?? "";
 }

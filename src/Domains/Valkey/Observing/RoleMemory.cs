@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// </summary>
 internal sealed class RoleMemory
 {
-    private readonly ConcurrentDictionary<int, Assignment> _lastMatches = [];
+    private readonly ConcurrentDictionary<int, Assignment> _lastMatchedAssignmentByIndex = [];
 
     /// <summary>Records an observation. Returns true if the process or its assigned role has changed since they last matched.</summary>
     public bool TrackPending(MemberLive member, ValkeyRecord record)
@@ -18,10 +18,10 @@ internal sealed class RoleMemory
         int? upstream = member.Index == record.Primary ? null : record.Primary;
         if (member.Server is { } server && server.Follows == upstream && server.IsFenced == record.IsFenced)
         {
-            _lastMatches[member.Index] = assignment;
+            _lastMatchedAssignmentByIndex[member.Index] = assignment;
         }
 
-        var hasChanged = _lastMatches.GetOrAdd(member.Index, assignment) != assignment;
+        var hasChanged = _lastMatchedAssignmentByIndex.GetOrAdd(member.Index, assignment) != assignment;
         var isDetached = member.Server?.Follows == member.Index;
         return hasChanged || isDetached;
     }

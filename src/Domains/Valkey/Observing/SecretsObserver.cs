@@ -16,20 +16,22 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
     {
         var secrets = new ClusterSecrets(services, view, live.Names);
         var users = ValkeyUser.List(spec, live.Names);
-        var passwords = live.HasPrimary
+        var passwordReads = live.HasPrimary
             ? await secrets.TryReadPasswordsAsync(users, cancellationToken)
             : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
-        var access = new AccessDrift(live, passwords);
+        var accessDrift = new AccessDrift(live, passwordReads);
 
         // An unusable certificate can be the reason why no member responds.
         var mayReadCertificate = live.HasPrimary || spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
         var certificates = new MemberCertificates(secrets, live.Names, services.Time.GetUtcNow());
         return live with
         {
-            PasswordError = Array.Find(passwords, entry => entry is { Error: not null, User.Name: not ValkeyUser.ExporterName })?.Error,
+            PasswordError = Array
+                .Find(passwordReads, passwordRead => passwordRead is { Error: not null, User.Name: not ValkeyUser.ExporterName })
+                ?.Error,
             Certificate = await certificates.ObserveAsync(mayReadCertificate ? spec.Tls : null, cancellationToken),
-            Slots = access.MarkOutdated(),
-            Drifts = [.. live.Drifts, .. access.Detect()],
+            Slots = accessDrift.MarkOutdated(),
+            Drifts = [.. live.Drifts, .. accessDrift.Detect()],
         };
     }
 }

@@ -33,34 +33,52 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
         // The address comes from the record, so a pull request cannot make the operator contact a server.
         var import = (live.Record?.Operation as Operation.Bootstrap)?.Import;
-        var (source, sourceError) = import switch
+        if (import is not null)
         {
-            null => default,
-            _ when !desired.Manifest.Policy.AllowsImport($"redis://{import}", isMerged: true) => (
-                null,
-                new IOException("allow.importFrom does not list it")
-            ),
-            _ => await queries.QuerySourceAsync(import, cancellationToken),
-        };
-        live = live with
-        {
-            Source = (source, sourceError?.Message),
-            Slots = [.. await Task.WhenAll(live.Slots.Select(slot => ObserveMemberAsync(slot.Index)))],
-        };
-        return _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.Settle, services.Grace)).Apply(live);
-
-        async Task<MemberLive> ObserveMemberAsync(int index)
-        {
-            var member = ReadMember(desired, index);
-            if (member.Pod is not { IsRunning: true })
-            {
-                return member;
-            }
-
-            var (server, error) = await queries.QueryMemberAsync(member, import, cancellationToken);
-            var cause = error is not null && member.Pod.IsTerminating ? "its pod is terminating" : error?.Message;
-            return member with { Server = server, Error = cause, Reply = (error as ErrorReplyException)?.Reply };
+            live = await AddImportSourceAsync(live, desired, queries, import, cancellationToken);
         }
+
+        var members = await Task.WhenAll(
+            live.Slots.Select(slot => ObserveMemberAsync(desired, slot.Index, queries, import, cancellationToken))
+        );
+        var timers = _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.Settle, services.Grace));
+        return timers.Apply(live with { Slots = [.. members] });
+    }
+
+    private static async Task<ValkeyLive> AddImportSourceAsync(
+        ValkeyLive live,
+        ValkeyDesired desired,
+        ServerQueries queries,
+        ImportSource import,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!desired.Manifest.Policy.AllowsImport($"redis://{import}", isMerged: true))
+        {
+            return live with { Source = (State: null, Error: "allow.importFrom does not list it") };
+        }
+
+        var (sourceServer, error) = await queries.QuerySourceAsync(import, cancellationToken);
+        return live with { Source = (sourceServer, error?.Message) };
+    }
+
+    private async Task<MemberLive> ObserveMemberAsync(
+        ValkeyDesired desired,
+        int index,
+        ServerQueries queries,
+        ImportSource? import,
+        CancellationToken cancellationToken
+    )
+    {
+        var member = ReadMember(desired, index);
+        if (member.Pod is not { IsRunning: true })
+        {
+            return member;
+        }
+
+        var (server, error) = await queries.QueryMemberAsync(member, import, cancellationToken);
+        var cause = error is not null && member.Pod.IsTerminating ? "its pod is terminating" : error?.Message;
+        return member with { Server = server, Error = cause, Reply = (error as ErrorReplyException)?.Reply };
     }
 
     public void Forget(ClusterKey cluster) => _timers.TryRemove(cluster, out _);
@@ -68,99 +86,105 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     public ValkeyLive ReadObjects(ClusterKey cluster)
     {
         var names = new ValkeyNames(cluster);
-        var objects = (
-            from id in ObjectId.List(ValkeyNames.MaxMembers)
-            let item = id.Find(view, names)
-            where item is not null
-            select (Id: id, Item: item)
-        ).ToList();
-        var stored = view.ConfigMaps.Find(cluster.Namespace, names.Record);
-        var foreignNames = objects
-            .Select(entry => entry.Item)
-            .Append(stored)
-            .Where(item => item is not null && !BelongsTo(item, cluster))
-            .Select(item => item.Name())
-            .ToList();
-        var reason = $"these objects have another owner, so no failover happens: {string.Join(", ", foreignNames.Distinct())}";
-        var hasOtherOwner = stored is not null && !BelongsTo(stored, cluster);
-        var selector = hasOtherOwner ? null : view.Services.Find(cluster.Namespace, names.ClientService)?.Spec?.Selector;
+        var objectById = new OrderedDictionary<ObjectId, IKubernetesObject<V1ObjectMeta>>();
+        foreach (var id in ObjectId.List(ValkeyNames.MaxMembers))
+        {
+            if (id.Find(view, names) is { } liveObject)
+            {
+                objectById.Add(id, liveObject);
+            }
+        }
+
+        var recordConfigMap = view.ConfigMaps.Find(cluster.Namespace, names.Record);
+        var isRecordForeign = recordConfigMap is not null && !BelongsTo(recordConfigMap, cluster);
+        var clientSelector = isRecordForeign ? null : view.Services.Find(cluster.Namespace, names.ClientService)?.Spec?.Selector;
         return new(cluster)
         {
-            Obstacle =
-                foreignNames.Count > 0 ? new(ReconcileBlockers.ForeignObjects, reason, ReconcileBlockers.ForeignObjectsRemediation) : null,
-            Record =
-                stored is null || hasOtherOwner
-                    ? null
-                    : ResultCache
-                        .For(stored)
-                        .GetOrCompute(
-                            ValkeyRecord.Key,
-                            inputs: null,
-                            () => ValkeyRecord.Parse(stored.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key))
-                        ),
-            RecordVersion = stored?.ResourceVersion(),
-            Objects = objects.ToImmutableDictionary(
-                entry => entry.Id,
-                entry => entry.Item.GetAnnotation(ObjectLabels.DesiredHashAnnotation) ?? ""
+            Obstacle = FindForeignObjectsBlocker(objectById.Values.Append(recordConfigMap), cluster),
+            Record = recordConfigMap is null || isRecordForeign ? null : ParseRecord(recordConfigMap),
+            RecordVersion = recordConfigMap?.ResourceVersion(),
+            Objects = objectById.Keys.ToImmutableDictionary(
+                id => id,
+                id => objectById[id].GetAnnotation(ObjectLabels.DesiredHashAnnotation) ?? ""
             ),
-            Terminating = [.. objects.Where(entry => entry.Item.DeletionTimestamp() is not null).Select(entry => entry.Id)],
-            Routed = names.FindIndex(selector?.AsReadOnly().GetValueOrDefault(ObjectLabels.Member)),
+            Terminating = [.. objectById.Keys.Where(id => objectById[id].DeletionTimestamp() is not null)],
+            Routed = names.FindIndex(clientSelector?.AsReadOnly().GetValueOrDefault(ObjectLabels.Member)),
         };
     }
 
-    private bool BelongsTo(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster) =>
-        Ownership.IsOwned(item.Metadata, services.Owner) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
+    private Blocker? FindForeignObjectsBlocker(IEnumerable<IKubernetesObject<V1ObjectMeta>?> liveObjects, ClusterKey cluster)
+    {
+        var foreignNames = liveObjects
+            .Where(liveObject => liveObject is not null && !BelongsTo(liveObject, cluster))
+            .Select(liveObject => liveObject.Name())
+            .ToList();
+        if (foreignNames.Count == 0)
+        {
+            return null;
+        }
+
+        var reason = $"these objects have another owner, so no failover happens: {string.Join(", ", foreignNames.Distinct())}";
+        return new(ReconcileBlockers.ForeignObjects, reason, ReconcileBlockers.ForeignObjectsRemediation);
+    }
+
+    private static ValkeyRecord? ParseRecord(V1ConfigMap configMap)
+    {
+        var json = configMap.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key);
+        return ResultCache.For(configMap).GetOrCompute(ValkeyRecord.Key, inputs: null, () => ValkeyRecord.Parse(json));
+    }
+
+    private bool BelongsTo(IKubernetesObject<V1ObjectMeta> liveObject, ClusterKey cluster) =>
+        Ownership.IsOwned(liveObject.Metadata, services.Owner)
+        && (liveObject.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
 
     private MemberLive ReadMember(ValkeyDesired desired, int index)
     {
         var names = new ValkeyNames(desired.Cluster);
         var member = new MemberLive(index) { Claim = ReadClaim(view.Claims.Find(desired.Cluster.Namespace, names.GetClaim(index))) };
-        if (view.Pods.Find(desired.Cluster.Namespace, names.GetPod(index)) is not { } pod || !BelongsTo(pod, desired.Cluster))
+        var pod = view.Pods.Find(desired.Cluster.Namespace, names.GetPod(index));
+        if (pod is null || !BelongsTo(pod, desired.Cluster))
         {
             return member with { Error = $"its pod does not exist. Check the events of StatefulSet {names.GetMember(index)}" };
         }
 
-        List<V1ContainerStatus> containers = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
-        var container = containers.Find(status => status.Name == ValkeyNames.Application);
-        var sidecars = containers.FindAll(status =>
-            status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
+        List<V1ContainerStatus> containerStatuses = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
+        var serverStatus = containerStatuses.Find(status => status.Name == ValkeyNames.Application);
+        var unreadySidecars = containerStatuses.FindAll(status =>
+            status != serverStatus && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
         );
-        var isRestoring = containers.Exists(status =>
+        var isRestoring = containerStatuses.Exists(status =>
             status is { Name: ValkeyNames.RestoreContainer or ValkeyNames.FetchContainer, State.Running: not null, RestartCount: 0 }
         );
         return member with
         {
             Error = isRestoring
                 ? "the backup is being restored"
-                : PodMessages.FindNotReadyReason(pod, container) ?? "its container has not started",
+                : PodMessages.FindNotReadyReason(pod, serverStatus) ?? "its container has not started",
             Pod = new(
                 pod.Uid(),
                 pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-                IsRunning: container?.State?.Running is not null,
+                IsRunning: serverStatus?.State?.Running is not null,
                 PodMessages.IsReady(pod)
             )
             {
                 Address = pod.Status?.PodIP,
                 Node = pod.Spec?.NodeName,
-                MemoryLimit = ReadMemoryLimit(pod, container),
+                MemoryLimit = ReadMemoryLimit(pod, serverStatus),
                 TemplateMemoryLimit = FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
                 WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
-                ForgetsUsers = !KeepsUsers(pod),
+                ForgetsUsers = !StartScriptKeepsUsers(pod),
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded =
                     PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,
                 HasNeverStarted =
-                    container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
+                    serverStatus is null or { State.Waiting: not null, RestartCount: 0 } && serverStatus?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,
                 MountsBackup = FindVariable(pod, ValkeyNames.RestoreClaimVariable) is not null,
-                HasUnreadySidecar = sidecars.Count > 0,
-                SidecarError = FindSidecarError(pod, sidecars),
-                UnreadySince = PodMessages.IsReady(pod)
-                    ? null
-                    : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime
-                        ?? pod.CreationTimestamp(),
+                HasUnreadySidecar = unreadySidecars.Count > 0,
+                SidecarError = FindSidecarError(pod, unreadySidecars),
+                UnreadySince = PodMessages.IsReady(pod) ? null : FindLastReadinessChange(pod),
                 IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
             },
         };
@@ -169,9 +193,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     /// <summary>Prefers the status, because the spec also shows a resize that is still pending.</summary>
     private static string ReadMemoryLimit(V1Pod pod, V1ContainerStatus? status)
     {
-        var requested = pod.Spec?.Containers.FirstOrDefault(container => container.Name == ValkeyNames.Application)?.Resources;
-        var text = $"{(status?.Resources?.Limits ?? requested?.Limits)?.AsReadOnly().GetValueOrDefault("memory")}";
-        return Quantity.TryParse(text, out var limit) ? $"{limit.Units}" : "0";
+        var specResources = pod.Spec?.Containers.FirstOrDefault(container => container.Name == ValkeyNames.Application)?.Resources;
+        var limitText = $"{(status?.Resources?.Limits ?? specResources?.Limits)?.AsReadOnly().GetValueOrDefault("memory")}";
+        return Quantity.TryParse(limitText, out var limit) ? $"{limit.Units}" : "0";
     }
 
     private static string? FindSidecarError(V1Pod pod, List<V1ContainerStatus> unreadySidecars)
@@ -187,7 +211,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         return null;
     }
 
-    private static bool KeepsUsers(V1Pod pod) =>
+    private static bool StartScriptKeepsUsers(V1Pod pod) =>
         (pod.Spec?.Containers ?? [])
             .SelectMany(container => container.Command ?? [])
             .Any(word => word.Contains("stored_users", StringComparison.Ordinal));
@@ -198,24 +222,37 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             .SelectMany(container => container.Env ?? [])
             .FirstOrDefault(variable => variable.Name == name);
 
-    private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim) =>
-        claim is null
-            ? null
-            : new(claim.Uid(), ClaimRequest.GetSize(claim))
-            {
-                IsTerminating = claim.DeletionTimestamp() is not null,
-                IsForeign = !Ownership.IsOwned(claim.Metadata, services.Owner),
-                IsUnbound = claim.Status?.Phase != "Bound",
-                SizeBeforeExpansion =
-                    ClaimRequest.GetCapacity(claim) is { } capacity && capacity < ClaimRequest.GetSize(claim) ? capacity : null,
-                ExpansionError = ClaimRequest.FindExpansionError(claim) ?? FindPendingResize(claim),
-            };
+    private static DateTime? FindLastReadinessChange(V1Pod pod)
+    {
+        var readyCondition = pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
+        return readyCondition?.LastTransitionTime ?? pod.CreationTimestamp();
+    }
 
-    private string? FindPendingResize(V1PersistentVolumeClaim claim) =>
-        claim
-            .Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "FileSystemResizePending", Status: "True" })
-            ?.LastTransitionTime
-        < services.Time.GetUtcNow().UtcDateTime - ResizeLimit
-            ? "the file system grows only when its pod restarts, so run gitops-operator restart"
-            : null;
+    private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim)
+    {
+        if (claim is null)
+        {
+            return null;
+        }
+
+        var requestedSize = ClaimRequest.GetSize(claim);
+        var capacity = ClaimRequest.GetCapacity(claim);
+        return new(claim.Uid(), requestedSize)
+        {
+            IsTerminating = claim.DeletionTimestamp() is not null,
+            IsForeign = !Ownership.IsOwned(claim.Metadata, services.Owner),
+            IsUnbound = claim.Status?.Phase != "Bound",
+            SizeBeforeExpansion = capacity is not null && capacity < requestedSize ? capacity : null,
+            ExpansionError = ClaimRequest.FindExpansionError(claim) ?? FindStuckResizeError(claim),
+        };
+    }
+
+    private string? FindStuckResizeError(V1PersistentVolumeClaim claim)
+    {
+        var pendingResize = claim.Status?.Conditions?.FirstOrDefault(condition =>
+            condition is { Type: "FileSystemResizePending", Status: "True" }
+        );
+        var isOverdue = pendingResize?.LastTransitionTime < services.Time.GetUtcNow().UtcDateTime - ResizeLimit;
+        return isOverdue ? "the file system grows only when its pod restarts, so run gitops-operator restart" : null;
+    }
 }

@@ -11,57 +11,77 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
     public const string Servers = "valkey/members";
     private const string Role = "role";
 
-    public ImmutableArray<DriftFact> Detect() =>
-        [
-            .. from change in SpecChanges.List(record.Spec, desired.Spec)
-            select new DriftFact(
-                $"Valkey/{desired.Cluster.Name}",
-                change.Name,
-                DriftClass.Intent,
-                change.After,
-                change.Before,
-                null,
-                Reverts: false,
-                "applied according to the plan"
-            ),
-            .. live.Members.SelectMany(CompareServer),
-        ];
+    public ImmutableArray<DriftFact> Detect()
+    {
+        var pendingChanges = SpecChanges
+            .List(record.Spec, desired.Spec)
+            .Select(change => CreateIntentFact(change.Name, change.After, change.Before));
+        return [.. pendingChanges, .. live.Members.SelectMany(CompareServer)];
+    }
+
+    private DriftFact CreateIntentFact(string path, string desiredValue, string acceptedValue) =>
+        new(
+            $"Valkey/{desired.Cluster.Name}",
+            path,
+            DriftClass.Intent,
+            desiredValue,
+            acceptedValue,
+            null,
+            Reverts: false,
+            "applied according to the plan"
+        );
 
     /// <summary>Returns true if the failover rules depend on the value, so that no mode keeps it changed.</summary>
-    public static bool IsAlwaysCorrected(DriftFact fact) =>
-        fact.Target == Servers
-        && fact.Path.Split('.')[^1] is var name
-        && (name is Role or ServerQueries.Fence || ServerSettings.IsFixed(name));
-
-    private IEnumerable<DriftFact> CompareServer(MemberLive member)
+    public static bool IsAlwaysCorrected(DriftFact fact)
     {
-        var name = live.Names.GetMember(member.Index);
-        var isRolePending = roles.TrackPending(member, record);
-        if (member.Server is not { Settings: { } settings } server || record is not { IsApplied: true, Operation: null })
+        if (fact.Target != Servers)
         {
-            return [DriftFact.CreateNotChecked(Servers, name, member.Error ?? "a change is in progress")];
+            return false;
         }
 
-        (string Name, string Live, string Git)[] values =
+        var settingName = fact.Path.Split('.')[^1];
+        return settingName is Role or ServerQueries.Fence || ServerSettings.IsFixed(settingName);
+    }
+
+    private List<DriftFact> CompareServer(MemberLive member)
+    {
+        var memberName = live.Names.GetMember(member.Index);
+        var isRolePending = roles.TrackPending(member, record);
+        var server = member.Server;
+        if (server?.Settings is null || record is not { IsApplied: true, Operation: null })
+        {
+            return [DriftFact.CreateNotChecked(Servers, memberName, member.Error ?? "a change is in progress")];
+        }
+
+        int? expectedUpstream = member.Index == record.Primary ? null : record.Primary;
+        var expectedFence = record.IsFenced ? "1" : "0";
+        (string Name, string Live, string Git)[] comparisons =
         [
-            .. record.Spec.Settings.DescribeChangesFrom(settings),
+            .. record.Spec.Settings.DescribeChangesFrom(server.Settings),
             .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
-            (Role, DescribeRole(server.Follows), DescribeRole(member.Index == record.Primary ? null : record.Primary)),
-            (ServerQueries.Fence, DescribeFence(server), record.IsFenced ? "1" : "0"),
+            (Role, DescribeRole(server.Follows), DescribeRole(expectedUpstream)),
+            (ServerQueries.Fence, DescribeFence(server), expectedFence),
         ];
-        return from value in values
-            where value.Live != value.Git
-            let path = $"{name}.{value.Name}"
-            select isRolePending && value.Name is Role or ServerQueries.Fence
+        var facts = new List<DriftFact>();
+        foreach (var (settingName, liveValue, gitValue) in comparisons.Where(comparison => comparison.Live != comparison.Git))
+        {
+            var path = $"{memberName}.{settingName}";
+            var awaitsRole = isRolePending && settingName is Role or ServerQueries.Fence;
+            var fact = awaitsRole
                 ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
-                : new DriftFact(Servers, path, DriftClass.Domain, value.Git, value.Live, null, Reverts: false, "corrected");
+                : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");
+            facts.Add(fact);
+        }
+
+        return facts;
     }
 
     private static string DescribeFence(ServerState server) =>
         server switch
         {
             { RequiresSeveralReplicas: true } => "more than 1",
-            _ => server.IsFenced ? "1" : "0",
+            { IsFenced: true } => "1",
+            _ => "0",
         };
 
     private string DescribeRole(int? follows) =>

@@ -17,34 +17,41 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private long? _lastMemoryErrorAt;
     private string? _lastUid;
-    private int? _lastAhead;
+    private int? _lastAheadPrimaryIndex;
 
     public ValkeyLive Apply(ValkeyLive live)
     {
         lock (_lock)
         {
             _lastUid = live.Record?.Uid ?? _lastUid;
-            _lastAhead = (live with { LastAhead = _lastAhead }).IsPrimaryAhead ? live.Primary.Index : null;
-            var lastPrimary = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
-            var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
-            var primary = MarkIfFull(cached.Primary.Server, lastPrimary);
-            var timed = live with
+            _lastAheadPrimaryIndex = (live with { LastAhead = _lastAheadPrimaryIndex }).IsPrimaryAhead ? live.Primary.Index : null;
+            var lastPrimaryServer = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
+            var cachedLive = live with { Slots = [.. live.Slots.Select(CacheOrRestoreResponse)] };
+            var primaryServer = TrackMemoryErrorsAndMarkIfFull(cachedLive.Primary.Server, lastPrimaryServer);
+            var timeUnchanged = _timer.Measure("settled", ComputeFingerprint(cachedLive), time);
+            var timedLive = live with
             {
                 LastUid = _lastUid,
-                LastAhead = _lastAhead,
-                IsSettled =
-                    _timer.Measure("settled", ComputeFingerprint(cached), time) >= settle && cached.Members.SequenceEqual(live.Members),
-                Slots = [.. live.Slots.Zip(cached.Slots, AddTimedFacts)],
+                LastAhead = _lastAheadPrimaryIndex,
+                IsSettled = timeUnchanged >= settle && cachedLive.Members.SequenceEqual(live.Members),
+                Slots = [.. live.Slots.Select((member, index) => AddTimedMemberFacts(member, cachedLive.Slots[index], cachedLive))],
             };
-            return timed.WithMember(live.Primary.Index, member => member with { Server = member.Server is null ? null : primary });
-
-            MemberLive AddTimedFacts(MemberLive member, MemberLive known) =>
-                member with
-                {
-                    IsOverdue = MeasureFailures(cached, known) && known == member,
-                    IsBrieflyUnresponsive = MeasureSilence(member) < live.Record?.Spec.FailoverDelay,
-                };
+            return timedLive.WithMember(
+                live.Primary.Index,
+                member => member with { Server = member.Server is null ? null : primaryServer }
+            );
         }
+    }
+
+    private MemberLive AddTimedMemberFacts(MemberLive member, MemberLive cachedMember, ValkeyLive cachedLive)
+    {
+        var isOverdue = UpdateTimersAndCheckOverdue(cachedLive, cachedMember);
+        var hasFreshResponse = cachedMember == member;
+        return member with
+        {
+            IsOverdue = isOverdue && hasFreshResponse,
+            IsBrieflyUnresponsive = MeasureSilence(member) < cachedLive.Record?.Spec.FailoverDelay,
+        };
     }
 
     /// <summary>Replaces the timers for a command, which observes only once. The pods show since when they have not been ready.</summary>
@@ -56,26 +63,36 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
             // The operator may reach a source that the command cannot.
             Source = (live.Source.State, Error: null),
-            Slots =
-            [
-                .. from member in live.Slots
-                select member with
-                {
-                    IsBrieflyUnresponsive = member is { Server: null, Pod.IsReady: true },
-                    IsOverdue =
-                        member.IsOverdue || (HasFailed(live, member) && (member.Pod is null || member.Pod.UnreadySince <= graceStart)),
-                },
-            ],
+            Slots = [.. live.Slots.Select(member => EstimateMemberFacts(live, member, graceStart))],
         };
 
-    private static bool HasFailed(ValkeyLive live, MemberLive member) =>
-        member.Server switch
+    private static MemberLive EstimateMemberFacts(ValkeyLive live, MemberLive member, DateTime graceStart)
+    {
+        var isUnreadyBeyondGrace = member.Pod is null || member.Pod.UnreadySince <= graceStart;
+        var hasLastingFailure = isUnreadyBeyondGrace && HasFailed(live, member);
+        return member with
         {
-            null => live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true },
-            { Follows: ServerState.ImportedServer, IsLinked: false, IsCopying: false, IsLoading: false } => live.Source.State
-                is not { HasForked: true },
-            _ => live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live)),
+            IsBrieflyUnresponsive = member is { Server: null, Pod.IsReady: true },
+            IsOverdue = member.IsOverdue || hasLastingFailure,
         };
+    }
+
+    private static bool HasFailed(ValkeyLive live, MemberLive member)
+    {
+        if (member.Server is null)
+        {
+            return live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true };
+        }
+
+        var isImportIdle = member.Server is { Follows: ServerState.ImportedServer, IsLinked: false, IsCopying: false, IsLoading: false };
+        if (isImportIdle)
+        {
+            return live.Source.State is not { HasForked: true };
+        }
+
+        var mayAwaitCopy = LacksLink(live, member) && !IsPrimaryCutOff(live);
+        return live.IsStalled(member) && !mayAwaitCopy;
+    }
 
     /// <summary>Returns true if writes fail and the replicas cannot be waiting for a copy or a rewrite.</summary>
     private static bool IsPrimaryCutOff(ValkeyLive live) =>
@@ -87,18 +104,18 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
 
     /// <returns>True if the member is overdue.</returns>
-    private bool MeasureFailures(ValkeyLive live, MemberLive member)
+    private bool UpdateTimersAndCheckOverdue(ValkeyLive live, MemberLive member)
     {
         // Kubernetes replaces a pod that the kubelet rejects at once, so a new pod is a new attempt only when its server has started.
-        var template = live.FindTemplate(member);
-        var attempt = member.Pod is { HasNeverStarted: false } started ? started.Uid : template;
-        var failure = HasFailed(live, member) ? $"{attempt} {member.Server is null}" : null;
-        var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
+        var templateHash = live.FindTemplate(member);
+        var attemptId = member.Pod is { HasNeverStarted: false } startedPod ? startedPod.Uid : templateHash;
+        var failureId = HasFailed(live, member) ? $"{attemptId} {member.Server is null}" : null;
+        var timeWithFailure = _timer.Measure($"failure {member.Index}", failureId, time);
         var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
         var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
-        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: true } ? null : template, time);
+        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: true } ? null : templateHash, time);
         var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
         return timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit;
     }
@@ -107,20 +124,25 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// Fills in the last response during a short silence, so that a slow server does not restart the timers forever. Until it responds
     /// again, the cluster is not settled and the member is not overdue.
     /// </summary>
-    private MemberLive UseCachedResponse(MemberLive member)
+    private MemberLive CacheOrRestoreResponse(MemberLive member)
     {
-        if (MeasureSilence(member) < settle && _lastResponses.TryGetValue(member.Index, out var last) && last.Pod?.Uid == member.Pod!.Uid)
+        if (
+            MeasureSilence(member) < settle
+            && _lastResponses.TryGetValue(member.Index, out var lastResponse)
+            && lastResponse.Pod?.Uid == member.Pod!.Uid
+        )
         {
-            return member with { Server = last.Server };
+            return member with { Server = lastResponse.Server };
         }
 
-        return _lastResponses[member.Index] = member;
+        _lastResponses[member.Index] = member;
+        return member;
     }
 
     private TimeSpan? MeasureSilence(MemberLive member) =>
         _timer.Measure($"silence {member.Index}", member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null, time);
 
-    private ServerState? MarkIfFull(ServerState? primary, ServerState? lastPrimary)
+    private ServerState? TrackMemoryErrorsAndMarkIfFull(ServerState? primary, ServerState? lastPrimary)
     {
         if ((primary?.RunId, primary?.Follows, primary?.Settings) != (lastPrimary?.RunId, lastPrimary?.Follows, lastPrimary?.Settings))
         {
@@ -131,12 +153,8 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
             _lastMemoryErrorAt = time.GetTimestamp();
         }
 
-        return _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod
-            ? primary! with
-            {
-                IsFull = true,
-            }
-            : primary;
+        var hasRecentMemoryError = _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod;
+        return hasRecentMemoryError ? primary! with { IsFull = true } : primary;
     }
 
     /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>

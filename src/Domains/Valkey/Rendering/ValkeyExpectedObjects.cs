@@ -34,19 +34,19 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
                 ObjectType.Authority => "not recreated while clients rely on it",
                 _ => "recreated",
             },
-            Interpret = fact => Interpret(id, fact),
+            Interpret = fact => AdjustOrIgnoreDrift(id, fact),
         };
 
-    private DriftFact? Interpret(ObjectId id, DriftFact fact)
+    private DriftFact? AdjustOrIgnoreDrift(ObjectId id, DriftFact fact)
     {
         if (fact.Path.Length == 0)
         {
             // A revert cannot produce the content of a Secret.
-            var missing = fact with
+            var missingObjectFact = fact with
             {
                 Reverts = fact.Reverts && id.Kind != V1Secret.KubeKind,
             };
-            return record.IsApplied ? missing : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
+            return record.IsApplied ? missingObjectFact : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
         }
 
         // Passwords and keys are random, and the hash annotation depends on them.
@@ -64,7 +64,9 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
             return new(name, Size: null);
         }
 
-        var isSizeInUse = record.Spec.Storage == storage || live.Members.Any(other => other.Claim?.Capacity <= storage.Size);
-        return new(name, isSizeInUse && member.Claim?.KeepsRequestAbove(storage.Size) == true ? storage.Size : null);
+        var isSizeInUse =
+            record.Spec.Storage == storage || live.Members.Any(clusterMember => clusterMember.Claim?.Capacity <= storage.Size);
+        var isOversized = member.Claim is { } claim && claim.KeepsRequestAbove(storage.Size);
+        return new(name, Size: isSizeInUse && isOversized ? storage.Size : null);
     }
 }

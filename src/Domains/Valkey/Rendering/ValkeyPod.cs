@@ -64,32 +64,40 @@ internal static class ValkeyPod
             pod.Containers.Add(RenderExporter(names, spec, metrics));
         }
 
-        if (record.Operation is Operation.Bootstrap && spec.Restore is { Store: not null } download)
+        if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
         {
-            pod.InitContainers = RenderDownload(desired, spec, download);
-        }
-        else if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
-        {
-            var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
-            container.Env =
-            [
-                new() { Name = ValkeyNames.RestoreClaimVariable, Value = restore.Claim },
-                new() { Name = "RESTORE_FILE", Value = $"/backup/{restore.File}" },
-            ];
-            pod.InitContainers = [container];
-            pod.Volumes.Add(
-                new()
-                {
-                    Name = "backup",
-                    PersistentVolumeClaim = new() { ClaimName = restore.Claim, ReadOnlyProperty = true },
-                }
-            );
+            AddRestoreContainers(pod, desired, spec, restore);
         }
 
         pod = spec.Pods.ApplyTo(pod);
         PodPlacement.SpreadAcrossZones(selector, pod);
-        LimitLookups(pod.DnsConfig ??= new());
+        pod.DnsConfig ??= new();
+        LimitDnsLookups(pod.DnsConfig);
         return pod;
+    }
+
+    private static void AddRestoreContainers(V1PodSpec pod, ValkeyDesired desired, ValkeySpec spec, RestoreSource restore)
+    {
+        if (restore.Store is not null)
+        {
+            pod.InitContainers = RenderDownloadContainers(desired, spec, restore);
+            return;
+        }
+
+        var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
+        container.Env =
+        [
+            new() { Name = ValkeyNames.RestoreClaimVariable, Value = restore.Claim },
+            new() { Name = "RESTORE_FILE", Value = $"/backup/{restore.File}" },
+        ];
+        pod.InitContainers = [container];
+        pod.Volumes.Add(
+            new()
+            {
+                Name = "backup",
+                PersistentVolumeClaim = new() { ClaimName = restore.Claim, ReadOnlyProperty = true },
+            }
+        );
     }
 
     public static List<V1ContainerPort> ListPorts(ValkeySpec spec)
@@ -104,7 +112,7 @@ internal static class ValkeyPod
     }
 
     /// <summary>The download goes to the member's volume, because a node may lack the space. The start script deletes it.</summary>
-    private static V1Container[] RenderDownload(ValkeyDesired desired, ValkeySpec spec, RestoreSource source)
+    private static V1Container[] RenderDownloadContainers(ValkeyDesired desired, ValkeySpec spec, RestoreSource source)
     {
         const string File = "/data/temp-download.rdb";
         var restore = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
@@ -124,7 +132,7 @@ internal static class ValkeyPod
     }
 
     /// <summary>A replica runs no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
-    private static void LimitLookups(V1PodDNSConfig config)
+    private static void LimitDnsLookups(V1PodDNSConfig config)
     {
         V1PodDNSConfigOption[] limits = [new() { Name = "timeout", Value = "1" }, new() { Name = "attempts", Value = "1" }];
         config.Options = [.. (config.Options ?? []).UnionBy(limits, option => option.Name)];

@@ -34,50 +34,11 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 id,
                 new V1Secret { Data = (existing as V1Secret)?.Data }
             ),
-            ObjectType.Settings => AddMetadata(
-                id,
-                new V1ConfigMap { Data = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text } }
-            ),
-            ObjectType.PeerService => AddMetadata(
-                id,
-                new V1Service
-                {
-                    Spec = new()
-                    {
-                        ClusterIP = "None",
-                        PublishNotReadyAddresses = true,
-                        Selector = Selector,
-                        Ports = RenderPorts(),
-                    },
-                }
-            ),
-            ObjectType.ClientService => AddMetadata(
-                id,
-                new V1Service
-                {
-                    Spec = new()
-                    {
-                        Type = "ClusterIP",
-                        Selector = SelectMember(routed == record.Primary ? routed : null),
-                        Ports = RenderPorts(),
-                    },
-                }
-            ),
+            ObjectType.Settings => AddMetadata(id, RenderSettingsConfigMap()),
+            ObjectType.PeerService => AddMetadata(id, RenderPeerService()),
+            ObjectType.ClientService => AddMetadata(id, RenderClientService(routed)),
             ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
-
-            // maxUnavailable would not count a member whose pod is missing, because each member has its own StatefulSet.
-            // The budget does not select a single member, because Kubernetes would refuse to evict it while it is not ready.
-            ObjectType.DisruptionBudget => AddMetadata(
-                id,
-                new V1PodDisruptionBudget
-                {
-                    Spec = new()
-                    {
-                        MinAvailable = record.Size - 1,
-                        Selector = new() { MatchLabels = record.Size == 1 ? SelectMember(null) : Selector },
-                    },
-                }
-            ),
+            ObjectType.DisruptionBudget => AddMetadata(id, RenderDisruptionBudget()),
             _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
         };
 
@@ -102,7 +63,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         var labels = KubernetesJson
             .Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels)
             .Concat(Labels)
-            .Union(SelectMember(index))
+            .Union(CreateMemberSelector(index))
             .ToDictionary();
         var spec = new V1StatefulSetSpec
         {
@@ -110,7 +71,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ServiceName = Names.PeerService,
             PodManagementPolicy = "Parallel",
             UpdateStrategy = new() { Type = "OnDelete" },
-            Selector = new() { MatchLabels = SelectMember(index) },
+            Selector = new() { MatchLabels = CreateMemberSelector(index) },
             Template = new()
             {
                 Metadata = new() { Labels = labels, Annotations = annotations },
@@ -138,6 +99,51 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 AccessModes = ["ReadWriteOnce"],
                 StorageClassName = storage.StorageClassName,
                 Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new($"{size}") } },
+            },
+        };
+    }
+
+    private V1ConfigMap RenderSettingsConfigMap() =>
+        new() { Data = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text } };
+
+    private V1Service RenderPeerService() =>
+        new()
+        {
+            Spec = new()
+            {
+                ClusterIP = "None",
+                PublishNotReadyAddresses = true,
+                Selector = Selector,
+                Ports = RenderPorts(),
+            },
+        };
+
+    private V1Service RenderClientService(int? routedIndex)
+    {
+        var selectedIndex = routedIndex == record.Primary ? routedIndex : null;
+        return new()
+        {
+            Spec = new()
+            {
+                Type = "ClusterIP",
+                Selector = CreateMemberSelector(selectedIndex),
+                Ports = RenderPorts(),
+            },
+        };
+    }
+
+    private V1PodDisruptionBudget RenderDisruptionBudget()
+    {
+        // The budget does not select a single member, because Kubernetes would refuse to evict it while it is not ready.
+        var matchLabels = record.Size == 1 ? CreateMemberSelector(index: null) : Selector;
+
+        // maxUnavailable would not count a member whose pod is missing, because each member has its own StatefulSet.
+        return new()
+        {
+            Spec = new()
+            {
+                MinAvailable = record.Size - 1,
+                Selector = new() { MatchLabels = matchLabels },
             },
         };
     }
@@ -189,13 +195,13 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 }),
         ];
 
-    private Dictionary<string, string> SelectMember(int? index) =>
+    private Dictionary<string, string> CreateMemberSelector(int? index) =>
         new(Selector) { [ObjectLabels.Member] = index is null ? "none" : Names.GetMember(index.Value) };
 
-    private T AddMetadata<T>(ObjectId id, T item)
+    private T AddMetadata<T>(ObjectId id, T renderedObject)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        item.Metadata = new()
+        renderedObject.Metadata = new()
         {
             Name = id.GetName(Names),
             NamespaceProperty = desired.Cluster.Namespace,
@@ -206,6 +212,6 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
             ]),
         };
-        return RenderedHash.WithHash(item.Initialize());
+        return RenderedHash.WithHash(renderedObject.Initialize());
     }
 }

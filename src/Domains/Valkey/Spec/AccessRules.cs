@@ -37,12 +37,13 @@ internal static partial class AccessRules
     public static string? FindError(string rules)
     {
         var words = ListWords(rules);
-        if (words.Select(FindWordError).FirstOrDefault(error => error is not null) is { } invalid)
+        if (words.Select(FindWordError).FirstOrDefault(error => error is not null) is { } wordError)
         {
-            return invalid;
+            return wordError;
         }
 
-        if (words.Where(IsKeyRule).CountBy(GetPattern).Any(pattern => pattern.Value > 1))
+        var keyPatterns = words.Where(IsKeyRule).Select(GetPattern).ToList();
+        if (keyPatterns.Distinct().Count() < keyPatterns.Count)
         {
             return "a key pattern appears twice. Use ~PATTERN once to permit both reads and writes";
         }
@@ -57,10 +58,10 @@ internal static partial class AccessRules
     {
         var words = ListWords(rules);
         var commands = words.FindAll(word => word[0] is '+' or '-');
-        var diagnostics = Diagnostics.Where(name => Grants(commands, name)).Select(name => $"+{name}");
+        var diagnostics = Diagnostics.Where(name => GrantsDiagnosticCommand(commands, name)).Select(name => $"+{name}");
         List<string> keys = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
         List<string> channels = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
-        return string.Join(' ', [.. keys, .. channels, .. RemoveOverridden([.. commands, "-@admin", .. diagnostics])]);
+        return string.Join(' ', [.. keys, .. channels, .. RemoveOverriddenRules([.. commands, "-@admin", .. diagnostics])]);
     }
 
     private static string? FindWordError(string word)
@@ -74,10 +75,14 @@ internal static partial class AccessRules
                     + "backslashes or parentheses. Store the password in a Secret";
         }
 
-        var name = word[1..];
+        return FindCommandError(name: word[1..], isDenial: word[0] == '-');
+    }
+
+    private static string? FindCommandError(string name, bool isDenial)
+    {
         if (AdminNames.Contains(name))
         {
-            var isPermitted = word[0] == '-' || Diagnostics.Contains(name);
+            var isPermitted = isDenial || Diagnostics.Contains(name);
             return isPermitted
                 ? null
                 : $"cannot permit {name}, because only the operator may administer the servers. "
@@ -96,24 +101,32 @@ internal static partial class AccessRules
     }
 
     /// <summary>The last matching rule decides. Every diagnostic command is in both <c>@admin</c> and <c>@dangerous</c>.</summary>
-    private static bool Grants(List<string> commands, string diagnostic)
+    private static bool GrantsDiagnosticCommand(List<string> commandRules, string diagnostic)
     {
-        string[] names = [diagnostic, diagnostic.Split('|')[0], "@all", "@admin", "@dangerous"];
-        return commands.FindLast(rule => names.Contains(rule[1..])) is ['+', ..];
+        var parentCommand = diagnostic.Split('|')[0];
+        string[] matchingNames = [diagnostic, parentCommand, "@all", "@admin", "@dangerous"];
+        var lastMatchingRule = commandRules.FindLast(rule => matchingNames.Contains(rule[1..]));
+        return lastMatchingRule is not null && lastMatchingRule.StartsWith('+');
     }
 
     /// <summary>The server forgets a rule when a later one names the same command, its parent command or <c>@all</c>.</summary>
-    private static List<string> RemoveOverridden(string[] commands)
+    private static List<string> RemoveOverriddenRules(string[] commandRules)
     {
-        List<string> kept = ["-@all"];
-        foreach (var rule in commands)
+        List<string> effectiveRules = ["-@all"];
+        foreach (var rule in commandRules)
         {
-            var name = rule[1..];
-            kept.RemoveAll(earlier => name == "@all" || earlier[1..] == name || earlier[1..].Split('|')[0] == name);
-            kept.Add(rule);
+            effectiveRules.RemoveAll(earlierRule => OverridesRule(rule, earlierRule));
+            effectiveRules.Add(rule);
         }
 
-        return kept;
+        return effectiveRules;
+    }
+
+    private static bool OverridesRule(string laterRule, string earlierRule)
+    {
+        var (laterCommand, earlierCommand) = (laterRule[1..], earlierRule[1..]);
+        var earlierParentCommand = earlierCommand.Split('|')[0];
+        return laterCommand == "@all" || laterCommand == earlierCommand || laterCommand == earlierParentCommand;
     }
 
     /// <summary>Ignores the flags that a line copied from <c>ACL LIST</c> contains.</summary>

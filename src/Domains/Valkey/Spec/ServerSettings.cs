@@ -40,16 +40,21 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public static bool IsFixed(string name) => SettingDefinition.Compared.GetValueOrDefault(name)?.Kind == SettingKind.Fixed;
 
     /// <param name="findValue">Returns the value of a setting, or null for its default.</param>
-    public static ServerSettings Create(Func<string, string?> findValue) =>
-        new(
-            string.Concat(
-                from name in Names
-                let setting = SettingDefinition.Compared[name]
-                let value = setting.Format.NormalizeObserved(findValue(name) ?? setting.Default)
-                where value != setting.Default || AlwaysListed.Contains(name)
-                select $"{name} {value}\n"
-            )
-        );
+    public static ServerSettings Create(Func<string, string?> findValue)
+    {
+        var lines = new List<string>();
+        foreach (var name in Names)
+        {
+            var setting = SettingDefinition.Compared[name];
+            var value = setting.Format.NormalizeObserved(findValue(name) ?? setting.Default);
+            if (value != setting.Default || AlwaysListed.Contains(name))
+            {
+                lines.Add($"{name} {value}\n");
+            }
+        }
+
+        return new(string.Concat(lines));
+    }
 
     public IEnumerable<(string Name, string Value)> ListValues() =>
         from line in Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -58,19 +63,23 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     public IEnumerable<(string Name, string Before, string After)> ListChangesFrom(ServerSettings previous)
     {
-        var (before, after) = (previous.ListValues().ToList(), ListValues().ToList());
-        var names = after.Except(before).Concat(before.Except(after)).Select(setting => setting.Name).Distinct();
+        var (oldValues, newValues) = (previous.ListValues().ToList(), ListValues().ToList());
+        var names = newValues.Except(oldValues).Concat(oldValues.Except(newValues)).Select(setting => setting.Name).Distinct();
         return names
             .Select(name => (Name: name, Before: previous.FindValue(name), After: FindValue(name)))
             .Where(change => change.Before != change.After);
     }
 
     /// <summary>Lists the changes with readable sizes, unless the rounding would hide the difference.</summary>
-    public IEnumerable<(string Name, string Before, string After)> DescribeChangesFrom(ServerSettings previous) =>
-        from change in ListChangesFrom(previous)
-        let format = SettingDefinition.Find(change.Name)?.Format ?? new("")
-        let readable = (change.Name, Before: format.Display(change.Before), After: format.Display(change.After))
-        select readable.Before == readable.After ? change : readable;
+    public IEnumerable<(string Name, string Before, string After)> DescribeChangesFrom(ServerSettings previous)
+    {
+        foreach (var (name, oldValue, newValue) in ListChangesFrom(previous))
+        {
+            var format = SettingDefinition.Find(name)?.Format ?? new(definition: "");
+            var (roundedOldValue, roundedNewValue) = (format.Display(oldValue), format.Display(newValue));
+            yield return roundedOldValue == roundedNewValue ? (name, oldValue, newValue) : (name, roundedOldValue, roundedNewValue);
+        }
+    }
 
     public string FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value ?? FindDefault(name);
 
@@ -78,7 +87,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public ServerSettings WithMaxMemory(string bytes)
     {
         var hasDefaultBacklog = FindValue(Backlog) == ComputeBacklog(FindValue(MaxMemory));
-        return Replace(name =>
+        return WithReplacedValues(name =>
             name switch
             {
                 MaxMemory => bytes,
@@ -91,7 +100,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public bool HasChangedFixed() =>
         ListValues().Any(setting => IsFixed(setting.Name) && setting.Value != SettingDefinition.Compared[setting.Name].Default);
 
-    public ServerSettings RestoreFixed() => Replace(name => IsFixed(name) ? FindDefault(name) : null);
+    public ServerSettings RestoreFixed() => WithReplacedValues(name => IsFixed(name) ? FindDefault(name) : null);
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
     public int RankPolicy() =>
@@ -108,7 +117,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public static long ParseMaxMemory(string? digits) =>
         long.TryParse(digits, CultureInfo.InvariantCulture, out var bytes) && bytes > 0 ? bytes : long.MaxValue;
 
-    private ServerSettings Replace(Func<string, string?> findValue) =>
+    private ServerSettings WithReplacedValues(Func<string, string?> findValue) =>
         new(string.Concat(ListValues().Select(setting => $"{setting.Name} {findValue(setting.Name) ?? setting.Value}\n")));
 
     /// <summary>The replication backlog counts toward maxmemory, so it gets at most 5% of it.</summary>

@@ -52,12 +52,16 @@ internal sealed partial class SettingFormat(string definition)
     public static string FindReplicaBuffer(string limits) =>
         ReplicaBufferRegex().Match(limits).Value.Trim().Replace("slave", "replica", StringComparison.Ordinal);
 
-    public string Display(string value) =>
-        (Type, ParseInteger(value)) switch
+    public string Display(string value)
+    {
+        const double Mebibyte = 1 << 20;
+        if (Type is "bytes" or "share" && ParseInteger(value) is { } bytes && bytes >= Mebibyte)
         {
-            ("bytes" or "share", >= 1 << 20 and long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.###}Mi"),
-            _ => value.Length == 0 ? "none" : value,
-        };
+            return string.Create(CultureInfo.InvariantCulture, $"{bytes / Mebibyte:0.###}Mi");
+        }
+
+        return value.Length == 0 ? "none" : value;
+    }
 
     /// <summary>Tools that use YAML 1.1 convert yes and no to booleans.</summary>
     private static string NormalizeChoice(string text) =>
@@ -83,37 +87,49 @@ internal sealed partial class SettingFormat(string definition)
             "K" => "k",
             var unit => unit.Replace('B', 'i'),
         };
-        var isValid = Quantity.TryParse(match.Success ? match.Groups["number"].Value + suffix : text, out var quantity);
+        var quantityText = match.Success ? match.Groups["number"].Value + suffix : text;
+        var isValid = Quantity.TryParse(quantityText, out var quantity);
         return isValid && quantity.Units >= 0 && quantity.Units <= long.MaxValue ? (long)quantity.Units : null;
     }
 
-    private static string? NormalizeEvents(string text)
+    private static string? NormalizeEvents(string flags)
     {
-        var hasAllClasses = text.Contains('A') || EventClasses.All(text.Contains);
-        if (!text.All($"KEA{EventClasses}mn".Contains) || (hasAllClasses && text.Contains('n')))
+        const string KnownFlags = $"KEA{EventClasses}mn";
+        const string OrderedTrailingFlags = "nKEm";
+        var hasOnlyKnownFlags = flags.All(flag => KnownFlags.Contains(flag));
+        var hasAllClasses = flags.Contains('A') || EventClasses.All(eventClass => flags.Contains(eventClass));
+        var hidesNewKeyFlag = hasAllClasses && flags.Contains('n');
+        if (!hasOnlyKnownFlags || hidesNewKeyFlag)
         {
             return null;
         }
 
-        var classes = hasAllClasses ? "A" : string.Concat(EventClasses.Where(text.Contains));
-        return classes + string.Concat("nKEm".Where(text.Contains));
+        var classes = hasAllClasses ? "A" : string.Concat(EventClasses.Where(flags.Contains));
+        return classes + string.Concat(OrderedTrailingFlags.Where(flags.Contains));
     }
 
     private static string? NormalizeBuffers(string text)
     {
-        var limits = new Dictionary<string, string> { ["normal"] = "0 0 0", ["pubsub"] = "33554432 8388608 60" };
-        foreach (var words in text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Chunk(4))
+        const int WordsPerClass = 4;
+        var limitsByClass = new Dictionary<string, string> { ["normal"] = "0 0 0", ["pubsub"] = "33554432 8388608 60" };
+        foreach (var words in text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Chunk(WordsPerClass))
         {
-            long?[] numbers = [.. words.Skip(1).Take(2).Select(ParseBytes), .. words.Skip(3).Select(ParseInteger)];
-            if (!limits.ContainsKey(words[0]) || numbers is not [>= 0, >= 0, >= 0 and <= int.MaxValue])
+            if (words is not [var clientClass, var hardLimit, var softLimit, var softSeconds])
             {
                 return null;
             }
 
-            limits[words[0]] = string.Join(' ', numbers);
+            var (hardBytes, softBytes, seconds) = (ParseBytes(hardLimit), ParseBytes(softLimit), ParseInteger(softSeconds));
+            var isValid = limitsByClass.ContainsKey(clientClass) && hardBytes >= 0 && softBytes >= 0 && seconds is >= 0 and <= int.MaxValue;
+            if (!isValid)
+            {
+                return null;
+            }
+
+            limitsByClass[clientClass] = $"{hardBytes} {softBytes} {seconds}";
         }
 
-        return $"normal {limits["normal"]} pubsub {limits["pubsub"]}";
+        return $"normal {limitsByClass["normal"]} pubsub {limitsByClass["pubsub"]}";
     }
 
     [GeneratedRegex(@"\A(?<number>[0-9]+(?:\.[0-9]+)?)(?<unit>[KMG]?B?)\z")]

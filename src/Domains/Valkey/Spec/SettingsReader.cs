@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 internal sealed class SettingsReader
 {
     private readonly Fields? _config;
-    private readonly Dictionary<string, string> _values = [];
+    private readonly Dictionary<string, string> _valueByName = [];
 
     public SettingsReader(Fields? config)
     {
@@ -23,18 +23,20 @@ internal sealed class SettingsReader
 
     public ServerSettings ReadLiveSettings(ResourceRequirements resources)
     {
-        var limit = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
-        var maxMemory = _values.GetValueOrDefault(ServerSettings.MaxMemory);
-        if (limit > 0 && maxMemory is not null && ServerSettings.ParseMaxMemory(maxMemory) >= limit)
+        var memoryLimitBytes = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
+        var maxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);
+        if (memoryLimitBytes > 0 && maxMemory is not null && ServerSettings.ParseMaxMemory(maxMemory) >= memoryLimitBytes)
         {
             var message = $"must be below the memory limit of {memory}. Omit it to use 60% of the limit";
             _config!.AddError(ServerSettings.MaxMemory, message, ValkeyFields.Config);
         }
 
-        var defaults = ServerSettings.Create(_ => null).WithMaxMemory(maxMemory ?? $"{limit * 60 / 100}").ListValues().ToDictionary();
-        var settings = ServerSettings.Create(name => _values.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
+        const int DefaultMaxMemoryPercent = 60;
+        var effectiveMaxMemory = maxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
+        var defaults = ServerSettings.Create(findValue: _ => null).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
+        var settings = ServerSettings.Create(name => _valueByName.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (
-            _values.TryGetValue(ServerSettings.Backlog, out var backlog)
+            _valueByName.TryGetValue(ServerSettings.Backlog, out var backlog)
             && ServerSettings.ParseMaxMemory(backlog) > settings.GetMaxMemory() / 4
         )
         {
@@ -53,7 +55,7 @@ internal sealed class SettingsReader
     {
         var text = string.Concat(
             from setting in SettingDefinition.All
-            let value = _values.GetValueOrDefault(setting.Name, setting.Default)
+            let value = _valueByName.GetValueOrDefault(setting.Name, setting.Default)
             where setting.Kind == SettingKind.Restart && value != setting.Default
             select $"{setting.Name} {value}\n"
         );
@@ -77,7 +79,7 @@ internal sealed class SettingsReader
             SettingKind.Fixed when value != setting.Default =>
                 $"must be \"{setting.Default}\", because restarts and failovers depend on it. Remove the setting",
             _ when value is null => $"invalid value: found {node.Description}. {setting.Format.Advice}",
-            _ when _values.ContainsKey(setting.Name) => $"{setting.Name} is already set under another name. Remove one of the two",
+            _ when _valueByName.ContainsKey(setting.Name) => $"{setting.Name} is already set under another name. Remove one of the two",
             _ => null,
         };
         if (error is not null)
@@ -86,20 +88,26 @@ internal sealed class SettingsReader
             return;
         }
 
-        _values[setting.Name] = value!;
+        _valueByName[setting.Name] = value!;
         if (FindLikelyMistake(setting.Name, value!) is { } warning)
         {
             config.Warn(name, warning, ValkeyFields.Config);
         }
     }
 
-    private static string? FindLikelyMistake(string name, string value) =>
-        name switch
+    private static string? FindLikelyMistake(string name, string value)
+    {
+        if (name == "notify-keyspace-events" && value.Length > 0)
         {
-            "notify-keyspace-events" when value.Length > 0 && (value.All("KE".Contains) || !value.Any("KE".Contains)) =>
-                "the server publishes no event without both a channel type (K or E) and a class. For expiry events, use Ex",
-            ServerSettings.MaxMemory when ServerSettings.ParseMaxMemory(value) < 1 << 20 =>
-                "an empty server already uses more memory. Add a unit, as in 100mb",
-            _ => null,
-        };
+            var hasChannelType = value.Any(flag => flag is 'K' or 'E');
+            var hasEventClass = value.Any(flag => flag is not ('K' or 'E'));
+            return hasChannelType && hasEventClass
+                ? null
+                : "the server publishes no event without both a channel type (K or E) and a class. For expiry events, use Ex";
+        }
+
+        const long Mebibyte = 1 << 20;
+        var isTinyMaxMemory = name == ServerSettings.MaxMemory && ServerSettings.ParseMaxMemory(value) < Mebibyte;
+        return isTinyMaxMemory ? "an empty server already uses more memory. Add a unit, as in 100mb" : null;
+    }
 }

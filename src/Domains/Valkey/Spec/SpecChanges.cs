@@ -10,17 +10,17 @@ internal static class SpecChanges
 
     public static IEnumerable<(string Name, string Before, string After)> List(ValkeySpec before, ValkeySpec after)
     {
+        static string FormatField(OrderedDictionary<string, object?> valueByField, string name) =>
+            $"{valueByField.GetValueOrDefault(name) ?? "none"}";
         var (oldValues, newValues) = (ListValues(before), ListValues(after));
-        var fields = oldValues
+        var fieldChanges = oldValues
             .Keys.Union(newValues.Keys)
-            .Select(name => (Name: name, Before: Find(oldValues, name), After: Find(newValues, name)));
-        var startSettings = (after.StartSettings ?? ServerSettings.None).DescribeChangesFrom(before.StartSettings ?? ServerSettings.None);
-        return fields
-            .Where(change => change.Before != change.After)
-            .Concat(after.Settings.DescribeChangesFrom(before.Settings))
-            .Concat(startSettings.Select(change => change with { Name = $"{change.Name} (needs a restart)" }));
-
-        static string Find(OrderedDictionary<string, object?> values, string name) => $"{values.GetValueOrDefault(name) ?? "none"}";
+            .Select(name => (Name: name, Before: FormatField(oldValues, name), After: FormatField(newValues, name)))
+            .Where(change => change.Before != change.After);
+        var startSettingChanges = (after.StartSettings ?? ServerSettings.None)
+            .DescribeChangesFrom(before.StartSettings ?? ServerSettings.None)
+            .Select(change => change with { Name = $"{change.Name} (needs a restart)" });
+        return fieldChanges.Concat(after.Settings.DescribeChangesFrom(before.Settings)).Concat(startSettingChanges);
     }
 
     private static OrderedDictionary<string, object?> ListValues(ValkeySpec spec)
@@ -31,20 +31,20 @@ internal static class SpecChanges
             ["image"] = $"{spec.Repository}:{spec.Tag}",
             ["storage"] = spec.Storage is MemberStorage.Persistent volume ? $"{volume.Size} {volume.StorageClassName}".Trim() : "ephemeral",
             ["storage.persistence"] = spec.WritesNoFiles ? "false" : "true",
-            ["requests"] = Format(spec.Resources.Requests),
-            ["limits"] = Format(spec.Resources.Limits),
+            ["requests"] = FormatQuantities(spec.Resources.Requests),
+            ["limits"] = FormatQuantities(spec.Resources.Limits),
             ["podLabels"] = FormatJson(spec.Pods.Labels),
             ["podAnnotations"] = FormatJson(spec.Pods.Annotations),
             ["podTemplate"] = FormatJson(spec.Pods.Template),
             ["auth.secretName"] = spec.PasswordSecret,
             ["tls"] = spec.TlsMode,
             ["tls.certificates.memberSecret"] = spec.Tls?.MemberSecret,
-            ["tls.duration"] = spec.Tls is { MemberSecret: null } issued ? Duration.Format(issued.Duration) : null,
+            ["tls.duration"] = spec.Tls is { MemberSecret: null } issuedTls ? Duration.Format(issuedTls.Duration) : null,
             ["tls.subjectAltNames"] = spec.Tls?.SubjectAltNames,
             ["tls.clusterDomain"] = spec.Tls is { MemberSecret: null } ? spec.Tls.ClusterDomain : null,
             ["metrics"] = spec.Metrics?.Image,
-            ["metrics.requests"] = Format(spec.Metrics?.Resources.Requests),
-            ["metrics.limits"] = Format(spec.Metrics?.Resources.Limits),
+            ["metrics.requests"] = FormatQuantities(spec.Metrics?.Resources.Requests),
+            ["metrics.limits"] = FormatQuantities(spec.Metrics?.Resources.Limits),
             ["networkPolicy.clients"] = spec.Clients,
             ["failover"] = $"{(spec.HasManualFailover ? "Manual" : "Automatic")} after {Duration.Format(spec.FailoverDelay)}",
             ["restore"] = spec.Restore,
@@ -76,6 +76,6 @@ internal static class SpecChanges
             _ => $"{json[..MaxJsonLength]}... ({ContentDigest.Compute([json])})",
         };
 
-    private static string? Format(ImmutableSortedDictionary<string, Quantity>? quantities) =>
-        quantities is { IsEmpty: false } ? string.Join(',', quantities.Select(entry => $"{entry.Key}={entry.Value}")) : null;
+    private static string? FormatQuantities(ImmutableSortedDictionary<string, Quantity>? quantities) =>
+        quantities is { IsEmpty: false } ? string.Join(',', quantities.Select(quantity => $"{quantity.Key}={quantity.Value}")) : null;
 }

@@ -68,13 +68,16 @@ internal static partial class ValkeyFields
             ("MEMBER_", "The start script reads the MEMBER_ variables")
         );
 
-    public static ImportSource? ParseEndpoint(string? text) =>
-        text?.Split(':') is [var host, var digits]
-        && MetadataStyle.Object.IsValidName(host)
-        && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-        && port > 0
-            ? new(host, port, PasswordSecret: null)
-            : null;
+    public static ImportSource? ParseEndpoint(string? text)
+    {
+        if (text?.Split(':') is not [var host, var portText])
+        {
+            return null;
+        }
+
+        var isValidPort = ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0;
+        return MetadataStyle.Object.IsValidName(host) && isValidPort ? new(host, port, PasswordSecret: null) : null;
+    }
 
     [GeneratedRegex(@"\A[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}\z")]
     private static partial Regex VersionRegex();

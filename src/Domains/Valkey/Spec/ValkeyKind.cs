@@ -29,17 +29,17 @@ internal sealed class ValkeyKind : ManifestKind
     {
         var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
         var section = reader.OpenSection(spec, ValkeyFields.Spec);
-        var parsed = ReadSpec(section);
+        var parsedSpec = ReadSpec(section);
         var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(section, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(section, mayBeDeleted);
         reader.ValidateRemaining(section);
-        if (metadata is null || parsed is null || spec.Findings.HasErrors)
+        if (metadata is null || parsedSpec is null || spec.Findings.HasErrors)
         {
             return null;
         }
 
-        Validate(section, parsed);
-        return new ValkeyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsed)
+        Validate(section, parsedSpec);
+        return new ValkeyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsedSpec)
         {
             WrittenSpec = UntypedValue.ToJson(spec.Mapping),
             Suspend = section["suspend"].Boolean ?? false,
@@ -67,7 +67,7 @@ internal sealed class ValkeyKind : ManifestKind
             Size = size,
             Version = version,
             Repository = image?["repository"].Text ?? "docker.io/valkey/valkey",
-            Tag = (image?["tag"].Text ?? $"{version}") + (image?["digest"].Text is { } digest ? $"@{digest}" : ""),
+            Tag = ReadTagWithDigest(image, defaultTag: $"{version}"),
             Storage = storage,
             Resources = resources,
             Pods = pods,
@@ -79,18 +79,25 @@ internal sealed class ValkeyKind : ManifestKind
             FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
             Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore) : null,
             Backup = BackupReader.Read(spec, ValkeyFields.Backup),
-            Import = ValkeyFields.ParseEndpoint(import?["endpoint"].Text) is { } source
-                ? source with
-                {
-                    PasswordSecret = import?["secretName"].Text,
-                }
-                : null,
+            Import = ReadImportSource(import),
             Mode = LifecycleReader.ReadMode(spec),
             Tls = ValkeyTls.Read(spec),
             Users = ValkeyUser.Read(spec.GetSection("auth")),
             Metrics = ValkeyMetrics.Read(spec),
             WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
         };
+    }
+
+    private static string ReadTagWithDigest(SpecSection? image, string defaultTag)
+    {
+        var tag = image?["tag"].Text ?? defaultTag;
+        return image?["digest"].Text is { } digest ? $"{tag}@{digest}" : tag;
+    }
+
+    private static ImportSource? ReadImportSource(SpecSection? import)
+    {
+        var source = ValkeyFields.ParseEndpoint(import?["endpoint"].Text);
+        return source is null ? null : source with { PasswordSecret = import?["secretName"].Text };
     }
 
     private static RestoreSource ReadRestore(SpecSection restore)
@@ -105,7 +112,16 @@ internal sealed class ValkeyKind : ManifestKind
 
     private static void Validate(SpecSection section, ValkeySpec spec)
     {
-        if (spec.Tag.TrimStart('v').Split('-', '_', '@')[0] != $"{spec.Version}")
+        ReportConflictingFields(section, spec);
+        WarnAboutFailoverLimits(section, spec);
+        WarnAboutDataRisks(section, spec);
+        ValidateMemoryLimit(section, spec);
+    }
+
+    private static void ReportConflictingFields(SpecSection section, ValkeySpec spec)
+    {
+        var versionInTag = spec.Tag.TrimStart('v').Split('-', '_', '@')[0];
+        if (versionInTag != $"{spec.Version}")
         {
             section
                 .GetSection("image")!
@@ -126,7 +142,10 @@ internal sealed class ValkeyKind : ManifestKind
             const string Error = "a cache without files needs no PVC. Use {ephemeral: true, persistence: false}";
             section.GetSection("storage")!.AddError("persistence", Error, MemberRules.StorageContradiction);
         }
+    }
 
+    private static void WarnAboutFailoverLimits(SpecSection section, ValkeySpec spec)
+    {
         if (spec is { Storage: MemberStorage.Ephemeral } and ({ Size: 2 } or { Size: > 2, HasManualFailover: true }))
         {
             const string Risk = "an ephemeral primary returns empty, so draining its node stops the service until you approve a failover";
@@ -140,12 +159,13 @@ internal sealed class ValkeyKind : ManifestKind
                 ValkeyFields.Size
             );
         }
+    }
 
-        if (
-            spec.Storage is MemberStorage.Persistent { Size: var volume }
-            && spec.Settings.GetMaxMemory() is var data and < long.MaxValue
-            && data > volume.Units / 4
-        )
+    private static void WarnAboutDataRisks(SpecSection section, ValkeySpec spec)
+    {
+        var maxMemory = spec.Settings.GetMaxMemory();
+        var isMemoryLimited = maxMemory < long.MaxValue;
+        if (spec.Storage is MemberStorage.Persistent volume && isMemoryLimited && maxMemory > volume.Size.Units / 4)
         {
             const string Risk = "a rewrite of the append-only file can need up to four times maxmemory, which exceeds the volume";
             section.Warn("storage", $"{Risk}. Raise storage.size", ValkeyFields.Config);
@@ -156,7 +176,10 @@ internal sealed class ValkeyKind : ManifestKind
             const string Risk = "an evicted primary waits up to 10 seconds for its replicas, so it can lose writes if it is killed earlier";
             section.Warn("podTemplate", $"{Risk}. Set terminationGracePeriodSeconds to at least 15", ValkeyFields.Config);
         }
+    }
 
+    private static void ValidateMemoryLimit(SpecSection section, ValkeySpec spec)
+    {
         // Without a limit, or with 0, the checks cannot know the memory that a LimitRange or the node provides.
         if (!spec.Resources.Limits.TryGetValue("memory", out var limit) || limit.Units <= 0)
         {

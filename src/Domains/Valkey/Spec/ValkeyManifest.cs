@@ -29,17 +29,31 @@ internal sealed record ValkeyManifest(
 
     public override string ObjectName => new ValkeyNames(Key).ClientService;
 
-    public override IEnumerable<(string Field, string Image)> Images =>
-        [
-            ("spec.image.repository", Spec.Repository),
-            .. Spec.Metrics is { } metrics ? [("spec.metrics.image", metrics.Image)] : Array.Empty<(string, string)>(),
-            .. from list in ContainerLists
-            from container in Spec.Pods.ParseTemplate()[list].Items.Index()
-            let image = container.Item["image"].Text
-            where image is not null
-            select ($"spec.podTemplate.spec.{list}[{container.Index}].image", image),
-            .. VolumeImages.Find(Spec.Pods.ParseTemplate(), "spec.podTemplate.spec"),
-        ];
+    public override IEnumerable<(string Field, string Image)> Images
+    {
+        get
+        {
+            List<(string Field, string Image)> images = [("spec.image.repository", Spec.Repository)];
+            if (Spec.Metrics is { } metrics)
+            {
+                images.Add(("spec.metrics.image", metrics.Image));
+            }
+
+            foreach (var listName in ContainerLists)
+            {
+                foreach (var (index, container) in Spec.Pods.ParseTemplate()[listName].Items.Index())
+                {
+                    if (container["image"].Text is { } image)
+                    {
+                        images.Add(($"spec.podTemplate.spec.{listName}[{index}].image", image));
+                    }
+                }
+            }
+
+            images.AddRange(VolumeImages.Find(Spec.Pods.ParseTemplate(), "spec.podTemplate.spec"));
+            return images;
+        }
+    }
 
     public override IEnumerable<PodPrivilege> Privileges => Spec.Pods.FindPrivileges();
 

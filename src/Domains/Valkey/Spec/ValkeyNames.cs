@@ -64,11 +64,14 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     /// <summary>Returns the index of the member with a name or host name, or null if there is no such member.</summary>
     public int? FindIndex(string? name)
     {
-        var names = this;
-        return Enumerable
-            .Range(0, MaxMembers)
-            .Where(index => name == names.GetMember(index) || name == names.GetHost(index))
-            .Cast<int?>()
-            .FirstOrDefault();
+        for (var index = 0; index < MaxMembers; index++)
+        {
+            if (name == GetMember(index) || name == GetHost(index))
+            {
+                return index;
+            }
+        }
+
+        return null;
     }
 }

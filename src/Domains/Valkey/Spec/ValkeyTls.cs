@@ -49,7 +49,7 @@ internal sealed record ValkeyTls(
     {
         var service = $"{names.ClientService}.{names.Cluster.Namespace}";
         var members = $"*.{names.PeerService}.{names.Cluster.Namespace}.svc";
-        string[] requested =
+        string[] requestedNames =
         [
             names.ClientService,
             service,
@@ -61,6 +61,6 @@ internal sealed record ValkeyTls(
             ValkeyNames.Loopback,
             .. SubjectAltNames?.Split(',') ?? [],
         ];
-        return [.. requested.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name))];
+        return [.. requestedNames.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name))];
     }
 }

@@ -42,34 +42,41 @@ internal sealed record ValkeyUser(
     public static ValueList<ValkeyUser>? Read(SpecSection? auth)
     {
         var users = new List<ValkeyUser>();
-        foreach (var user in auth?.GetSections("users") ?? [])
+        foreach (var userSection in auth?.GetSections("users") ?? [])
         {
-            if (user["name"].Text is not { } name || user["rules"].Text is not { } rules || user.GetSection("password") is not { } password)
+            if (ReadUser(userSection, earlierUsers: users) is { } user)
             {
-                continue;
+                users.Add(user);
             }
+        }
 
-            if (name is DefaultName or ExporterName or ValkeyNames.InternalUser || users.Exists(other => other.Name == name))
+        return users.Count == 0 ? null : [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
+    }
+
+    private static ValkeyUser? ReadUser(SpecSection section, List<ValkeyUser> earlierUsers)
+    {
+        if (section["name"].Text is { } name && section["rules"].Text is { } rules && section.GetSection("password") is { } password)
+        {
+            var isReserved = name is DefaultName or ExporterName or ValkeyNames.InternalUser;
+            if (isReserved || earlierUsers.Exists(user => user.Name == name))
             {
-                user.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
+                section.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
             }
 
             if (AccessRules.FindError(rules) is { } error)
             {
-                user.AddError("rules", error, ValkeyFields.Users);
-                continue;
+                section.AddError("rules", error, ValkeyFields.Users);
+                return null;
             }
 
             if (!AccessRules.HasPatterns(rules))
             {
-                user.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
+                section.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
             }
 
-            users.Add(
-                new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey)
-            );
+            return new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey);
         }
 
-        return users.Count == 0 ? null : [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
+        return null;
     }
 }

@@ -9,53 +9,43 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before)
     {
-        var description = DescribeHarmless(before, null, $"apply {Id.GetTarget(before.Names)}", isMinor: true);
-        var version = before.Record!.Spec.Version;
-        if (
-            Id.Type == ObjectType.StatefulSet
-            && before.MayBePrimary(before.Slots[Id.Index])
-            && before.Slots[Id.Index].Pod is not { IsTerminating: false }
-            && before.Record.IsPermanentUpgrade(version)
-        )
+        var description = DescribeHarmless(before, index: null, $"apply {Id.GetTarget(before.Names)}", isMinor: true);
+        var spec = before.Record!.Spec;
+        switch (Id.Type)
         {
-            return description with
-            {
-                Sentence = $"{description.Sentence}, which upgrades the primary to {version}",
-                IsMinor = false,
-                Undo = null,
-            };
+            case ObjectType.StatefulSet when UpgradesPrimaryPermanently(before):
+                return description with
+                {
+                    Sentence = $"{description.Sentence}, which upgrades the primary to {spec.Version}",
+                    IsMinor = false,
+                    Undo = null,
+                };
+            case ObjectType.Certificate:
+                return description with { Sentence = $"store a new certificate in Secret {before.Names.Certificate}", IsMinor = false };
+            case ObjectType.ClientService when before.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
+                var closedPort = spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
+                return AddCutOffRisk(description, safeCondition: $"they no longer use port {closedPort}");
+            case ObjectType.NetworkPolicy when before.Routed is not null && spec.Clients is not null:
+                return AddCutOffRisk(description, safeCondition: "networkPolicy.clients lists them");
+            default:
+                return description;
         }
-
-        if (Id.Type == ObjectType.Certificate)
-        {
-            return description with { Sentence = $"store a new certificate in Secret {before.Names.Certificate}", IsMinor = false };
-        }
-
-        if (
-            Id.Type == ObjectType.ClientService
-            && before.Primary.Pod is { Tls: TlsMode.Allowed }
-            && before.Record.Spec.TlsMode != TlsMode.Allowed
-        )
-        {
-            var closedPort = before.Record.Spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
-            return description with
-            {
-                IsMinor = false,
-                Risk = RiskClass.Availability,
-                ClientImpact = ClientImpact.NoneIf($"they no longer use port {closedPort}"),
-            };
-        }
-
-        var restrictsClients = Id.Type == ObjectType.NetworkPolicy && before is { Routed: not null, Record.Spec.Clients: not null };
-        return restrictsClients
-            ? description with
-            {
-                IsMinor = false,
-                Risk = RiskClass.Availability,
-                ClientImpact = ClientImpact.NoneIf("networkPolicy.clients lists them"),
-            }
-            : description;
     }
+
+    private bool UpgradesPrimaryPermanently(ValkeyLive live)
+    {
+        var member = live.Slots[Id.Index];
+        var needsNewPod = member.Pod is null or { IsTerminating: true };
+        return live.MayBePrimary(member) && needsNewPod && live.Record!.IsPermanentUpgrade(live.Record.Spec.Version);
+    }
+
+    private static StepDescription AddCutOffRisk(StepDescription description, string safeCondition) =>
+        description with
+        {
+            IsMinor = false,
+            Risk = RiskClass.Availability,
+            ClientImpact = ClientImpact.NoneIf(safeCondition),
+        };
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Apply(Id)];
 

@@ -8,22 +8,25 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before)
     {
-        var description = DescribeHarmless(before, null, $"delete {Id.GetTarget(before.Names)}", isMinor: !EndsService) with
+        var description = DescribeHarmless(before, index: null, $"delete {Id.GetTarget(before.Names)}", isMinor: !EndsService) with
         {
             Symbol = StepSymbol.Remove,
         };
-        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral || before.MayLoseDataInRestart(before.Primary);
-        return EndsService
-            ? description with
-            {
-                Risk = losesData ? RiskClass.Data : RiskClass.Outage,
-                Undo = losesData ? null : description.Undo,
-                ClientImpact = "the cluster stops serving",
+        if (!EndsService)
+        {
+            return description;
+        }
 
-                // The primary stops first. A later wait for a window would let a replica take over.
-                IsDisruptive = Id.Index == before.Primary.Index && !before.HasNothingToLose,
-            }
-            : description;
+        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral || before.MayLoseDataInRestart(before.Primary);
+        return description with
+        {
+            Risk = losesData ? RiskClass.Data : RiskClass.Outage,
+            Undo = losesData ? null : description.Undo,
+            ClientImpact = "the cluster stops serving",
+
+            // The primary stops first. A later wait for a window would let a replica take over.
+            IsDisruptive = Id.Index == before.Primary.Index && !before.HasNothingToLose,
+        };
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Delete(Id)];

@@ -5,27 +5,40 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        before.Primary.Server is { IsPrimary: true }
-            ? DescribeHarmless(before, null, "detach the replicas, so that the primary's new pod cannot overwrite their data") with
-            {
-                Risk = RiskClass.Outage,
-                ClientImpact = "writes can fail until a primary is approved",
-            }
-            : DescribeHarmless(before, null, "detach the replicas, so that they receive no more writes from the failed primary");
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        if (before.Primary.Server is not { IsPrimary: true })
+        {
+            return DescribeHarmless(
+                before,
+                index: null,
+                "detach the replicas, so that they receive no more writes from the failed primary"
+            );
+        }
+
+        return DescribeHarmless(before, index: null, "detach the replicas, so that the primary's new pod cannot overwrite their data") with
+        {
+            Risk = RiskClass.Outage,
+            ClientImpact = "writes can fail until a primary is approved",
+        };
+    }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        Write[] evidence = live.HasTwoPrimaryProcesses ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
-        return
-        [
-            .. evidence,
-            .. from member in live.Replicas
-            where
-                member.Server is { IsLoading: false } server
-                && server.Follows != member.Index
-                && !(server.IsPrimary && member.Index == Candidate)
-            select new Write.SetRole(member.Index, member.Index),
-        ];
+        Write[] disputeEvidence = live.HasTwoPrimaryProcesses ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
+        var detachments = live.Replicas.Where(NeedsDetachment).Select(member => new Write.SetRole(member.Index, Follows: member.Index));
+        return [.. disputeEvidence, .. detachments];
+    }
+
+    private bool NeedsDetachment(MemberLive member)
+    {
+        if (member.Server is not { IsLoading: false } server)
+        {
+            return false;
+        }
+
+        var isDetached = server.Follows == member.Index;
+        var isServingCandidate = server.IsPrimary && member.Index == Candidate;
+        return !isDetached && !isServingCandidate;
     }
 }

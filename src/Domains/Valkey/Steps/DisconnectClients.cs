@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record DisconnectClients : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, "disconnect the applications from the replicas", isMinor: true);
+        DescribeHarmless(before, index: null, "disconnect the applications from the replicas", isMinor: true);
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [.. from member in live.Replicas where member.Server is { HasStrandedClients: true } select new Write.Disconnect(member.Index)];

@@ -10,35 +10,39 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
     public override StepDescription Describe(ValkeyLive before)
     {
         var description = DescribeHarmless(before, Index, $"make {before.Names.GetMember(Index)} the primary and route clients to it");
-        if (before.Record!.Operation is Operation.Bootstrap { Import: var source })
+        if (before.Record!.Operation is Operation.Bootstrap bootstrap)
         {
-            description = source is null
-                ? description
-                : description with
-                {
-                    Undo = null,
-                    ClientImpact = $"later writes to {source} are not copied",
-                };
-            return before.Primary.Server!.Keys > 0 && before.IsNearlyFull(before.Record.Settings) ? AddEvictions(description) : description;
-        }
-
-        var loss = before.Slots[Index].Server is { Keys: 0 }
-            ? "the new primary has no keys, so the cluster has started empty"
-            : $"failed over to {before.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
-        if (before.Slots[Index].Server is { Settings: { } settings, UsedMemory: var used } && used > settings.GetMaxMemory())
-        {
-            loss += ". Its data exceeds its maxmemory, so it evicts keys or rejects writes";
-        }
-
-        return IsFailover
-            ? description with
+            if (bootstrap.Import is { } source)
             {
-                Risk = RiskClass.Data,
-                Undo = null,
-                ClientImpact = "writes that did not reach the new primary are lost",
-                Warning = new("FailedOver", loss),
+                description = description with { Undo = null, ClientImpact = $"later writes to {source} are not copied" };
             }
-            : description;
+
+            var mayEvict = before.Primary.Server!.Keys > 0 && before.IsNearlyFull(before.Record.Settings);
+            return mayEvict ? AddEvictions(description) : description;
+        }
+
+        if (!IsFailover)
+        {
+            return description;
+        }
+
+        return description with
+        {
+            Risk = RiskClass.Data,
+            Undo = null,
+            ClientImpact = "writes that did not reach the new primary are lost",
+            Warning = new("FailedOver", DescribeFailoverLoss(before)),
+        };
+    }
+
+    private string DescribeFailoverLoss(ValkeyLive live)
+    {
+        var server = live.Slots[Index].Server;
+        var loss = server is { Keys: 0 }
+            ? "the new primary has no keys, so the cluster has started empty"
+            : $"failed over to {live.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
+        var exceedsMaxMemory = server is { Settings: { } settings } && server.UsedMemory > settings.GetMaxMemory();
+        return exceedsMaxMemory ? $"{loss}. Its data exceeds its maxmemory, so it evicts keys or rejects writes" : loss;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
@@ -60,7 +64,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         return
         [
             new Write.Store(record),
-            new Write.SetRole(Index, null),
+            new Write.SetRole(Index, Follows: null),
             new Write.Route(),
             new Write.Store(record with { Operation = null }),
             // Writes need a replica, and the next observation may wait for the failed primary.

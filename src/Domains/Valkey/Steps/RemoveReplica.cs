@@ -17,10 +17,9 @@ internal sealed record RemoveReplica(int Index) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         // A replica that the failover rules no longer know must not keep the primary writable.
-        ImmutableArray<Write> detachment = live.Slots[Index]
-            is { Server: { IsLinked: true } or { IsCopying: true }, IsUnfitForPromotion: false }
-            ? [new Write.SetRole(Index, Index)]
-            : [];
+        var member = live.Slots[Index];
+        var isReplicating = member.Server is { IsLinked: true } or { IsCopying: true };
+        ImmutableArray<Write> detachment = isReplicating && !member.IsUnfitForPromotion ? [new Write.SetRole(Index, Follows: Index)] : [];
         return [.. detachment, new Write.Store(live.Record! with { Size = Index })];
     }
 }

@@ -8,37 +8,39 @@ internal sealed record RestartMember(int Index) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before)
     {
-        var description = DescribeHarmless(
-            before,
-            Index,
-            $"restart {before.Names.GetMember(Index)} {DescribeReason(before.Slots[Index], before.Record!)}"
-        ) with
+        var (member, record) = (before.Slots[Index], before.Record!);
+        var sentence = $"restart {before.Names.GetMember(Index)} {DescribeReason(member, record)}";
+        var description = DescribeHarmless(before, Index, sentence) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = before.Record!.Operation is not Operation.Bootstrap && !before.Slots[Index].IsOutOfService,
+            IsDisruptive = record.Operation is not Operation.Bootstrap && !member.IsOutOfService,
         };
+        description = AddClientImpact(description, before, record);
+        return before.MayBePrimary(member) ? AddPrimaryRisks(description, before, record.Spec.Version, record.Settings) : description;
+    }
 
-        description = before.Record switch
+    private StepDescription AddClientImpact(StepDescription description, ValkeyLive live, ValkeyRecord record)
+    {
+        var member = live.Slots[Index];
+        if (live.MayLoseDataInRestart(member))
         {
-            _ when before.MayLoseDataInRestart(before.Slots[Index]) => description with
-            {
-                Risk = RiskClass.Data,
-                Undo = null,
-                ClientImpact = before.Record is { Size: 1, Spec.Storage: MemberStorage.Ephemeral }
-                    ? "all keys are lost"
-                    : "all keys may be lost",
-            },
-            _ when before.IsLastLink(before.Slots[Index]) => description with
-            {
-                Risk = RiskClass.Outage,
-                ClientImpact = "writes fail until a replica has synchronized",
-            },
-            var record when Index != record.Primary || record.Operation is Operation.Bootstrap => description,
-            _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
-        };
-        return before.MayBePrimary(before.Slots[Index])
-            ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Settings)
-            : description;
+            var isLossCertain = record is { Size: 1, Spec.Storage: MemberStorage.Ephemeral };
+            var impact = isLossCertain ? "all keys are lost" : "all keys may be lost";
+            return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = impact };
+        }
+
+        if (live.IsLastLink(member))
+        {
+            return description with { Risk = RiskClass.Outage, ClientImpact = "writes fail until a replica has synchronized" };
+        }
+
+        var isServingPrimary = Index == record.Primary && record.Operation is not Operation.Bootstrap;
+        if (isServingPrimary)
+        {
+            return description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" };
+        }
+
+        return description;
     }
 
     private static string DescribeReason(MemberLive member, ValkeyRecord record) =>

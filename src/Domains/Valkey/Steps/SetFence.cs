@@ -7,16 +7,22 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record SetFence(bool IsFenced) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, IsFenced ? "require a connected replica for writes" : "allow writes without a connected replica");
+        DescribeHarmless(
+            before,
+            index: null,
+            IsFenced ? "require a connected replica for writes" : "allow writes without a connected replica"
+        );
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        // The record never claims a fence that a member lacks.
-        var record = new Write.Store(live.Record! with { IsFenced = IsFenced });
-        var members = live
-            .Members.Where(member => member.Server is { IsLoading: false } server && (IsFenced || server.IsFenced))
-            .OrderBy(member => member != live.Primary)
+        var recordWrite = new Write.Store(live.Record! with { IsFenced = IsFenced });
+        var serverWrites = live
+            .Members.Where(member => member.Server is { IsLoading: false })
+            .Where(member => IsFenced || member.Server!.IsFenced)
+            .OrderByDescending(member => member == live.Primary)
             .Select(member => new Write.SetFence(member.Index, IsFenced));
-        return IsFenced ? [.. members, record] : [record, .. members];
+
+        // The record never claims a fence that a member lacks.
+        return IsFenced ? [.. serverWrites, recordWrite] : [recordWrite, .. serverWrites];
     }
 }

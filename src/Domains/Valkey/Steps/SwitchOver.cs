@@ -18,29 +18,34 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
 
             ClientImpact = "writes fail briefly and clients reconnect. No acknowledged write is lost",
         };
-        var target = before.Slots[Index].Server!;
-        return AddPrimaryRisks(description, before, target.Version, target.Settings!);
+        var successor = before.Slots[Index].Server!;
+        return AddPrimaryRisks(description, before, successor.Version, successor.Settings!);
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        var (record, previous) = (live.Record!, live.Primary.Index);
-        var next = record.WithPrimary(live.Slots[Index]);
+        var (record, oldPrimaryIndex) = (live.Record!, live.Primary.Index);
+        var nextRecord = record.WithPrimary(live.Slots[Index]);
         return
         [
             // These writes change nothing. They fail before the handover if a member or the Service cannot be updated.
             new Write.Route(),
-            new Write.SetFence(previous, record.IsFenced),
+            new Write.SetFence(oldPrimaryIndex, record.IsFenced),
             new Write.SetFence(Index, record.IsFenced),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
-            new Write.HandOver(previous, Index),
-            new Write.SetRole(Index, null),
-            new Write.SetRole(previous, Index),
+            new Write.HandOver(oldPrimaryIndex, Index),
+            new Write.SetRole(Index, Follows: null),
+            new Write.SetRole(oldPrimaryIndex, Follows: Index),
             // From here on, the previous primary cannot restart as a primary.
-            new Write.Store(next with { Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = previous } }),
+            new Write.Store(
+                nextRecord with
+                {
+                    Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = oldPrimaryIndex },
+                }
+            ),
             new Write.Route(),
-            new Write.Disconnect(previous),
-            new Write.Store(next),
+            new Write.Disconnect(oldPrimaryIndex),
+            new Write.Store(nextRecord),
         ];
     }
 }

@@ -12,7 +12,7 @@ internal static class ValkeyReplacements
 {
     public static PodReplacement? Find(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
         step is RestartMember(var index) && live.Record!.Operation is not Operation.Bootstrap
-            ? Describe(desired, live, live.Record, live.Slots[index])
+            ? CreateReplacement(desired, live, live.Record, live.Slots[index])
             : null;
 
     /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
@@ -24,7 +24,8 @@ internal static class ValkeyReplacements
             return null;
         }
 
-        var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
+        var isDeletedWithoutVolumes = record is { IsDeleted: true } && live.Slots.All(member => member.Claim is null);
+        var isNew = record is null || isDeletedWithoutVolumes;
         var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
         return ProposedPod.Replacing(DescribePod(desired, nextRecord, index: 0), view);
     }
@@ -41,15 +42,15 @@ internal static class ValkeyReplacements
     /// <summary>A server in an unready pod still serves its established connections.</summary>
     private static bool IsWorking(MemberLive member) => member is { IsDown: false, Pod.HasNeverStarted: false };
 
-    private static PodReplacement Describe(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
+    private static PodReplacement CreateReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
     {
-        var template = record.ComputeTemplateHash();
+        var templateHash = record.ComputeTemplateHash();
         ImmutableArray<string> approvals = [.. desired.Manifest.Approvals, .. desired.Source.Approvals];
         var replacement = new PodReplacement(
             live.Cluster,
             live.Names.GetPod(member.Index),
             DescribePod(desired, record, member.Index),
-            template,
+            templateHash,
             desired.Manifest.Approvals
         )
         {
@@ -60,13 +61,9 @@ internal static class ValkeyReplacements
         };
 
         // Earlier releases asked for this digest, which applies to one pod.
-        var effect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {template}", Loss: "");
-        var alias = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
-        return approvals.Intersect([alias, replacement.Approval]).Any()
-            ? replacement with
-            {
-                Approvals = [replacement.Approval],
-            }
-            : replacement;
+        var effect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {templateHash}", Loss: "");
+        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
+        var isApproved = approvals.Contains(legacyApproval) || approvals.Contains(replacement.Approval);
+        return isApproved ? replacement with { Approvals = [replacement.Approval] } : replacement;
     }
 }

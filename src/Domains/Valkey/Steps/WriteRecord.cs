@@ -9,18 +9,26 @@ internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyS
     public bool IsEvidence { get; init; }
 
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, $"update the operator's record: {Reason}", isMinor: true);
+        DescribeHarmless(before, index: null, $"update the operator's record: {Reason}", isMinor: true);
 
     /// <summary>
     /// Returns true if the step accepts other pods or another size, which need their own maintenance window. A return to the primary's
     /// template does not, because a failover could otherwise make the withdrawn version permanent.
     /// </summary>
-    public bool EndsRollout(ValkeyLive before) =>
-        before.Record is { } previous
-        && (
-            previous.Spec.Size != Record.Spec.Size
-            || (previous.ChangesPods(Record.Spec) && before.Primary.Pod?.Hash != Record.ComputeTemplateHash())
-        );
+    public bool EndsRollout(ValkeyLive before)
+    {
+        if (before.Record is not { } oldRecord)
+        {
+            return false;
+        }
+
+        if (oldRecord.Spec.Size != Record.Spec.Size)
+        {
+            return true;
+        }
+
+        return oldRecord.ChangesPods(Record.Spec) && before.Primary.Pod?.Hash != Record.ComputeTemplateHash();
+    }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(Record)];
 }

@@ -6,5 +6,5 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record DeleteBackupPod(string Uid) : BackupStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, $"delete pod {before.Names.BackupPod}", isMinor: true);
+        DescribeHarmless(before, index: null, $"delete pod {before.Names.BackupPod}", isMinor: true);
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record RecordBackup(BackupHistory History) : BackupStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, "record the outcome of the backup", isMinor: true) with
+        DescribeHarmless(before, index: null, "record the outcome of the backup", isMinor: true) with
         {
             Warning = History.Error is { } error
                 ? new(
