@@ -16,7 +16,9 @@ public static class CheckoutHistory
             using var repository = new Repository(root);
             var head = repository.Head.Tip;
             var target = repository.Lookup<Commit>(commit);
-            if (head is not null && target is not null && repository.ObjectDatabase.FindMergeBase(head, target)?.Id == target.Id)
+            var isAncestorOfHead =
+                head is not null && target is not null && repository.ObjectDatabase.FindMergeBase(head, target)?.Id == target.Id;
+            if (isAncestorOfHead)
             {
                 return true;
             }

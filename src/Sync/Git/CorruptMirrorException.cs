@@ -11,15 +11,19 @@ internal sealed class CorruptMirrorException(string message, Exception? inner = 
     /// <summary>Converts a libgit2 error to an exception that distinguishes a disk problem from a corrupt mirror.</summary>
     public static IOException FromError(string directory, LibGit2SharpException exception)
     {
-        var reason = exception.Message == "no error" ? "writing a file failed" : Redaction.Sanitize(exception.Message).TrimEnd('.');
-        return LibGit2.IsResourceError(exception.Message)
-            ? new IOException(
+        var isFailedWrite = exception.Message == "no error";
+        var reason = isFailedWrite ? "writing a file failed" : Redaction.Sanitize(exception.Message).TrimEnd('.');
+        if (LibGit2.IsResourceError(exception.Message))
+        {
+            return new IOException(
                 $"Cannot use the folder {directory}: {reason}. Check that the disk is not full and that stateDirectory is writable.",
                 exception
-            )
-            : new CorruptMirrorException(
-                $"The local Git mirror in {directory} is corrupt: {reason}. The operator rebuilds the mirror automatically.",
-                exception
             );
+        }
+
+        return new CorruptMirrorException(
+            $"The local Git mirror in {directory} is corrupt: {reason}. The operator rebuilds the mirror automatically.",
+            exception
+        );
     }
 }

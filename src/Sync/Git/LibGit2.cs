@@ -18,12 +18,16 @@ internal static class LibGit2
         "cannot allocate memory",
     ];
 
-    private static readonly Lazy<bool> Isolated = new(() =>
+    private static readonly Lazy<bool> HostConfigurationRemoval = new(() =>
     {
-        foreach (
-            var level in (ConfigurationLevel[])
-                [ConfigurationLevel.Global, ConfigurationLevel.Xdg, ConfigurationLevel.System, ConfigurationLevel.ProgramData]
-        )
+        ConfigurationLevel[] hostLevels =
+        [
+            ConfigurationLevel.Global,
+            ConfigurationLevel.Xdg,
+            ConfigurationLevel.System,
+            ConfigurationLevel.ProgramData,
+        ];
+        foreach (var level in hostLevels)
         {
             GlobalSettings.SetConfigSearchPaths(level, []);
         }
@@ -36,8 +40,8 @@ internal static class LibGit2
     /// could send requests and tokens to an unintended host. This method affects the whole process and must be called before any repository
     /// is opened.
     /// </summary>
-    public static void IgnoreHostConfiguration() => _ = Isolated.Value;
+    public static void IgnoreHostConfiguration() => _ = HostConfigurationRemoval.Value;
 
     public static bool IsResourceError(string message) =>
-        Array.Exists(ResourceErrors, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
+        Array.Exists(ResourceErrors, fragment => message.Contains(fragment, StringComparison.OrdinalIgnoreCase));
 }

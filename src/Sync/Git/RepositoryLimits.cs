@@ -65,31 +65,30 @@ public sealed record RepositoryLimits
             return null;
         }
 
-        var alternatives =
-            bytes > new ReadingLimits().FileBytes
-                ? "or add it to .gitopsignore"
-                : "add it to .gitopsignore, or raise repositories.limits.maxFileBytes in the operator's configuration";
+        var exceedsParserLimit = bytes > new ReadingLimits().FileBytes;
+        var alternatives = exceedsParserLimit
+            ? "or add it to .gitopsignore"
+            : "add it to .gitopsignore, or raise repositories.limits.maxFileBytes in the operator's configuration";
         return $"the file is too large ({bytes} bytes). The limit is {MaxFileBytes} bytes. Split the file, {alternatives}";
     }
 
     internal IEnumerable<string> Validate()
     {
-        (string Name, long Value)[] limits =
+        (string Name, long Value, long Minimum)[] limits =
         [
-            ("maxFiles", MaxFiles),
-            ("maxFileBytes", MaxFileBytes),
-            ("maxTotalBytes", MaxTotalBytes),
-            ("maxTreeEntries", MaxTreeEntries),
-            ("maxTreeDepth", MaxTreeDepth),
-            ("maxFetchBytes", MaxFetchBytes),
-            ("maxMemoryBytes", MaxMemoryBytes),
-            ("maxMirrorBytes", MaxMirrorBytes),
-            ("maxHistoryCommits", MaxHistoryCommits),
-            ("maxReadSeconds", MaxReadSeconds),
+            ("maxFiles", MaxFiles, 1),
+            ("maxFileBytes", MaxFileBytes, 1),
+            ("maxTotalBytes", MaxTotalBytes, 1),
+            ("maxTreeEntries", MaxTreeEntries, 1),
+            ("maxTreeDepth", MaxTreeDepth, 1),
+            ("maxFetchBytes", MaxFetchBytes, 1),
+            ("maxMemoryBytes", MaxMemoryBytes, MinMemoryBytes),
+            ("maxMirrorBytes", MaxMirrorBytes, 1),
+            ("maxHistoryCommits", MaxHistoryCommits, 1),
+            ("maxReadSeconds", MaxReadSeconds, 1),
         ];
         return limits
-            .Select(limit => (limit.Name, limit.Value, Min: limit.Name == "maxMemoryBytes" ? MinMemoryBytes : 1))
-            .Where(limit => limit.Value < limit.Min)
-            .Select(limit => $"limits.{limit.Name} must be at least {limit.Min}, but is {limit.Value}");
+            .Where(limit => limit.Value < limit.Minimum)
+            .Select(limit => $"limits.{limit.Name} must be at least {limit.Minimum}, but is {limit.Value}");
     }
 }

@@ -128,28 +128,31 @@ public sealed record RepositoryOptions
             errors.Add(proxyError);
         }
 
-        foreach (var (option, file) in ((string, string?)[])[("keys", KeysFile), ("openPgpKeys", OpenPgpKeysFile)])
-        {
-            if (file is not null && !System.IO.Path.IsPathRooted(file))
-            {
-                errors.Add($"verify.{option} '{Redaction.Sanitize(file)}' must be an absolute path");
-            }
-        }
+        errors.AddRange(ValidateKeysFile("keys", KeysFile));
+        errors.AddRange(ValidateKeysFile("openPgpKeys", OpenPgpKeysFile));
 
         errors.AddRange(Limits.Validate());
         errors.AddRange(StatusAuthor.Validate());
         return errors;
     }
 
-    private static IEnumerable<string> ValidateSshFile(string option, string? file)
+    private static IEnumerable<string> ValidateKeysFile(string optionName, string? file)
+    {
+        if (file is not null && !System.IO.Path.IsPathRooted(file))
+        {
+            yield return $"verify.{optionName} '{Redaction.Sanitize(file)}' must be an absolute path";
+        }
+    }
+
+    private static IEnumerable<string> ValidateSshFile(string optionName, string? file)
     {
         if (file is null)
         {
-            return [$"{option} is missing. An SSH URL requires both a private key and a known hosts file"];
+            return [$"{optionName} is missing. An SSH URL requires both a private key and a known hosts file"];
         }
 
         return SshCommand.IsUsable(file)
             ? []
-            : [$"{option} '{Redaction.Sanitize(file)}' must be an absolute path without spaces or special characters"];
+            : [$"{optionName} '{Redaction.Sanitize(file)}' must be an absolute path without spaces or special characters"];
     }
 }

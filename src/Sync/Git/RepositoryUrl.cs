@@ -15,7 +15,7 @@ public static partial class RepositoryUrl
     /// Maps each host name of a public Git provider to the provider's canonical host name. All of these providers treat paths as
     /// case-insensitive.
     /// </summary>
-    private static readonly Dictionary<string, string> PublicServers = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> CanonicalHostByPublicServer = new(StringComparer.Ordinal)
     {
         ["github.com"] = "github.com",
         ["ssh.github.com:443"] = "github.com",
@@ -33,25 +33,28 @@ public static partial class RepositoryUrl
     /// </summary>
     public static string GetIdentity(string url)
     {
-        url = Normalize(url);
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.IsFile)
+        var normalizedUrl = Normalize(url);
+        if (!Uri.TryCreate(normalizedUrl, UriKind.Absolute, out var uri) || uri.IsFile)
         {
-            return $"/{TrimPath(uri?.LocalPath ?? url)}";
+            var localPath = uri?.LocalPath ?? normalizedUrl;
+            return $"/{TrimPath(localPath)}";
         }
 
-        var server = uri is { Scheme: "ssh", Port: 22 } ? uri.Host : uri.Authority;
+        var hasDefaultSshPort = uri is { Scheme: "ssh", Port: 22 };
+        var server = hasDefaultSshPort ? uri.Host : uri.Authority;
         var path = TrimPath(uri.AbsolutePath);
-        if (!PublicServers.TryGetValue(server, out var forge))
+        if (!CanonicalHostByPublicServer.TryGetValue(server, out var canonicalHost))
         {
             return $"{server}/{path}";
         }
 
-        if (forge == AzureHost && path.Split('/') is ["v3", var organisation, var project, var name] && IsSsh(url))
+        var isAzureSshUrl = canonicalHost == AzureHost && IsSsh(normalizedUrl);
+        if (isAzureSshUrl && path.Split('/') is ["v3", var organization, var project, var repositoryName])
         {
-            path = $"{organisation}/{project}/_git/{name}";
+            path = $"{organization}/{project}/_git/{repositoryName}";
         }
 
-        return $"{forge}/{path.ToLowerInvariant()}";
+        return $"{canonicalHost}/{path.ToLowerInvariant()}";
     }
 
     /// <summary>
@@ -107,11 +110,7 @@ public static partial class RepositoryUrl
 
     private static string? FindHttpOrFileUrlError(string url)
     {
-        if (
-            !Uri.TryCreate(url, UriKind.Absolute, out var uri)
-            || uri.Scheme is not ("file" or "http" or "https")
-            || !url.StartsWith(uri.Scheme, StringComparison.OrdinalIgnoreCase)
-        )
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || !HasExplicitHttpOrFileScheme(url, uri))
         {
             return "url has an unsupported scheme. Specify an https://, ssh://, http:// or file:// URL, an absolute path, "
                 + "or USER@HOST:PATH for SSH";
@@ -130,6 +129,9 @@ public static partial class RepositoryUrl
         return uri.Scheme != "file" && uri.Host.Length == 0 ? "url has no host name" : null;
     }
 
+    private static bool HasExplicitHttpOrFileScheme(string url, Uri parsedUrl) =>
+        parsedUrl.Scheme is "file" or "http" or "https" && url.StartsWith(parsedUrl.Scheme, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Returns the host and port, or an empty string for a local folder.</summary>
     internal static string GetServer(string url) => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri.Authority : "";
 
@@ -138,7 +140,7 @@ public static partial class RepositoryUrl
     private static string TrimPath(string path)
     {
         path = path.Trim('/');
-        return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
+        return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
     }
 
     internal static bool IsSsh(string url) => url.StartsWith("ssh:", StringComparison.OrdinalIgnoreCase);

@@ -20,9 +20,11 @@ public sealed record StatusAuthor
 
     internal IEnumerable<string> Validate()
     {
-        foreach (var (option, value) in ((string, string)[])[("name", Name), ("email", Email)])
+        (string Option, string Value)[] identityOptions = [("name", Name), ("email", Email)];
+        foreach (var (option, value) in identityOptions)
         {
-            if (!value.Any(char.IsLetterOrDigit) || value.Any(letter => char.IsControl(letter) || letter is '<' or '>'))
+            var hasForbiddenCharacter = value.Any(character => char.IsControl(character) || character is '<' or '>');
+            if (hasForbiddenCharacter || !value.Any(char.IsLetterOrDigit))
             {
                 yield return $"statusAuthor.{option} '{Redaction.Sanitize(value)}' is invalid. Specify one line of text without < or >";
             }

@@ -6,12 +6,16 @@ internal static class SyncErrors
     public static SyncError CreateReadError(SyncErrorKind kind, string reason, RepositoryOptions options) =>
         new(kind, FormatMessage($"Cannot read {options.Url}", kind, reason, options, options.Ref));
 
-    public static SyncError CreateWriteError(SyncErrorKind kind, string reason, RepositoryOptions options, string branch) =>
-        new(
-            kind,
-            FormatMessage($"Cannot write the status to branch {branch} of {options.Url}", kind, reason, options, branch)
-                + (kind == SyncErrorKind.Auth ? " If the key or token is read-only, grant it write access, or set writeBack to false." : "")
-        );
+    public static SyncError CreateWriteError(SyncErrorKind kind, string reason, RepositoryOptions options, string branch)
+    {
+        var message = FormatMessage($"Cannot write the status to branch {branch} of {options.Url}", kind, reason, options, branch);
+        if (kind == SyncErrorKind.Auth)
+        {
+            message += " If the key or token is read-only, grant it write access, or set writeBack to false.";
+        }
+
+        return new(kind, message);
+    }
 
     /// <summary>The commit message trailer that confirms a force push by naming the replaced revision.</summary>
     public const string RewriteTrailer = "Replaces-Revision: ";
@@ -42,14 +46,15 @@ internal static class SyncErrors
     private static string FormatMessage(string failure, SyncErrorKind kind, string reason, RepositoryOptions options, string reference)
     {
         var cause = reason.Length == 0 ? "" : $" ({reason.TrimEnd('.')})";
+        var timeoutReason = reason.Length == 0 ? "the operation timed out" : reason;
+        var refKind = RefSelector.IsCommit(reference) ? "commit" : "branch or tag";
         return kind switch
         {
             SyncErrorKind.Unreachable =>
                 $"{failure}: the Git server is unreachable{cause}. The operator retries at the next sync. Check the URL, DNS, "
                     + $"network and proxy. If the server uses a private CA, check caFile.{DescribeIgnoredProxy(options)}",
-            SyncErrorKind.TimedOut =>
-                $"{failure}: {(reason.Length == 0 ? "the operation timed out" : reason)}. The operator retries at the next sync. "
-                    + $"Check that the server is responsive, or raise the timeout setting.{DescribeIgnoredProxy(options)}",
+            SyncErrorKind.TimedOut => $"{failure}: {timeoutReason}. The operator retries at the next sync. "
+                + $"Check that the server is responsive, or raise the timeout setting.{DescribeIgnoredProxy(options)}",
             SyncErrorKind.Auth or SyncErrorKind.Refused when reason.Contains("archived", StringComparison.OrdinalIgnoreCase) =>
                 $"{failure}: the repository is archived{cause}. Unarchive the repository, or set writeBack to false.",
             SyncErrorKind.Auth when options.Tokens is { } tokens =>
@@ -57,18 +62,18 @@ internal static class SyncErrors
             SyncErrorKind.Auth when RepositoryUrl.IsSsh(options.Url) =>
                 $"{failure}: SSH access was denied{cause}. Check that the key in {options.SshKeyFile} is authorized on the server, "
                     + $"and that {options.KnownHostsFile} contains the server's host key. Updated files take effect at the next sync.",
-            SyncErrorKind.Auth => options.TokenFile is null
-                ? $"{failure}: the server requires authentication{cause}. Set username and tokenFile."
-                : $"{failure}: authentication failed{cause}. Check the username '{options.Username}' and the token in {options.TokenFile}. "
+            SyncErrorKind.Auth when options.TokenFile is null =>
+                $"{failure}: the server requires authentication{cause}. Set username and tokenFile.",
+            SyncErrorKind.Auth =>
+                $"{failure}: authentication failed{cause}. Check the username '{options.Username}' and the token in {options.TokenFile}. "
                     + "The operator retries in a few minutes, or at the next sync if you update the token.",
             SyncErrorKind.NotFound when RepositoryUrl.IsSsh(options.Url) =>
                 $"{failure}: repository not found{cause}. Check that the URL is correct and that the SSH key has access to the repository. "
                     + "The path in an SSH URL is treated as absolute. To use the remote user's home directory, start the path with ~/.",
             SyncErrorKind.NotFound => $"{failure}: repository not found{cause}. "
                 + "Check that the URL is correct and that the credentials have access to the repository.",
-            SyncErrorKind.RefMissing =>
-                $"{failure}: {(RefSelector.IsCommit(reference) ? "commit" : "branch or tag")} '{reference}' does not exist. "
-                    + "No changes are applied. Push the missing ref, or correct the ref setting.",
+            SyncErrorKind.RefMissing => $"{failure}: {refKind} '{reference}' does not exist. "
+                + "No changes are applied. Push the missing ref, or correct the ref setting.",
             SyncErrorKind.Refused =>
                 $"{failure}: the server rejected the request{cause}. If the server redirects to another host, configure the final URL. "
                     + "If a push was rejected, check the branch protection rules and server hooks.",

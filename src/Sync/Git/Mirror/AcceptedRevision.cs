@@ -15,7 +15,13 @@ internal sealed class AcceptedRevision(string directory, string source)
         try
         {
             var fields = File.Exists(_file) ? File.ReadAllText(_file).Split(' ', 2) : [];
-            return fields is [var revision, var storedSource] && storedSource == source && RefSelector.IsCommit(revision) ? revision : null;
+            if (fields is not [var revision, var storedSource])
+            {
+                return null;
+            }
+
+            var isValid = storedSource == source && RefSelector.IsCommit(revision);
+            return isValid ? revision : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -79,7 +79,7 @@ internal sealed class BareFolder : IDisposable
         repository.Config.Set(SourceKey, source, ConfigurationLevel.Local);
     }
 
-    /// <summary>Returns true if the repository's Git configuration still contains the URL and refs that <c>Prepare</c> recorded.</summary>
+    /// <summary>Returns true if the repository's Git configuration still contains the URL and refs that it was created for.</summary>
     public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
     /// <summary>An interrupted replacement leaves a corrupt repository, which the next operation detects.</summary>
@@ -124,59 +124,67 @@ internal sealed class BareFolder : IDisposable
     /// </summary>
     public static void RemoveLeftovers(string path)
     {
-        var recursive = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var file in Directory.EnumerateFiles(path, "*.lock", recursive).Where(file => !IsOperatorFile(Path.GetFileName(file))))
+        var recursiveSearch = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var lockFiles = Directory.EnumerateFiles(path, "*.lock", recursiveSearch);
+        foreach (var staleLockFile in lockFiles.Where(file => !IsOperatorFile(Path.GetFileName(file))))
         {
-            File.Delete(file);
+            File.Delete(staleLockFile);
         }
 
-        var packs = Path.Combine(path, "objects", "pack");
-        if (Directory.Exists(packs))
+        var packFolder = Path.Combine(path, "objects", "pack");
+        if (!Directory.Exists(packFolder))
         {
-            var packFiles = Directory.EnumerateFiles(packs);
-            foreach (var file in packFiles.Where(file => !Path.GetFileName(file).StartsWith("pack-", StringComparison.Ordinal)))
+            return;
+        }
+
+        foreach (var file in Directory.EnumerateFiles(packFolder))
+        {
+            var isCompletePack = Path.GetFileName(file).StartsWith("pack-", StringComparison.Ordinal);
+            if (!isCompletePack)
             {
                 File.Delete(file);
             }
         }
     }
 
-    public (long Bytes, int Files) Measure()
+    public ObjectUsage Measure()
     {
-        var bytes = 0L;
-        var files = 0;
+        var totalBytes = 0L;
+        var fileCount = 0;
         foreach (var file in new DirectoryInfo(Path.Combine(_path, "objects")).EnumerateFiles("*", SearchOption.AllDirectories))
         {
-            bytes += file.Length;
-            files++;
+            totalBytes += file.Length;
+            fileCount++;
         }
 
-        return (bytes, files);
+        return new(totalBytes, fileCount);
     }
 
-    public void RemoveAllExceptPack(string name, DateTime cutoff)
+    public void RemoveAllExceptPack(string packName, DateTime looseObjectCutoff)
     {
-        var objects = new DirectoryInfo(Path.Combine(_path, "objects"));
-        var packFile = Path.Combine(objects.FullName, "pack", $"pack-{name}.pack");
+        var objectsFolder = new DirectoryInfo(Path.Combine(_path, "objects"));
+        var packFile = Path.Combine(objectsFolder.FullName, "pack", $"pack-{packName}.pack");
         if (!File.Exists(packFile))
         {
             throw new CorruptMirrorException($"The local Git mirror in {_path} is corrupt: the new pack file {packFile} is missing.");
         }
 
         // Delete the index files first, because Git ignores a pack that has no index.
-        foreach (var file in objects.EnumerateFiles("pack/pack-*").OrderBy(file => file.Extension != ".idx").ToList())
+        var packFilesWithIndexesFirst = objectsFolder.EnumerateFiles("pack/pack-*").OrderBy(file => file.Extension != ".idx").ToList();
+        foreach (var file in packFilesWithIndexesFirst)
         {
-            if (!file.Name.StartsWith($"pack-{name}.", StringComparison.Ordinal))
+            if (!file.Name.StartsWith($"pack-{packName}.", StringComparison.Ordinal))
             {
                 file.Delete();
             }
         }
 
-        foreach (var folder in objects.EnumerateDirectories("??"))
+        foreach (var looseObjectFolder in objectsFolder.EnumerateDirectories("??"))
         {
-            foreach (var file in folder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < cutoff).ToList())
+            var oldObjects = looseObjectFolder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < looseObjectCutoff).ToList();
+            foreach (var oldObject in oldObjects)
             {
-                file.Delete();
+                oldObject.Delete();
             }
         }
     }
@@ -193,3 +201,6 @@ internal sealed class BareFolder : IDisposable
 
     private static bool IsOperatorFile(string name) => name.StartsWith(OwnPrefix, StringComparison.Ordinal);
 }
+
+/// <summary>The disk space and the number of files that a repository's objects occupy.</summary>
+internal readonly record struct ObjectUsage(long Bytes, int FileCount);

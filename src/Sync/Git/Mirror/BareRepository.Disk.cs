@@ -10,9 +10,9 @@ internal sealed partial class BareRepository
     /// The number of bytes that a fetch initially reserves. This is enough for a typical fetch. The reservation is small, so that a slow
     /// server cannot tie up much of the shared disk budget.
     /// </summary>
-    private const long FirstReservation = 4L * 1024 * 1024;
+    private const long FirstReservationBytes = 4L * 1024 * 1024;
 
-    private const long MinReservation = 16 * 1024;
+    private const long MinReservationBytes = 16 * 1024;
 
     /// <summary>If a fetch exceeds its disk reservation, the reservation is multiplied by this factor and the fetch restarts.</summary>
     private const int GrowthFactor = 8;
@@ -23,11 +23,11 @@ internal sealed partial class BareRepository
     /// </summary>
     private const double ProposalBudgetShare = 0.5;
 
-    private readonly PackInspection _packs = new();
+    private readonly PackInspection _packInspection = new();
     private BudgetClaim? _diskClaim;
 
     /// <summary>The number of bytes that were available the last time that a fetch exceeded the disk budget.</summary>
-    private long _availableAtRefusal;
+    private long _availableBytesAtLastShortage;
 
     /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
@@ -40,7 +40,8 @@ internal sealed partial class BareRepository
     /// shortage, clearing is unnecessary, because those reservations will be released.
     /// </summary>
     private bool IsWorthEmptying =>
-        _options.Share!.Disk.LongTermAvailableBytes <= _availableAtRefusal && EstimateDispensableBytes() > _availableAtRefusal / 4;
+        _options.Share!.Disk.LongTermAvailableBytes <= _availableBytesAtLastShortage
+        && EstimateDispensableBytes() > _availableBytesAtLastShortage / 4;
 
     /// <summary>Excludes the history of the configured ref, because it would be fetched again after the mirror is cleared.</summary>
     private long EstimateDispensableBytes()
@@ -51,12 +52,18 @@ internal sealed partial class BareRepository
         }
 
         var hasProposals = Read(repository => repository.Refs.FromGlob($"{GitMirror.ProposalsRef}*").Any());
-        return _proposalBytes + (hasProposals ? _inheritedBytes ?? 0 : 0);
+        if (!hasProposals)
+        {
+            return _proposalBytes;
+        }
+
+        return _proposalBytes + (_inheritedBytes ?? 0);
     }
 
     private async Task<GitNetworkReply> CallWithinBudgetAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
-        if (_options.Share?.Disk is not { } disk || request.Operation == GitNetworkOperation.Push)
+        var diskBudget = _options.Share?.Disk;
+        if (diskBudget is null || request.Operation == GitNetworkOperation.Push)
         {
             return await _network.RunAsync(_options, request, cancellationToken);
         }
@@ -66,35 +73,51 @@ internal sealed partial class BareRepository
             UpdateDiskClaim();
         }
 
+        return await FetchWithGrowingReservationAsync(diskBudget, request, cancellationToken);
+    }
+
+    private async Task<GitNetworkReply> FetchWithGrowingReservationAsync(
+        BudgetAccount diskBudget,
+        GitNetworkRequest request,
+        CancellationToken cancellationToken
+    )
+    {
         // The operator keeps two local copies of a repository: one for the manifests and one for the status branch. Leave some space for
         // the other copy, which may be fetching concurrently.
-        var initialBytes = Math.Max(disk.AvailableInShare / 2, Math.Clamp(disk.AvailableBytes / 4, MinReservation, FirstReservation));
-        for (var desiredBytes = initialBytes; ; desiredBytes *= GrowthFactor)
+        var halfOfShareBytes = diskBudget.AvailableInShare / 2;
+        var typicalFetchBytes = Math.Clamp(diskBudget.AvailableBytes / 4, MinReservationBytes, FirstReservationBytes);
+        var desiredBytes = Math.Max(halfOfShareBytes, typicalFetchBytes);
+        while (true)
         {
             var requestedBytes = Math.Min(desiredBytes, request.MaxBytes);
-            var (reply, grantedBytes) = await FetchReservedAsync(disk, request, requestedBytes, cancellationToken);
-            if (!reply.HasPassedMaxBytes || grantedBytes == request.MaxBytes)
+            var (reply, grantedBytes) = await ReserveSpaceAndFetchAsync(diskBudget, request, requestedBytes, cancellationToken);
+            var needsLargerReservation = reply.HasPassedMaxBytes && grantedBytes != request.MaxBytes;
+            if (!needsLargerReservation)
             {
                 return reply;
             }
 
-            if (grantedBytes < desiredBytes)
+            var isBudgetExhausted = grantedBytes < desiredBytes;
+            if (isBudgetExhausted)
             {
-                _availableAtRefusal = grantedBytes;
-                return new() { Error = SyncErrorKind.Full, Message = disk.DescribeShortage(grantedBytes) };
+                _availableBytesAtLastShortage = grantedBytes;
+                return new() { Error = SyncErrorKind.Full, Message = diskBudget.DescribeShortage(grantedBytes) };
             }
+
+            desiredBytes *= GrowthFactor;
         }
     }
 
-    private async Task<(GitNetworkReply Reply, long GrantedBytes)> FetchReservedAsync(
-        BudgetAccount disk,
+    private async Task<ReservedFetch> ReserveSpaceAndFetchAsync(
+        BudgetAccount diskBudget,
         GitNetworkRequest request,
         long desiredBytes,
         CancellationToken cancellationToken
     )
     {
-        using var reservation = disk.CreateTemporaryClaim();
-        var grantedBytes = reservation.GrowUpTo(desiredBytes, request.IsProposal ? ProposalBudgetShare : 1);
+        using var reservation = diskBudget.CreateTemporaryClaim();
+        var usableBudgetFraction = request.IsProposal ? ProposalBudgetShare : 1;
+        var grantedBytes = reservation.GrowUpTo(desiredBytes, usableBudgetFraction);
         var reply = await _network.RunAsync(_options, request with { MaxBytes = grantedBytes }, cancellationToken);
         if (reply.Error is not null && Directory.Exists(request.Directory))
         {
@@ -102,25 +125,29 @@ internal sealed partial class BareRepository
         }
 
         // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
-        if (_packs.RemoveOversized(request.Directory) is { } sizeError)
+        if (_packInspection.RemoveOversized(request.Directory) is { } sizeError)
         {
             reply = new() { Error = SyncErrorKind.TooLarge, Message = sizeError };
         }
 
         var bytesBefore = _diskClaim!.Bytes;
         UpdateDiskClaim();
-        _proposalBytes += request.IsProposal ? _diskClaim.Bytes - bytesBefore : 0;
-        return (reply, grantedBytes);
+        if (request.IsProposal)
+        {
+            _proposalBytes += _diskClaim.Bytes - bytesBefore;
+        }
+
+        return new(reply, grantedBytes);
     }
 
     /// <summary>Writes a single new pack without removing the old packs, and returns the new pack's name.</summary>
     private async Task<string> PackWithinBudgetAsync(BudgetClaim? reservation, CancellationToken cancellationToken)
     {
-        var desiredBytes = Size + FirstReservation;
+        var desiredBytes = Size + FirstReservationBytes;
         var grantedBytes = reservation?.GrowUpTo(desiredBytes) ?? desiredBytes;
         if (grantedBytes == desiredBytes)
         {
-            return await _network.PackAsync(_directory, _options, long.MaxValue, PackTimeout, cancellationToken);
+            return await _network.PackAsync(_directory, _options, maxBytes: long.MaxValue, PackTimeout, cancellationToken);
         }
 
         try
@@ -141,4 +168,6 @@ internal sealed partial class BareRepository
         _diskClaim?.Set(Size);
         _inheritedBytes ??= _diskClaim?.Bytes;
     }
+
+    private sealed record ReservedFetch(GitNetworkReply Reply, long GrantedBytes);
 }

@@ -7,7 +7,7 @@ internal sealed partial class BareRepository
     /// The minimum number of bytes by which the mirror must grow before it is pruned. By default, the mirror must also be 50% larger than
     /// it was after the last pruning.
     /// </summary>
-    private const long MinGrowth = 16L * 1024 * 1024;
+    private const long MinGrowthBytes = 16L * 1024 * 1024;
 
     /// <summary>
     /// The number of object files above which the mirror is pruned. Every fetch and every trial merge of a pull request adds files.
@@ -21,9 +21,9 @@ internal sealed partial class BareRepository
     /// The minimum age that a loose object must reach before it can be removed. The delay protects the trial merge of a pull request, which
     /// writes unreachable objects and reads them shortly afterward.
     /// </summary>
-    private static readonly TimeSpan MinAge = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MinLooseObjectAge = TimeSpan.FromHours(1);
 
-    private string PrunedFile => Path.Combine(_directory, BareFolder.OwnPrefix + "pruned");
+    private string PrunedSizeFile => Path.Combine(_directory, BareFolder.OwnPrefix + "pruned");
 
     /// <summary>The size of the mirror's objects on disk, in bytes. The value is 0 until the mirror is first used.</summary>
     public long Size => Measure().Bytes;
@@ -34,17 +34,18 @@ internal sealed partial class BareRepository
     /// </summary>
     /// <param name="growth">
     /// The growth in bytes that triggers pruning, relative to the mirror's size after the last pruning. If null, the threshold is half of
-    /// that size, but at least <c>MinGrowth</c>.
+    /// that size, but at least <c>MinGrowthBytes</c>.
     /// </param>
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
     {
         using var lockScope = await LockAsync(cancellationToken);
-        var (before, fileCount) = Measure();
-        var prunedSize = ReadPrunedSize();
-        var minGrowth = growth ?? Math.Max(MinGrowth, prunedSize / 2);
-        if (before - prunedSize < minGrowth && fileCount <= MaxFiles)
+        var (bytesBefore, fileCount) = Measure();
+        var bytesAfterLastPruning = ReadPrunedSize();
+        var minGrowthBytes = growth ?? Math.Max(MinGrowthBytes, bytesAfterLastPruning / 2);
+        var hasGrownEnough = bytesBefore - bytesAfterLastPruning >= minGrowthBytes;
+        if (!hasGrownEnough && fileCount <= MaxFiles)
         {
             return null;
         }
@@ -58,10 +59,11 @@ internal sealed partial class BareRepository
             throw new IOException($"Cannot remove unused Git objects from {_directory}: {exception.Message}", exception);
         }
 
-        var after = Size;
-        _proposalBytes = Math.Max(0, _proposalBytes - Math.Max(0, before - after));
-        await File.WriteAllTextAsync(PrunedFile, after.ToString(CultureInfo.InvariantCulture), cancellationToken);
-        return (before, after);
+        var bytesAfter = Size;
+        var freedBytes = Math.Max(0, bytesBefore - bytesAfter);
+        _proposalBytes = Math.Max(0, _proposalBytes - freedBytes);
+        await File.WriteAllTextAsync(PrunedSizeFile, bytesAfter.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        return (bytesBefore, bytesAfter);
     }
 
     /// <summary>
@@ -82,7 +84,7 @@ internal sealed partial class BareRepository
     }
 
     /// <summary>Removes all objects and refs. The caller must hold the lock from <c>LockAsync</c>.</summary>
-    public void Clear() => ReplaceMirror(null);
+    public void Clear() => ReplaceMirror(newFolder: null);
 
     private async Task<bool> PackAsync(CancellationToken cancellationToken)
     {
@@ -97,12 +99,12 @@ internal sealed partial class BareRepository
         }
 
         // Use the system clock, because file timestamps come from the system clock too.
-        var cutoff = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
+        var cutoff = TimeProvider.System.GetUtcNow().UtcDateTime - MinLooseObjectAge;
         using var reservation = _options.Share?.Disk.CreateTemporaryClaim();
-        string pack;
+        string packName;
         try
         {
-            pack = await PackWithinBudgetAsync(reservation, cancellationToken);
+            packName = await PackWithinBudgetAsync(reservation, cancellationToken);
         }
         catch
         {
@@ -113,7 +115,7 @@ internal sealed partial class BareRepository
         _filesLock.EnterWriteLock();
         try
         {
-            _folder!.RemoveAllExceptPack(pack, cutoff);
+            _folder!.RemoveAllExceptPack(packName, cutoff);
         }
         finally
         {
@@ -124,7 +126,7 @@ internal sealed partial class BareRepository
         return true;
     }
 
-    private (long Bytes, int Files) Measure()
+    private ObjectUsage Measure()
     {
         _filesLock.EnterReadLock();
         try
@@ -143,5 +145,7 @@ internal sealed partial class BareRepository
     }
 
     private long ReadPrunedSize() =>
-        File.Exists(PrunedFile) && long.TryParse(File.ReadAllText(PrunedFile), CultureInfo.InvariantCulture, out var bytes) ? bytes : 0;
+        File.Exists(PrunedSizeFile) && long.TryParse(File.ReadAllText(PrunedSizeFile), CultureInfo.InvariantCulture, out var bytes)
+            ? bytes
+            : 0;
 }

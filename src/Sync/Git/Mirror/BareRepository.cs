@@ -24,7 +24,7 @@ internal sealed partial class BareRepository : IDisposable
     private readonly ReaderWriterLockSlim _filesLock = new();
 
     private BareFolder? _folder;
-    private bool _prepared;
+    private bool _isInitialized;
     private volatile CorruptMirrorException? _corruption;
 
     private BareRepository(string directory, RepositoryOptions options, GitNetwork network, string refsKey, GitNetworkRequest trackedFetch)
@@ -84,11 +84,11 @@ internal sealed partial class BareRepository : IDisposable
         }
         catch (LibGit2SharpException exception)
         {
-            throw RecordCorruption(CorruptMirrorException.FromError(_directory, exception));
+            throw RecordIfCorruption(CorruptMirrorException.FromError(_directory, exception));
         }
         catch (CorruptMirrorException exception)
         {
-            throw RecordCorruption(exception);
+            throw RecordIfCorruption(exception);
         }
         finally
         {
@@ -122,7 +122,7 @@ internal sealed partial class BareRepository : IDisposable
             }
         }
 
-        WasJustRebuilt = await RebuildAsync(corruption, cancellationToken);
+        WasJustRebuilt = await TryRebuildAsync(corruption, cancellationToken);
         try
         {
             return await work();
@@ -137,18 +137,18 @@ internal sealed partial class BareRepository : IDisposable
     /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<GitNetworkReply> CallRemoteAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
-        var isEmpty = Read(repository =>
-            BareFolder.IsPrepared(repository)
-                ? !repository.Refs.Any()
-                : throw new CorruptMirrorException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.")
-        );
-        var succeeded = false;
+        var isMirrorEmpty = Read(repository =>
+        {
+            ThrowIfSourceIsMissing(repository);
+            return !repository.Refs.Any();
+        });
+        var hasSucceeded = false;
         try
         {
             var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
-            succeeded = reply.Error is null;
-            var suspectsCorruption = !succeeded && reply.MayBeCorruption && !isEmpty;
-            if (suspectsCorruption && _rebuildBackoff.IsOver)
+            hasSucceeded = reply.Error is null;
+            var isCorruptionSuspected = !hasSucceeded && reply.MayBeCorruption && !isMirrorEmpty;
+            if (isCorruptionSuspected && _rebuildBackoff.IsOver)
             {
                 throw new CorruptMirrorException(reply.Message);
             }
@@ -157,7 +157,7 @@ internal sealed partial class BareRepository : IDisposable
         }
         finally
         {
-            if (!succeeded)
+            if (!hasSucceeded)
             {
                 BareFolder.RemoveLeftovers(_directory);
             }
@@ -167,7 +167,8 @@ internal sealed partial class BareRepository : IDisposable
     public async Task<GitNetworkReply> FetchTrackedRefAsync(CancellationToken cancellationToken)
     {
         var reply = await CallRemoteAsync(_trackedFetch, cancellationToken);
-        if (reply.Error != SyncErrorKind.Full || !IsWorthEmptying)
+        var shouldClearAndRetry = reply.Error == SyncErrorKind.Full && IsWorthEmptying;
+        if (!shouldClearAndRetry)
         {
             return reply;
         }
@@ -189,19 +190,31 @@ internal sealed partial class BareRepository : IDisposable
         lock (_openLock)
         {
             _folder ??= BareFolder.Acquire(_directory);
-            if (!_prepared)
+            if (!_isInitialized)
             {
                 BareFolder.Prepare(_directory, _options.Url, _refsKey);
-                _prepared = true;
+                _isInitialized = true;
             }
         }
     }
 
-    /// <summary>Remembers a corruption error, so that <c>RunAsync</c> rebuilds the mirror.</summary>
-    private IOException RecordCorruption(IOException error)
+    /// <summary>Remembers a corruption error, so that the next operation rebuilds the mirror.</summary>
+    private IOException RecordIfCorruption(IOException error)
     {
-        _corruption = error as CorruptMirrorException ?? _corruption;
+        if (error is CorruptMirrorException corruption)
+        {
+            _corruption = corruption;
+        }
+
         return error;
+    }
+
+    private void ThrowIfSourceIsMissing(Repository repository)
+    {
+        if (!BareFolder.IsPrepared(repository))
+        {
+            throw new CorruptMirrorException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.");
+        }
     }
 
     /// <param name="corruption">
@@ -209,7 +222,7 @@ internal sealed partial class BareRepository : IDisposable
     /// caused by the remote repository.
     /// </param>
     /// <returns>True if the mirror was replaced.</returns>
-    private async Task<bool> RebuildAsync(CorruptMirrorException corruption, CancellationToken cancellationToken)
+    private async Task<bool> TryRebuildAsync(CorruptMirrorException corruption, CancellationToken cancellationToken)
     {
         var isLocalCorruption = _corruption is not null;
         var newFolder = _directory + ".new";
@@ -217,45 +230,43 @@ internal sealed partial class BareRepository : IDisposable
 
         // A missing ref is acceptable for the status branch, which may not exist yet.
         var isOptionalRefMissing = reply.Error == SyncErrorKind.RefMissing && _trackedFetch.MayBeMissing;
-        if (reply.Error is { } kind && !isOptionalRefMissing)
+        if (reply.Error is null || isOptionalRefMissing)
         {
-            if (!isLocalCorruption)
-            {
-                // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
-                // that retry reports the error.
-                _rebuildBackoff.Begin();
-                return false;
-            }
-
-            if (kind is SyncErrorKind.Local or SyncErrorKind.Full)
-            {
-                // Remove the corrupt mirror, because it may be the reason that the disk is full.
-                ReplaceMirror(null);
-            }
-
-            throw new CorruptMirrorException(
-                $"{corruption.Message.TrimEnd('.')}. The last rebuild failed: "
-                    + SyncErrors.CreateReadError(kind, reply.Message, _options).Message,
-                corruption,
-                kind
-            );
+            ReplaceMirror(newFolder);
+            _rebuildBackoff.Begin();
+            SyncMetrics.RecordRebuild();
+            return true;
         }
 
-        ReplaceMirror(newFolder);
-        _rebuildBackoff.Begin();
-        SyncMetrics.RecordRebuild();
-        return true;
+        if (!isLocalCorruption)
+        {
+            // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
+            // that retry reports the error.
+            _rebuildBackoff.Begin();
+            return false;
+        }
+
+        var errorKind = reply.Error.Value;
+        if (errorKind is SyncErrorKind.Local or SyncErrorKind.Full)
+        {
+            // Remove the corrupt mirror, because it may be the reason that the disk is full.
+            Clear();
+        }
+
+        var cloneError = SyncErrors.CreateReadError(errorKind, reply.Message, _options);
+        var message = $"{corruption.Message.TrimEnd('.')}. The last rebuild failed: {cloneError.Message}";
+        throw new CorruptMirrorException(message, corruption, errorKind);
     }
 
     private async Task<GitNetworkReply> CloneAsync(string directory, CancellationToken cancellationToken)
     {
-        var copied = false;
+        var isCloned = false;
         try
         {
             BareFolder.Delete(directory);
             BareFolder.Prepare(directory, _options.Url, _refsKey);
             var reply = await CallWithinBudgetAsync(_trackedFetch with { Directory = directory }, cancellationToken);
-            copied = reply.Error is null or SyncErrorKind.RefMissing;
+            isCloned = reply.Error is null or SyncErrorKind.RefMissing;
             return reply;
         }
         catch (Exception exception) when (exception is LibGit2SharpException or IOException or UnauthorizedAccessException)
@@ -264,7 +275,7 @@ internal sealed partial class BareRepository : IDisposable
         }
         finally
         {
-            if (!copied)
+            if (!isCloned)
             {
                 BareFolder.Delete(directory);
             }
@@ -287,7 +298,7 @@ internal sealed partial class BareRepository : IDisposable
                 _folder.ReplaceWith(newFolder);
             }
 
-            _prepared = newFolder is not null;
+            _isInitialized = newFolder is not null;
             _corruption = null;
             _proposalBytes = 0;
             _inheritedBytes = 0;

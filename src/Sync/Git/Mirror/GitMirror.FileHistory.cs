@@ -29,28 +29,35 @@ public sealed partial class GitMirror
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
         _repository.Read(repository =>
         {
-            var before = GetCommit(repository, revision).Tree;
-            var after = repository.Lookup<Tree>(tree);
-            return paths.Where(path => before[path]?.Target.Id != after?[path]?.Target.Id).ToList();
+            var oldTree = GetCommit(repository, revision).Tree;
+            var newTree = repository.Lookup<Tree>(tree);
+            return paths.Where(path => oldTree[path]?.Target.Id != newTree?[path]?.Target.Id).ToList();
         });
 
     private SourceFile? ReadFile(string commit, string path) =>
         _repository.Read(repository => ReadEntry(repository, GetCommit(repository, commit)[path], path));
 
-    private string? FindCommitBeforeLastChange(string commit, string path) =>
-        _repository.Read(repository => _lastChanges.FindForFile(repository, GetCommit(repository, commit), path)) is { } lastChange
-            ? FindParent(lastChange)
-            : null;
+    private string? FindCommitBeforeLastChange(string commit, string path)
+    {
+        var lastChangeCommit = _repository.Read(repository => _lastChanges.FindForFile(repository, GetCommit(repository, commit), path));
+        return lastChangeCommit is null ? null : FindParent(lastChangeCommit);
+    }
 
     private SourceFile? ReadEntry(Repository repository, TreeEntry? treeEntry, string path)
     {
-        var entry = treeEntry is null ? null : new GitEntry(repository, treeEntry);
-        if (entry?.Size is not { } size || size > Options.Limits.MaxFileBytes)
+        if (treeEntry is null)
         {
             return null;
         }
 
-        var (blobId, content) = entry.Read();
+        var file = new GitEntry(repository, treeEntry);
+        var fileBytes = file.Size;
+        if (fileBytes is null || fileBytes > Options.Limits.MaxFileBytes)
+        {
+            return null;
+        }
+
+        var (blobId, content) = file.Read();
         return new(path, blobId, content);
     }
 }

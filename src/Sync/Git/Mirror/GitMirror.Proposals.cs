@@ -33,16 +33,16 @@ public sealed partial class GitMirror
 
         try
         {
-            var result = await TryFetchAsync(remoteRef, name, cancellationToken);
-            var pruningMayHelp = result.Error is { Kind: SyncErrorKind.Full } && _mayHaveGarbage;
-            if (!pruningMayHelp)
+            var (commit, error) = await LockAndFetchProposalAsync(remoteRef, name, cancellationToken);
+            var canPruningHelp = error is { Kind: SyncErrorKind.Full } && _mayHaveGarbage;
+            if (!canPruningHelp)
             {
-                return result;
+                return (commit, error);
             }
 
             _mayHaveGarbage = false;
             await _repository.PruneAsync(growth: 0, cancellationToken);
-            return await TryFetchAsync(remoteRef, name, cancellationToken);
+            return await LockAndFetchProposalAsync(remoteRef, name, cancellationToken);
         }
         catch (CorruptMirrorException exception)
         {
@@ -73,40 +73,7 @@ public sealed partial class GitMirror
     /// <summary>Merges two commits from the mirror in memory, as a Git provider would.</summary>
     /// <exception cref="IOException">A commit is missing, or the mirror is corrupt.</exception>
     public MergeOutcome Merge(string target, string proposed) =>
-        _repository.Read<MergeOutcome>(repository =>
-        {
-            var targetTip = GetCommit(repository, target);
-            var pullTip = GetCommit(repository, proposed);
-            if (repository.ObjectDatabase.FindMergeBase(targetTip, pullTip) is not { } mergeBase)
-            {
-                return new MergeOutcome.Unrelated();
-            }
-
-            if (mergeBase.Id == pullTip.Id)
-            {
-                return new MergeOutcome.Merged(targetTip.Tree.Sha);
-            }
-
-            if (mergeBase.Id == targetTip.Id)
-            {
-                return new MergeOutcome.Merged(pullTip.Tree.Sha);
-            }
-
-            if (new MergeCost(repository, Options.Limits).FindExceededLimit(mergeBase.Tree, pullTip.Tree) is { } excess)
-            {
-                return new MergeOutcome.TooLarge($"Cannot compute the merge result, because the pull request {excess}.");
-            }
-
-            var result = repository.ObjectDatabase.MergeCommits(targetTip, pullTip, new MergeTreeOptions());
-            if (result.Status == MergeTreeStatus.Succeeded)
-            {
-                return new MergeOutcome.Merged(result.Tree.Sha);
-            }
-
-            var paths = result.Conflicts.Select(conflict => (conflict.Ours ?? conflict.Theirs ?? conflict.Ancestor).Path);
-            var sortedPaths = paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
-            return new MergeOutcome.Conflict([.. sortedPaths.Select(Redaction.Sanitize)]);
-        });
+        _repository.Read(repository => MergeTips(repository, GetCommit(repository, target), GetCommit(repository, proposed)));
 
     /// <summary>
     /// Returns a commit's first parent. For a merge commit, the first parent is the previous tip of the target branch. Returns null if the
@@ -117,49 +84,108 @@ public sealed partial class GitMirror
 
     public bool IsEmptyCommit(string revision) =>
         _repository.Read(repository =>
-            repository.Lookup<Commit>(revision) is { } commit && commit.Parents.FirstOrDefault()?.Tree.Id == commit.Tree.Id
-        );
+        {
+            var commit = repository.Lookup<Commit>(revision);
+            if (commit is null)
+            {
+                return false;
+            }
+
+            var parent = commit.Parents.FirstOrDefault();
+            return parent?.Tree.Id == commit.Tree.Id;
+        });
 
     /// <summary>Returns the newest common ancestor. Returns null if there is none, or if a commit is not in the mirror.</summary>
-    public string? FindMergeBase(string first, string second) =>
+    public string? FindMergeBase(string first, string secondId) =>
         _repository.Read(repository =>
-            RefSelector.IsCommit(first) && repository.Lookup<Commit>(first) is { } left && repository.Lookup<Commit>(second) is { } right
-                ? repository.ObjectDatabase.FindMergeBase(left, right)?.Sha
-                : null
-        );
+        {
+            var firstCommit = RefSelector.IsCommit(first) ? repository.Lookup<Commit>(first) : null;
+            if (firstCommit is null)
+            {
+                return null;
+            }
+
+            var secondCommit = repository.Lookup<Commit>(secondId);
+            return secondCommit is null ? null : repository.ObjectDatabase.FindMergeBase(firstCommit, secondCommit)?.Sha;
+        });
 
     /// <summary>
     /// Returns true if a revision is the given commit or a descendant of that commit. Returns false if the commit is not in the mirror.
     /// </summary>
     public bool Contains(string revision, string commit) =>
         _repository.Read(repository =>
-            repository.Lookup<Commit>(commit) is { } ancestor
-            && repository.ObjectDatabase.FindMergeBase(GetCommit(repository, revision), ancestor)?.Id == ancestor.Id
-        );
+        {
+            var possibleAncestor = repository.Lookup<Commit>(commit);
+            return possibleAncestor is not null && IsDescendant(repository, GetCommit(repository, revision), possibleAncestor);
+        });
 
-    private async Task<(string? Commit, SyncError? Error)> TryFetchAsync(string remoteRef, string name, CancellationToken cancellationToken)
+    private static bool IsDescendant(Repository repository, Commit commit, Commit ancestor) =>
+        repository.ObjectDatabase.FindMergeBase(commit, ancestor)?.Id == ancestor.Id;
+
+    private MergeOutcome MergeTips(Repository repository, Commit targetTip, Commit pullTip)
     {
-        using var lockScope = await _repository.LockAsync(cancellationToken);
-        return await _repository.RunAsync(() => FetchLockedAsync(remoteRef, name, cancellationToken), cancellationToken);
+        var mergeBase = repository.ObjectDatabase.FindMergeBase(targetTip, pullTip);
+        if (mergeBase is null)
+        {
+            return new MergeOutcome.Unrelated();
+        }
+
+        var isAlreadyMerged = mergeBase.Id == pullTip.Id;
+        if (isAlreadyMerged)
+        {
+            return new MergeOutcome.Merged(targetTip.Tree.Sha);
+        }
+
+        var isFastForward = mergeBase.Id == targetTip.Id;
+        return isFastForward ? new MergeOutcome.Merged(pullTip.Tree.Sha) : MergeDivergedTips(repository, mergeBase, targetTip, pullTip);
     }
 
-    private async Task<(string? Commit, SyncError? Error)> FetchLockedAsync(
+    private MergeOutcome MergeDivergedTips(Repository repository, Commit mergeBase, Commit targetTip, Commit pullTip)
+    {
+        if (new MergeCost(repository, Options.Limits).FindExceededLimit(mergeBase.Tree, pullTip.Tree) is { } exceededLimit)
+        {
+            return new MergeOutcome.TooLarge($"Cannot compute the merge result, because the pull request {exceededLimit}.");
+        }
+
+        var merge = repository.ObjectDatabase.MergeCommits(targetTip, pullTip, new MergeTreeOptions());
+        if (merge.Status == MergeTreeStatus.Succeeded)
+        {
+            return new MergeOutcome.Merged(merge.Tree.Sha);
+        }
+
+        var conflictingPaths = merge.Conflicts.Select(conflict => (conflict.Ours ?? conflict.Theirs ?? conflict.Ancestor).Path);
+        var sortedPaths = conflictingPaths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+        return new MergeOutcome.Conflict([.. sortedPaths.Select(Redaction.Sanitize)]);
+    }
+
+    private async Task<(string? Commit, SyncError? Error)> LockAndFetchProposalAsync(
         string remoteRef,
         string name,
         CancellationToken cancellationToken
     )
     {
-        var freeSpace = Options.Limits.MaxMirrorBytes - _repository.Size;
+        using var lockScope = await _repository.LockAsync(cancellationToken);
+        return await _repository.RunAsync(() => FetchProposalUnderLockAsync(remoteRef, name, cancellationToken), cancellationToken);
+    }
+
+    private async Task<(string? Commit, SyncError? Error)> FetchProposalUnderLockAsync(
+        string remoteRef,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        var freeBytes = Options.Limits.MaxMirrorBytes - _repository.Size;
         var request = new GitNetworkRequest
         {
             Operation = GitNetworkOperation.Fetch,
             RemoteRefs = RefSelector.ListCandidates(remoteRef),
             LocalRef = ProposalsRef + name,
-            MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeSpace, 0)),
+            MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeBytes, 0)),
             IsProposal = true,
         };
         var reply = await _repository.CallRemoteAsync(request, cancellationToken);
-        if (reply.HasPassedMaxBytes && freeSpace < Options.Limits.MaxFetchBytes)
+        var isMirrorFull = reply.HasPassedMaxBytes && freeBytes < Options.Limits.MaxFetchBytes;
+        if (isMirrorFull)
         {
             var message =
                 $"Cannot fetch {remoteRef} from {Options.Url}: the local Git mirror would exceed {Options.Limits.MaxMirrorBytes} "
@@ -173,7 +199,11 @@ public sealed partial class GitMirror
         }
 
         var commit = _repository.Read(repository => (Peel(repository, reply.RemoteId) as Commit)?.Sha);
-        var error = commit is null ? SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }) : null;
-        return (commit, error);
+        if (commit is null)
+        {
+            return (null, SyncErrors.CreateReadError(SyncErrorKind.RefMissing, reason: "", Options with { Ref = remoteRef }));
+        }
+
+        return (commit, null);
     }
 }

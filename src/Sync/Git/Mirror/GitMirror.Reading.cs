@@ -44,17 +44,14 @@ public sealed partial class GitMirror
 
     public bool HasInTree(string tree, string path) => _repository.Read(repository => repository.Lookup<Tree>(tree)?[path] is not null);
 
-    private RenderRequest CreateRequest(string name) =>
-        new(
-            name,
-            Options.Path,
-            Mode,
-            new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref) { ArgoDestinations = Options.ArgoDestinations }
-        )
+    private RenderRequest CreateRequest(string treeName)
+    {
+        var identity = new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref)
         {
-            Share = Options.Share,
-            MissingIsCorrupt = _repository.MayRebuild,
+            ArgoDestinations = Options.ArgoDestinations,
         };
+        return new(treeName, Options.Path, Mode, identity) { Share = Options.Share, MissingIsCorrupt = _repository.MayRebuild };
+    }
 
     private RevisionFiles Read(Repository repository, Tree tree, RenderRequest request, Action<long>? chargeBytes)
     {

@@ -25,32 +25,43 @@ public sealed partial class GitMirror
             return null;
         }
 
-        var (commit, commitSignature, tagSignature) = _repository.Read(repository =>
-            Peel(repository, fetchedId) is Commit target
-                ? (target.Sha, GitSignature.FromCommit(repository, target), FindTagSignature(repository, target))
-                : default
-        );
-        if (commit is null || IsTrusted(commit))
+        var signatures = _repository.Read(repository => FindSignatures(repository, fetchedId));
+        if (signatures is null || IsTrusted(signatures.CommitId))
         {
             return null;
         }
 
-        var keys = new TrustedKeys(Options.KeysFile, Options.OpenPgpKeysFile, _repository.Time);
-        var reason = await keys.FindSignatureErrorAsync(commitSignature, cancellationToken);
-        if (reason is not null && tagSignature is not null)
+        if (await FindRejectionReasonAsync(signatures, cancellationToken) is { } reason)
         {
-            // A trusted signature on the tag also authenticates the tagged commit.
-            var tagError = await keys.FindSignatureErrorAsync(tagSignature, cancellationToken);
-            reason = tagError is null ? null : $"{reason}. The tag also failed verification: {tagError}";
+            return SyncErrors.CreateSignatureError(Options, signatures.CommitId, reason);
         }
 
-        if (reason is not null)
-        {
-            return SyncErrors.CreateSignatureError(Options, commit, reason);
-        }
-
-        _verifiedCommits[commit] = true;
+        _verifiedCommits[signatures.CommitId] = true;
         return null;
+    }
+
+    private RevisionSignatures? FindSignatures(Repository repository, string fetchedId)
+    {
+        if (Peel(repository, fetchedId) is not Commit commit)
+        {
+            return null;
+        }
+
+        return new(commit.Sha, GitSignature.FromCommit(repository, commit), FindTagSignature(repository, commit));
+    }
+
+    private async Task<string?> FindRejectionReasonAsync(RevisionSignatures signatures, CancellationToken cancellationToken)
+    {
+        var trustedKeys = new TrustedKeys(Options.KeysFile, Options.OpenPgpKeysFile, _repository.Time);
+        var commitError = await trustedKeys.FindSignatureErrorAsync(signatures.CommitSignature, cancellationToken);
+        if (commitError is null || signatures.TagSignature is null)
+        {
+            return commitError;
+        }
+
+        // A trusted signature on the tag also authenticates the tagged commit.
+        var tagError = await trustedKeys.FindSignatureErrorAsync(signatures.TagSignature, cancellationToken);
+        return tagError is null ? null : $"{commitError}. The tag also failed verification: {tagError}";
     }
 
     /// <returns>
@@ -59,8 +70,17 @@ public sealed partial class GitMirror
     /// </returns>
     private GitSignature? FindTagSignature(Repository repository, Commit commit)
     {
-        var name = Options.Ref.StartsWith(TagPrefix, StringComparison.Ordinal) ? Options.Ref[TagPrefix.Length..] : Options.Ref;
-        var tag = repository.Refs[FetchedRef]?.TargetIdentifier is { } fetchedId ? repository.Lookup<TagAnnotation>(fetchedId) : null;
-        return tag is not null && tag.Name == name && tag.Target.Id == commit.Id ? GitSignature.FromTag(tag) : null;
+        var fetchedId = repository.Refs[FetchedRef]?.TargetIdentifier;
+        var tag = fetchedId is null ? null : repository.Lookup<TagAnnotation>(fetchedId);
+        if (tag is null)
+        {
+            return null;
+        }
+
+        var configuredTagName = Options.Ref.StartsWith(TagPrefix, StringComparison.Ordinal) ? Options.Ref[TagPrefix.Length..] : Options.Ref;
+        var isConfiguredTagOfCommit = tag.Name == configuredTagName && tag.Target.Id == commit.Id;
+        return isConfiguredTagOfCommit ? GitSignature.FromTag(tag) : null;
     }
+
+    private sealed record RevisionSignatures(string CommitId, GitSignature? CommitSignature, GitSignature? TagSignature);
 }

@@ -20,14 +20,14 @@ public sealed partial class GitMirror : IDisposable
     private const string AcceptedRef = "refs/gitops/accepted";
 
     private readonly BareRepository _repository;
-    private readonly AcceptedRevision _accepted;
+    private readonly AcceptedRevision _acceptedRevisionFile;
     private readonly LastChanges _lastChanges;
     private string? _revision;
 
     private GitMirror(BareRepository repository, AcceptedRevision accepted)
     {
         _repository = repository;
-        _accepted = accepted;
+        _acceptedRevisionFile = accepted;
         _lastChanges = new(repository.Options.Limits.MaxHistoryCommits);
     }
 
@@ -40,7 +40,7 @@ public sealed partial class GitMirror : IDisposable
     public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
 
     /// <summary>The most recently accepted revision, even if its signature is unverified or no longer valid.</summary>
-    private string? Accepted => _revision ??= _accepted.Read() ?? ReadAcceptedRef();
+    private string? Accepted => _revision ??= _acceptedRevisionFile.Read() ?? ReadAcceptedRef();
 
     /// <summary>
     /// Sets the last accepted revision, overriding the value that is stored on disk. The stored value can be outdated, because another
@@ -84,11 +84,11 @@ public sealed partial class GitMirror : IDisposable
         try
         {
             var result = await _repository.RunAsync(() => FetchAndAcceptAsync(cancellationToken), cancellationToken);
-            if (result is PollResult.Failed && Options.IsSigned && Accepted is { } accepted)
+            if (result is PollResult.Failed && Options.IsSigned && Accepted is { } acceptedRevision)
             {
                 // The poll failed, but the previously accepted revision may still be valid. Verify its signature, so that the operator can
                 // keep using that revision.
-                await VerifySignatureAsync(accepted, cancellationToken);
+                await VerifySignatureAsync(acceptedRevision, cancellationToken);
             }
 
             return result;
@@ -149,7 +149,8 @@ public sealed partial class GitMirror : IDisposable
     private async Task<PollResult> FetchAndAcceptAsync(CancellationToken cancellationToken)
     {
         var trackedRef = Options.Ref;
-        if (RefSelector.IsCommit(trackedRef) && Revision == trackedRef && HasCommit(trackedRef))
+        var isPinnedCommit = RefSelector.IsCommit(trackedRef);
+        if (isPinnedCommit && Revision == trackedRef && HasCommit(trackedRef))
         {
             // A pinned commit never changes, so no fetch is needed.
             return new PollResult.Unchanged(trackedRef);
@@ -161,81 +162,96 @@ public sealed partial class GitMirror : IDisposable
             return new PollResult.Failed(SyncErrors.CreateReadError(kind, reply.Message, Options));
         }
 
-        var fetchedId = RefSelector.IsCommit(trackedRef) ? trackedRef : reply.RemoteId;
-        return await VerifySignatureAsync(fetchedId, cancellationToken) is { } signatureError
-            ? new PollResult.Failed(signatureError)
-            : TryAcceptRevision(fetchedId, reply.RemoteRef);
-    }
-
-    private PollResult TryAcceptRevision(string fetchedId, string remoteRef)
-    {
-        var before = Accepted;
-        var result = _repository.Read(repository => TryAcceptRevision(repository, before, fetchedId, remoteRef));
-        if (result is PollResult.Advanced { Revision: var accepted })
+        var fetchedId = isPinnedCommit ? trackedRef : reply.RemoteId;
+        if (await VerifySignatureAsync(fetchedId, cancellationToken) is { } signatureError)
         {
-            _accepted.Write(accepted);
-            _revision = accepted;
+            return new PollResult.Failed(signatureError);
         }
 
-        return result;
+        return AcceptAndStoreRevision(fetchedId, reply.RemoteRef);
     }
 
-    private PollResult TryAcceptRevision(Repository repository, string? before, string fetchedId, string remoteRef)
+    private PollResult AcceptAndStoreRevision(string fetchedId, string remoteRef)
     {
-        var target = Peel(repository, fetchedId);
-        if (target is Tree or Blob)
+        var previousRevision = Accepted;
+        var pollResult = _repository.Read(repository => AcceptFetchedObject(repository, previousRevision, fetchedId, remoteRef));
+        if (pollResult is PollResult.Advanced { Revision: var newRevision })
+        {
+            _acceptedRevisionFile.Write(newRevision);
+            _revision = newRevision;
+        }
+
+        return pollResult;
+    }
+
+    private PollResult AcceptFetchedObject(Repository repository, string? previousRevision, string fetchedId, string remoteRef)
+    {
+        var fetchedObject = Peel(repository, fetchedId);
+        if (fetchedObject is Commit commit)
+        {
+            return AdvanceToCommit(repository, previousRevision, commit, remoteRef);
+        }
+
+        if (fetchedObject is Tree or Blob)
         {
             return new PollResult.Failed(SyncErrors.CreateNoCommitError(Options));
         }
 
-        if (target is not Commit commit)
+        var isFetchedRefDangling = repository.Refs[FetchedRef]?.TargetIdentifier == fetchedId;
+        if (isFetchedRefDangling && _repository.MayRebuild)
         {
-            if (repository.Refs[FetchedRef]?.TargetIdentifier == fetchedId && _repository.MayRebuild)
-            {
-                throw CreateMissingRevisionError(repository, fetchedId);
-            }
-
-            return new PollResult.Failed(SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options));
+            throw CreateMissingRevisionError(repository, fetchedId);
         }
 
-        return TryAdvanceToCommit(repository, before, commit, remoteRef);
+        return new PollResult.Failed(SyncErrors.CreateReadError(SyncErrorKind.RefMissing, reason: "", Options));
     }
 
-    private PollResult TryAdvanceToCommit(Repository repository, string? before, Commit commit, string remoteRef)
+    private PollResult AdvanceToCommit(Repository repository, string? previousRevision, Commit commit, string remoteRef)
     {
-        if (before == commit.Sha)
+        if (previousRevision == commit.Sha)
         {
             UpdateAcceptedRef(repository, commit);
             return new PollResult.Unchanged(commit.Sha);
         }
 
-        var accepted = before is null ? null : repository.Lookup<Commit>(before);
-        if (before is not null && accepted is null && repository.Refs[AcceptedRef]?.TargetIdentifier == before)
+        var isForcePush = previousRevision is not null && IsForcePush(repository, previousRevision, commit, remoteRef);
+        if (isForcePush && !Options.AllowRewrite && !ConfirmsForcePush(commit, previousRevision!))
         {
-            throw CreateMissingRevisionError(repository, before);
-        }
-
-        // Check only branches for force pushes, because a tag or commit ID selects one exact revision. The mirror always has the branch's
-        // full history, even after a rebuild. If the last accepted commit is missing, the branch must have been force-pushed.
-        var isBranch = remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal);
-        var isForcePush = before is not null && isBranch && !IsFastForward();
-        if (isForcePush && !Options.AllowRewrite && !ConfirmsForcePush(commit, before!))
-        {
-            return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, before!, commit.Sha));
+            return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, previousRevision!, commit.Sha));
         }
 
         UpdateAcceptedRef(repository, commit);
-        return new PollResult.Advanced(before, commit.Sha, isForcePush);
-
-        bool IsFastForward() => accepted is not null && repository.ObjectDatabase.FindMergeBase(accepted, commit)?.Id == accepted.Id;
+        return new PollResult.Advanced(previousRevision, commit.Sha, isForcePush);
     }
 
-    private static bool ConfirmsForcePush(Commit tip, string before) =>
-        tip
-            .Message.Split('\n')
-            .Where(line => line.StartsWith(SyncErrors.RewriteTrailer, StringComparison.Ordinal))
-            .Select(line => line[SyncErrors.RewriteTrailer.Length..].Trim())
-            .Any(replacedId => replacedId.Length >= 12 && before.StartsWith(replacedId, StringComparison.Ordinal));
+    private static bool IsForcePush(Repository repository, string previousRevision, Commit newTip, string remoteRef)
+    {
+        var previousCommit = repository.Lookup<Commit>(previousRevision);
+        var isAcceptedRefDangling = previousCommit is null && repository.Refs[AcceptedRef]?.TargetIdentifier == previousRevision;
+        if (isAcceptedRefDangling)
+        {
+            throw CreateMissingRevisionError(repository, previousRevision);
+        }
+
+        // Check only branches for force pushes, because a tag or commit ID selects one exact revision.
+        var isBranch = remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal);
+        if (!isBranch)
+        {
+            return false;
+        }
+
+        // The mirror always has the branch's full history, even after a rebuild. If the last accepted commit is missing, the branch must
+        // have been force-pushed.
+        return previousCommit is null || repository.ObjectDatabase.FindMergeBase(previousCommit, newTip)?.Id != previousCommit.Id;
+    }
+
+    private static bool ConfirmsForcePush(Commit tip, string previousRevision)
+    {
+        const int MinIdLength = 12;
+        var trailers = tip.Message.Split('\n').Where(line => line.StartsWith(SyncErrors.RewriteTrailer, StringComparison.Ordinal));
+        var replacedIds = trailers.Select(trailer => trailer[SyncErrors.RewriteTrailer.Length..].Trim());
+        return replacedIds.Any(id => id.Length >= MinIdLength && previousRevision.StartsWith(id, StringComparison.Ordinal));
+    }
 
     /// <summary>Points a ref at the accepted commit, so that pruning keeps the commit even if the branch changes.</summary>
     private static void UpdateAcceptedRef(Repository repository, Commit accepted)

@@ -10,99 +10,71 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed class LastChanges(int maxCommits)
 {
     /// <summary>For this many paths or fewer, looking up each path is cheaper than a diff of two trees.</summary>
-    private const int FewPaths = 20;
+    private const int MaxPathsForLookup = 20;
 
     /// <summary>The cached results. Only the results of the last search are kept, so that deleted paths do not accumulate.</summary>
-    private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _cache = ImmutableDictionary<
+    private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _cachedChangeByManifest = ImmutableDictionary<
         ManifestFiles,
         CachedLastChange
     >.Empty;
 
     public ImmutableDictionary<ManifestFiles, string> Find(Repository repository, Commit start, IEnumerable<ManifestFiles> manifests)
     {
-        var existing = manifests.Distinct().Where(files => files.Inputs is not null || start.Tree[files.Path] is not null).ToList();
-        var lastChanges = WalkHistory(repository, start, existing, _cache);
-        _cache = lastChanges.ToImmutableDictionary(entry => entry.Key, entry => new CachedLastChange(start.Sha, entry.Value));
-        return lastChanges.ToImmutableDictionary();
+        var existingManifests = manifests
+            .Distinct()
+            .Where(manifest => manifest.Inputs is not null || start.Tree[manifest.Path] is not null)
+            .ToList();
+        var lastChangeByManifest = new HistoryWalk(repository, _cachedChangeByManifest).FindLastChanges(
+            start,
+            existingManifests,
+            maxCommits
+        );
+        _cachedChangeByManifest = lastChangeByManifest.ToImmutableDictionary(
+            change => change.Key,
+            change => new CachedLastChange(WalkedFrom: start.Sha, ChangedBy: change.Value)
+        );
+        return lastChangeByManifest.ToImmutableDictionary();
     }
 
     /// <summary>Uses the cached results of <see cref="Find"/> but does not update the cache.</summary>
     /// <returns>The commit ID. Null if the file does not exist, or if no change is found within <c>maxCommits</c> commits.</returns>
-    public string? FindForFile(Repository repository, Commit start, string path) =>
-        start.Tree[path] is null ? null : WalkHistory(repository, start, [new(path)], _cache).GetValueOrDefault(new ManifestFiles(path));
+    public string? FindForFile(Repository repository, Commit start, string path)
+    {
+        if (start.Tree[path] is null)
+        {
+            return null;
+        }
 
-    private Dictionary<ManifestFiles, string> WalkHistory(
+        var manifest = new ManifestFiles(path);
+        var lastChangeByManifest = new HistoryWalk(repository, _cachedChangeByManifest).FindLastChanges(start, [manifest], maxCommits);
+        return lastChangeByManifest.GetValueOrDefault(manifest);
+    }
+
+    private static List<ManifestFiles> FindUnchangedManifests(
         Repository repository,
-        Commit start,
-        List<ManifestFiles> manifests,
-        ImmutableDictionary<ManifestFiles, CachedLastChange> cache
+        Commit parent,
+        Commit commit,
+        List<ManifestFiles> manifests
     )
     {
-        var lastChanges = new Dictionary<ManifestFiles, string>();
-        var pendingByCommit = new Dictionary<string, List<ManifestFiles>>(StringComparer.Ordinal) { [start.Sha] = manifests };
-        var queue = new PriorityQueue<Commit, long>();
-        queue.Enqueue(start, 0);
-        for (var visited = 0; visited < maxCommits && queue.TryDequeue(out var commit, out _); visited++)
+        if (parent.Tree.Id == commit.Tree.Id)
         {
-            if (!pendingByCommit.Remove(commit.Sha, out var unresolved))
-            {
-                continue;
-            }
-
-            unresolved.RemoveAll(files => TryUseCached(files, commit.Sha));
-            var changedHere = PassUnchangedToParents(commit, unresolved);
-            changedHere.ForEach(files => lastChanges[files] = commit.Sha);
+            return [.. manifests];
         }
 
-        return lastChanges;
-
-        List<ManifestFiles> PassUnchangedToParents(Commit commit, List<ManifestFiles> unresolved)
-        {
-            foreach (var parent in commit.Parents.TakeWhile(_ => unresolved.Count > 0))
-            {
-                var unchanged = parent.Tree.Id == commit.Tree.Id ? [.. unresolved] : FindUnchanged(repository, parent, commit, unresolved);
-                if (unchanged.Count == 0)
-                {
-                    continue;
-                }
-
-                unresolved = [.. unresolved.Except(unchanged)];
-                if (!pendingByCommit.TryAdd(parent.Sha, unchanged))
-                {
-                    pendingByCommit[parent.Sha].AddRange(unchanged);
-                }
-
-                // Visit the newest commit first, so that the common ancestor of several branches is examined only once.
-                queue.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
-            }
-
-            return unresolved;
-        }
-
-        bool TryUseCached(ManifestFiles files, string commit)
-        {
-            if (!cache.TryGetValue(files, out var entry) || entry.WalkedFrom != commit)
-            {
-                return false;
-            }
-
-            lastChanges[files] = entry.ChangedBy;
-            return true;
-        }
-    }
-
-    private static List<ManifestFiles> FindUnchanged(Repository repository, Commit parent, Commit commit, List<ManifestFiles> manifests)
-    {
-        var inputSets = manifests.Select(files => files.Inputs).OfType<InputSet>().Distinct().ToList();
-        var paths = manifests.Select(files => files.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths));
+        var inputSets = manifests.Select(manifest => manifest.Inputs).OfType<InputSet>().Distinct().ToList();
+        var paths = manifests.Select(manifest => manifest.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths));
         var pathCount = manifests.Count + inputSets.Sum(inputs => inputs.Paths.Length);
-        var changedPaths = pathCount <= FewPaths ? paths.Where(Differs).ToHashSet() : ListChangedPaths(repository, parent, commit);
-        var changedSets = inputSets.Where(inputs => inputs.Paths.Any(changedPaths.Contains)).ToHashSet();
-        return manifests.FindAll(files => !changedPaths.Contains(files.Path) && !HasChangedInputs(files));
+        var changedPaths =
+            pathCount <= MaxPathsForLookup ? SelectChangedPaths(paths, parent, commit) : ListChangedPaths(repository, parent, commit);
+        var changedInputSets = inputSets.Where(inputs => inputs.Paths.Any(changedPaths.Contains)).ToHashSet();
 
-        bool HasChangedInputs(ManifestFiles files) => files.Inputs is not null && changedSets.Contains(files.Inputs);
-        bool Differs(string path) => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id;
+        bool HasChangedInputs(ManifestFiles manifest) => manifest.Inputs is not null && changedInputSets.Contains(manifest.Inputs);
+        return manifests.FindAll(manifest => !changedPaths.Contains(manifest.Path) && !HasChangedInputs(manifest));
     }
+
+    private static HashSet<string> SelectChangedPaths(IEnumerable<string> paths, Commit parent, Commit commit) =>
+        [.. paths.Where(path => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id)];
 
     /// <summary>Returns the paths that differ between two commits. The diff skips folders that are identical.</summary>
     private static HashSet<string> ListChangedPaths(Repository repository, Commit parent, Commit commit)
@@ -113,4 +85,84 @@ internal sealed class LastChanges(int maxCommits)
     }
 
     private sealed record CachedLastChange(string WalkedFrom, string ChangedBy);
+
+    /// <summary>The state of one search. Each manifest waits at one queued commit until its last change is found.</summary>
+    private sealed class HistoryWalk(Repository repository, ImmutableDictionary<ManifestFiles, CachedLastChange> cachedChangeByManifest)
+    {
+        private readonly Dictionary<ManifestFiles, string> _lastChangeByManifest = [];
+        private readonly Dictionary<string, List<ManifestFiles>> _pendingManifestsByCommit = new(StringComparer.Ordinal);
+        private readonly PriorityQueue<Commit, long> _commitQueue = new();
+
+        public Dictionary<ManifestFiles, string> FindLastChanges(Commit start, List<ManifestFiles> manifests, int maxCommitCount)
+        {
+            EnqueueCommit(start, manifests, priority: 0);
+            for (var visitedCount = 0; visitedCount < maxCommitCount && _commitQueue.Count > 0; visitedCount++)
+            {
+                var commit = _commitQueue.Dequeue();
+                if (_pendingManifestsByCommit.Remove(commit.Sha, out var pendingManifests))
+                {
+                    var uncachedManifests = ResolveFromCache(commit, pendingManifests);
+                    ResolveOrPassToParents(commit, uncachedManifests);
+                }
+            }
+
+            return _lastChangeByManifest;
+        }
+
+        /// <returns>The manifests that have no cached result for the commit.</returns>
+        private List<ManifestFiles> ResolveFromCache(Commit commit, List<ManifestFiles> manifests)
+        {
+            var uncachedManifests = new List<ManifestFiles>();
+            foreach (var manifest in manifests)
+            {
+                if (cachedChangeByManifest.TryGetValue(manifest, out var cachedChange) && cachedChange.WalkedFrom == commit.Sha)
+                {
+                    _lastChangeByManifest[manifest] = cachedChange.ChangedBy;
+                }
+                else
+                {
+                    uncachedManifests.Add(manifest);
+                }
+            }
+
+            return uncachedManifests;
+        }
+
+        private void ResolveOrPassToParents(Commit commit, List<ManifestFiles> manifests)
+        {
+            var changedManifests = manifests;
+            foreach (var parent in commit.Parents)
+            {
+                if (changedManifests.Count == 0)
+                {
+                    break;
+                }
+
+                var unchangedManifests = FindUnchangedManifests(repository, parent, commit, changedManifests);
+                if (unchangedManifests.Count > 0)
+                {
+                    changedManifests = [.. changedManifests.Except(unchangedManifests)];
+
+                    // Visit the newest commit first, so that the common ancestor of several branches is examined only once.
+                    var newestFirstPriority = -parent.Committer.When.ToUnixTimeSeconds();
+                    EnqueueCommit(parent, unchangedManifests, newestFirstPriority);
+                }
+            }
+
+            foreach (var manifest in changedManifests)
+            {
+                _lastChangeByManifest[manifest] = commit.Sha;
+            }
+        }
+
+        private void EnqueueCommit(Commit commit, List<ManifestFiles> manifests, long priority)
+        {
+            if (!_pendingManifestsByCommit.TryAdd(commit.Sha, manifests))
+            {
+                _pendingManifestsByCommit[commit.Sha].AddRange(manifests);
+            }
+
+            _commitQueue.Enqueue(commit, priority);
+        }
+    }
 }

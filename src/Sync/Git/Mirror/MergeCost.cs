@@ -8,51 +8,52 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// </summary>
 internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 {
-    private int _entries;
+    private int _changedEntryCount;
 
     /// <summary>Applies the size limits to the files and folders that differ between the pull request and its merge base.</summary>
     /// <returns>A sentence fragment that describes the exceeded limit, or null if the pull request is within the limits.</returns>
     public string? FindExceededLimit(Tree baseTree, Tree proposed) =>
-        baseTree.Id == proposed.Id ? null : FindExceededLimit(baseTree, proposed, 0);
+        baseTree.Id == proposed.Id ? null : FindExceededLimit(baseTree, proposed, depth: 0);
 
-    private string? FindExceededLimit(Tree? baseTree, Tree proposed, int depth)
+    private string? FindExceededLimit(Tree? baseTree, Tree proposedTree, int depth)
     {
         if (depth > limits.MaxTreeDepth)
         {
             return $"has folders nested more than {limits.MaxTreeDepth} levels deep";
         }
 
-        foreach (var entry in proposed)
+        foreach (var proposedEntry in proposedTree)
         {
-            var before = baseTree?[entry.Name];
-            if (before?.Target.Id == entry.Target.Id)
+            var baseEntry = baseTree?[proposedEntry.Name];
+            var isChanged = baseEntry?.Target.Id != proposedEntry.Target.Id;
+            if (isChanged && CountChangeAgainstLimits(baseEntry, proposedEntry, depth) is { } exceededLimit)
             {
-                continue;
-            }
-
-            _entries++;
-            if (_entries > limits.MaxTreeEntries)
-            {
-                return $"changes more than {limits.MaxTreeEntries} files and folders";
-            }
-
-            var excess = entry.TargetType switch
-            {
-                TreeEntryTargetType.Tree => FindExceededLimit(before?.Target as Tree, (Tree)entry.Target, depth + 1),
-                TreeEntryTargetType.Blob when before is { TargetType: TreeEntryTargetType.Blob } => CheckFileSize(entry),
-                _ => null,
-            };
-            if (excess is not null)
-            {
-                return excess;
+                return exceededLimit;
             }
         }
 
         return null;
     }
 
+    /// <returns>A sentence fragment that describes the exceeded limit, or null if the change is within the limits.</returns>
+    private string? CountChangeAgainstLimits(TreeEntry? baseEntry, TreeEntry proposedEntry, int depth)
+    {
+        _changedEntryCount++;
+        if (_changedEntryCount > limits.MaxTreeEntries)
+        {
+            return $"changes more than {limits.MaxTreeEntries} files and folders";
+        }
+
+        return proposedEntry.TargetType switch
+        {
+            TreeEntryTargetType.Tree => FindExceededLimit(baseEntry?.Target as Tree, (Tree)proposedEntry.Target, depth + 1),
+            TreeEntryTargetType.Blob when baseEntry is { TargetType: TreeEntryTargetType.Blob } => FindFileSizeError(proposedEntry),
+            _ => null,
+        };
+    }
+
     // A merge loads both versions of a changed file into memory to compare their lines.
-    private string? CheckFileSize(TreeEntry entry) =>
+    private string? FindFileSizeError(TreeEntry entry) =>
         repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { } metadata && metadata.Size > limits.MaxTotalBytes
             ? $"contains a modified file that is too large ({metadata.Size} bytes)"
             : null;

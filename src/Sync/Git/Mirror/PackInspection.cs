@@ -21,23 +21,23 @@ internal sealed class PackInspection
 
     private const int IdBytes = 20;
 
-    private HashSet<string> _inspected = [];
+    private HashSet<string> _inspectedIndexNames = [];
 
     /// <returns>The reason that a pack was removed, or null if all packs were kept.</returns>
     /// <exception cref="IOException">The mirror is corrupt.</exception>
     public string? RemoveOversized(string directory)
     {
-        var folder = Path.Combine(directory, "objects", "pack");
-        var indexes = Directory.Exists(folder) ? Directory.GetFiles(folder, "pack-*.idx") : [];
-        string? reason = null;
+        var packFolder = Path.Combine(directory, "objects", "pack");
+        var indexFiles = Directory.Exists(packFolder) ? Directory.GetFiles(packFolder, "pack-*.idx") : [];
+        string? removalReason = null;
         try
         {
-            foreach (var index in indexes.Where(index => !_inspected.Contains(Path.GetFileName(index))))
+            foreach (var indexFile in indexFiles.Where(indexFile => !_inspectedIndexNames.Contains(Path.GetFileName(indexFile))))
             {
-                if (DescribeOversizedObject(directory, index) is { } sizeError)
+                if (FindOversizedObjectError(directory, indexFile) is { } sizeError)
                 {
-                    reason = sizeError;
-                    RemovePack(directory, index);
+                    removalReason = sizeError;
+                    RemovePack(directory, indexFile);
                 }
             }
         }
@@ -54,14 +54,14 @@ internal sealed class PackInspection
             );
         }
 
-        _inspected = [.. indexes.Where(File.Exists).Select(index => Path.GetFileName(index))];
-        return reason;
+        _inspectedIndexNames = [.. indexFiles.Where(File.Exists).Select(indexFile => Path.GetFileName(indexFile))];
+        return removalReason;
     }
 
-    private static string? DescribeOversizedObject(string directory, string index)
+    private static string? FindOversizedObjectError(string directory, string indexFile)
     {
         using var repository = new Repository(directory);
-        foreach (var id in ReadObjectIds(index))
+        foreach (var id in ReadObjectIds(indexFile))
         {
             if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } metadata)
             {
@@ -73,12 +73,13 @@ internal sealed class PackInspection
         return null;
     }
 
-    private static IEnumerable<ObjectId> ReadObjectIds(string index)
+    private static IEnumerable<ObjectId> ReadObjectIds(string indexFile)
     {
-        using var file = File.OpenRead(index);
+        using var file = File.OpenRead(indexFile);
         var header = new byte[HeaderBytes];
         file.ReadExactly(header);
-        for (var remaining = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(HeaderBytes - 4)); remaining > 0; remaining--)
+        var objectCount = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(HeaderBytes - sizeof(uint)));
+        for (var position = 0u; position < objectCount; position++)
         {
             var id = new byte[IdBytes];
             file.ReadExactly(id);
@@ -87,10 +88,10 @@ internal sealed class PackInspection
     }
 
     /// <summary>Removes a pack and any refs that pointed to its objects.</summary>
-    private static void RemovePack(string directory, string index)
+    private static void RemovePack(string directory, string indexFile)
     {
-        File.Delete(index);
-        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(index)!, $"{Path.GetFileNameWithoutExtension(index)}.*"))
+        File.Delete(indexFile);
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(indexFile)!, $"{Path.GetFileNameWithoutExtension(indexFile)}.*"))
         {
             File.Delete(file);
         }

@@ -8,18 +8,20 @@ internal sealed class RebuildBackoff(TimeProvider time)
 {
     private static readonly Backoff Pause = new(TimeSpan.FromMinutes(2), TimeSpan.FromHours(2));
 
-    private long? _lastRebuild;
-    private int _rebuilds;
+    private long? _lastRebuildTimestamp;
+    private int _consecutiveRebuildCount;
 
     public bool IsOver => Remaining <= TimeSpan.Zero;
 
     public TimeSpan Remaining =>
-        _lastRebuild is { } lastRebuild ? Pause.GetDelay(_rebuilds) - time.GetElapsedTime(lastRebuild) : TimeSpan.Zero;
+        _lastRebuildTimestamp is { } lastRebuild
+            ? Pause.GetDelay(_consecutiveRebuildCount) - time.GetElapsedTime(lastRebuild)
+            : TimeSpan.Zero;
 
     public void Begin()
     {
-        var isConsecutive = _lastRebuild is { } lastRebuild && time.GetElapsedTime(lastRebuild) <= 4 * Pause.Max;
-        _rebuilds = isConsecutive ? _rebuilds + 1 : 1;
-        _lastRebuild = time.GetTimestamp();
+        var isConsecutive = _lastRebuildTimestamp is { } lastRebuild && time.GetElapsedTime(lastRebuild) <= 4 * Pause.Max;
+        _consecutiveRebuildCount = isConsecutive ? _consecutiveRebuildCount + 1 : 1;
+        _lastRebuildTimestamp = time.GetTimestamp();
     }
 }

@@ -40,32 +40,43 @@ internal static class GitConfiguration
 
         """;
 
-    /// <param name="login">The value of the <c>Authorization</c> header, or null to omit the header.</param>
+    /// <param name="authorizationHeader">The value of the <c>Authorization</c> header, or null to omit the header.</param>
     /// <param name="proxy">The proxy, or null for a direct connection.</param>
-    public static string Render(RepositoryOptions options, string? login, Uri? proxy)
+    public static string Render(RepositoryOptions options, string? authorizationHeader, Uri? proxy)
     {
-        var text = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
+        var configuration = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
         if (FindCaFile(options) is { } caFile)
         {
             // The path must be absolute, because Git runs in the repository's folder.
-            text.Append($"\tsslCAInfo = {Quote(Path.GetFullPath(caFile))}\n");
+            configuration.Append($"\tsslCAInfo = {Quote(Path.GetFullPath(caFile))}\n");
         }
 
         if (options.CaFile is not null)
         {
             // Without this setting, curl would also trust the system's CA directory.
-            text.Append("\tsslCAPath = /dev/null\n");
+            configuration.Append("\tsslCAPath = /dev/null\n");
         }
 
         // Pass the credentials as a header, so that Git sends them with the first request and does not retry if the server rejects them.
-        return login is null ? text.ToString() : text.Append($"\textraHeader = {Quote($"Authorization: {login}")}\n").ToString();
+        if (authorizationHeader is not null)
+        {
+            var header = $"Authorization: {authorizationHeader}";
+            configuration.Append($"\textraHeader = {Quote(header)}\n");
+        }
+
+        return configuration.ToString();
     }
 
     /// <summary>Returns the CA file for Git, or null to use the system's CAs. The operator's own HTTP requests use the same file.</summary>
     private static string? FindCaFile(RepositoryOptions options)
     {
+        if (options.CaFile is not null)
+        {
+            return options.CaFile;
+        }
+
         var environmentFile = Environment.GetEnvironmentVariable("SSL_CERT_FILE");
-        return options.CaFile ?? (File.Exists(environmentFile) ? environmentFile : null);
+        return File.Exists(environmentFile) ? environmentFile : null;
     }
 
     private static string Quote(string value) =>

@@ -32,18 +32,23 @@ internal sealed class GitLogin
             return CreateForSsh([options.SshKeyFile!, options.KnownHostsFile!]);
         }
 
-        if (options.Tokens is { } source)
+        if (options.Tokens is { } tokenSource)
         {
             // Identify the credentials by the token source instead of the token. Otherwise, each token renewal would reset the backoff that
             // follows an authentication failure.
-            var (issuedToken, error) = await source.GetAsync(cancellationToken);
-            return error is null ? (new(source.Username, issuedToken, source.Name), null) : (null, error);
+            var (issuedToken, error) = await tokenSource.GetAsync(cancellationToken);
+            if (error is not null)
+            {
+                return (null, error);
+            }
+
+            return (new GitLogin(tokenSource.Username, issuedToken, identity: tokenSource.Name), null);
         }
 
         try
         {
             var token = await AccessToken.ReadAsync(options.TokenFile, cancellationToken);
-            return (new(options.Username, token, $"{options.Username} {token}"), null);
+            return (new GitLogin(options.Username, token, identity: $"{options.Username} {token}"), null);
         }
         catch (UnusableTokenException exception)
         {
@@ -54,8 +59,14 @@ internal sealed class GitLogin
     /// <summary>Removes the token from a text, in both its plain and its encoded forms.</summary>
     public string Redact(string text) => new Redaction(_username, _token).Apply(text);
 
-    private static (GitLogin? Login, SyncError? Error) CreateForSsh(string[] files) =>
-        Array.Find(files, file => !File.Exists(file)) is { } missingFile
-            ? (null, new(SyncErrorKind.Auth, $"{missingFile} does not exist"))
-            : (new("", null, string.Join(' ', files.Select(file => $"{File.GetLastWriteTimeUtc(file):O}"))), null);
+    private static (GitLogin? Login, SyncError? Error) CreateForSsh(string[] credentialFiles)
+    {
+        if (Array.Find(credentialFiles, file => !File.Exists(file)) is { } missingFile)
+        {
+            return (null, new SyncError(SyncErrorKind.Auth, $"{missingFile} does not exist"));
+        }
+
+        var modificationTimes = credentialFiles.Select(file => $"{File.GetLastWriteTimeUtc(file):O}");
+        return (new GitLogin(username: "", token: null, identity: string.Join(' ', modificationTimes)), null);
+    }
 }

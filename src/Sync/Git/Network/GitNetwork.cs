@@ -40,10 +40,15 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var startedAt = time.GetTimestamp();
         var reply = await _callLimiter.RunAsync(
             options.Url,
-            () => RunUnlessPausedAsync(options, request, cancellationToken),
+            () => RunUnlessBackingOffAsync(options, request, cancellationToken),
             cancellationToken
         );
-        var outcome = reply.Error?.ToString() ?? (reply.Rejected ? "rejected" : "ok");
+        var outcome = reply switch
+        {
+            { Error: { } errorKind } => errorKind.ToString(),
+            { Rejected: true } => "rejected",
+            _ => "ok",
+        };
         SyncMetrics.RecordCall(request.Operation.ToString(), outcome, time.GetElapsedTime(startedAt));
         return reply;
     }
@@ -71,14 +76,14 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 Share = options.Share,
                 MaxFileBytes = maxBytes,
             };
-            var result = await Program.RunAsync(call, _ => { }, cancellation.Token);
-            if (result.ExitCode == 0)
+            var exit = await Program.RunAsync(call, onProgress: _ => { }, cancellation.Token);
+            if (exit.ExitCode == 0)
             {
-                return result.Output.Trim();
+                return exit.Output.Trim();
             }
 
-            var reason = result.TerminationReason ?? GitNetworkErrors.ExtractReason(result.Errors);
-            throw GitNetworkErrors.MayBeCorruption(result.Errors) ? new CorruptMirrorException(reason) : new IOException(reason);
+            var reason = exit.TerminationReason ?? GitNetworkErrors.ExtractReason(exit.Errors);
+            throw GitNetworkErrors.MayBeCorruption(exit.Errors) ? new CorruptMirrorException(reason) : new IOException(reason);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -86,7 +91,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
     }
 
-    private async Task<GitNetworkReply> RunUnlessPausedAsync(
+    private async Task<GitNetworkReply> RunUnlessBackingOffAsync(
         RepositoryOptions options,
         GitNetworkRequest request,
         CancellationToken cancellationToken
@@ -104,20 +109,36 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return GitBackoffRules.ToReply(backoff.Failure);
         }
 
-        var reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
-
-        // GitHub reports a private repository as missing if it does not recognize a new token yet.
-        while (
-            reply.Error is SyncErrorKind.Auth or SyncErrorKind.NotFound
-            && options.Tokens is { } tokens
-            && await tokens.WaitIfNewAsync(cancellationToken)
-        )
-        {
-            reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
-        }
+        var reply = await RunWithNewTokenRetriesAsync(options, request, login, cancellationToken);
 
         RecordOutcome(options, call, reply);
         return reply;
+    }
+
+    private async Task<GitNetworkReply> RunWithNewTokenRetriesAsync(
+        RepositoryOptions options,
+        GitNetworkRequest request,
+        GitLogin login,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
+
+            // GitHub reports a private repository as missing if it does not recognize a new token yet.
+            var mayBeTokenRejection = reply.Error is SyncErrorKind.Auth or SyncErrorKind.NotFound;
+            if (!mayBeTokenRejection || options.Tokens is null)
+            {
+                return reply;
+            }
+
+            var shouldRetry = await options.Tokens.WaitIfNewAsync(cancellationToken);
+            if (!shouldRetry)
+            {
+                return reply;
+            }
+        }
     }
 
     private void RecordOutcome(RepositoryOptions options, ServerCall call, GitNetworkReply reply)
@@ -146,10 +167,17 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     )
     {
         var maxDuration = options.NetworkTimeout * MaxDurationFactor;
-        var progress = "";
+        var lastProgress = "";
         using var idleTimeout = new CancellationTokenSource(options.NetworkTimeout, time);
         using var totalTimeout = new CancellationTokenSource(maxDuration, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token, totalTimeout.Token);
+
+        void ReportProgress(string output)
+        {
+            idleTimeout.CancelAfter(options.NetworkTimeout);
+            lastProgress = GitNetworkErrors.GetLastLine(output) ?? lastProgress;
+            ProgressCount++;
+        }
         try
         {
             var call = new Call(options, request, login, ReportProgress);
@@ -162,68 +190,78 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var message = totalTimeout.IsCancellationRequested
-                ? $"the operation timed out after {maxDuration.TotalSeconds:0.###} s (last progress: \"{progress}\")"
-                : DescribeTimeout(options.NetworkTimeout, progress);
+                ? $"the operation timed out after {maxDuration.TotalSeconds:0.###} s (last progress: \"{lastProgress}\")"
+                : DescribeTimeout(options.NetworkTimeout, lastProgress);
             return new() { Error = SyncErrorKind.TimedOut, Message = login.Redact(message) };
         }
         catch (IOException exception) when (exception is not CorruptMirrorException)
         {
             return new() { Error = SyncErrorKind.Local, Message = Redaction.Sanitize(exception.Message) };
         }
-
-        void ReportProgress(string output)
-        {
-            idleTimeout.CancelAfter(options.NetworkTimeout);
-            progress = GitNetworkErrors.GetLastLine(output) ?? progress;
-            ProgressCount++;
-        }
     }
 
     private async Task<GitNetworkReply> FetchAsync(Call call, CancellationToken cancellationToken)
     {
         var options = call.Options;
-        var request = call.Request;
-        var refs = request.RemoteRefs;
+        var candidateRefs = call.Request.RemoteRefs;
         if (IsHttp(options))
         {
-            var listing = await _listing.FindRefAsync(options, refs, call.Login.Header, call.ReportProgress, cancellationToken);
-            var hasFoundRef = listing.Error is null && refs.Count > 0;
-            var isUpToDate = hasFoundRef && ReadLocalId(request) == listing.RemoteId;
-            if (listing.Error is not null || isUpToDate)
-            {
-                return listing;
-            }
-
-            refs = refs.Count > 0 ? [listing.RemoteRef] : [];
+            return await FetchOverHttpAsync(call, cancellationToken);
         }
 
-        var localListing = RepositoryUrl.IsLocal(options.Url) ? FolderListing.FindRef(options.Url, refs) : null;
-        if (localListing is not null && ReadLocalId(request) == localListing.RemoteId)
+        var localListing = RepositoryUrl.IsLocal(options.Url) ? FolderListing.FindRef(options.Url, candidateRefs) : null;
+        if (localListing is not null && IsUpToDate(call.Request, localListing))
         {
             return localListing;
         }
 
-        return refs.Count == 0
-            ? await FetchRefspecsAsync(call, ["+refs/heads/*:refs/remotes/origin/*", "+refs/tags/*:refs/tags/*"], cancellationToken)
-            : await FetchFirstRefAsync(call, refs, cancellationToken);
+        return candidateRefs.Count == 0
+            ? await FetchAllRefsAsync(call, cancellationToken)
+            : await FetchFirstExistingRefAsync(call, candidateRefs, cancellationToken);
     }
 
-    private async Task<GitNetworkReply> FetchFirstRefAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> FetchOverHttpAsync(Call call, CancellationToken cancellationToken)
+    {
+        var candidateRefs = call.Request.RemoteRefs;
+        var listing = await _listing.FindRefAsync(call.Options, candidateRefs, call.Login.Header, call.ReportProgress, cancellationToken);
+        if (listing.Error is not null)
+        {
+            return listing;
+        }
+
+        if (candidateRefs.Count == 0)
+        {
+            return await FetchAllRefsAsync(call, cancellationToken);
+        }
+
+        return IsUpToDate(call.Request, listing) ? listing : await FetchFirstExistingRefAsync(call, [listing.RemoteRef], cancellationToken);
+    }
+
+    private static bool IsUpToDate(GitNetworkRequest request, GitNetworkReply listing) => ReadLocalRefTarget(request) == listing.RemoteId;
+
+    private Task<GitNetworkReply> FetchAllRefsAsync(Call call, CancellationToken cancellationToken) =>
+        FetchRefspecsAsync(call, ["+refs/heads/*:refs/remotes/origin/*", "+refs/tags/*:refs/tags/*"], cancellationToken);
+
+    private async Task<GitNetworkReply> FetchFirstExistingRefAsync(
+        Call call,
+        IReadOnlyList<string> refs,
+        CancellationToken cancellationToken
+    )
     {
         var request = call.Request;
 
         var reply = new GitNetworkReply { Error = SyncErrorKind.RefMissing };
-        foreach (var name in refs)
+        foreach (var refName in refs)
         {
-            reply = await FetchRefspecsAsync(call, [$"+{name}:{request.LocalRef}"], cancellationToken);
+            reply = await FetchRefspecsAsync(call, [$"+{refName}:{request.LocalRef}"], cancellationToken);
             if (reply.Error is null)
             {
-                return reply with { RemoteRef = name, RemoteId = ReadLocalId(request) ?? "" };
+                return reply with { RemoteRef = refName, RemoteId = ReadLocalRefTarget(request) ?? "" };
             }
 
             if (reply.Error != SyncErrorKind.RefMissing)
             {
-                break;
+                return reply;
             }
         }
 
@@ -232,27 +270,31 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private async Task<GitNetworkReply> FetchRefspecsAsync(Call call, string[] refspecs, CancellationToken cancellationToken)
     {
-        string[] depth = call.Request.IsShallow ? ["--depth=1"] : [];
-        string[] fetch = ["fetch", "--stdin", "--no-tags", "--no-write-fetch-head", "--progress", .. depth];
+        string[] depthFlags = call.Request.IsShallow ? ["--depth=1"] : [];
+        string[] fetchCommand = ["fetch", "--stdin", "--no-tags", "--no-write-fetch-head", "--progress", .. depthFlags];
 
         // Allow at least enough space to write the refs, even if no space is left for objects.
-        var maxBytes = Math.Max(call.Request.MaxBytes, 4096);
-        var result = await RunAsync(call, fetch, [], string.Join('\n', refspecs), maxBytes, cancellationToken);
-        if (result.ExitCode == 0)
+        const long BytesForRefs = 4096;
+        var maxBytes = Math.Max(call.Request.MaxBytes, BytesForRefs);
+        var exit = await RunGitAsync(call, fetchCommand, refspecs: [], input: string.Join('\n', refspecs), maxBytes, cancellationToken);
+        if (exit.ExitCode == 0)
         {
             return new();
         }
 
         // If the pack reached the size limit, the kernel terminated the process that was writing it. Git reports only an incomplete pack in
         // that case.
-        return HasPackReachedSize(maxBytes, call.Request.Directory)
-            ? new()
+        if (HasPackReachedSize(maxBytes, call.Request.Directory))
+        {
+            return new()
             {
                 Error = SyncErrorKind.TooLarge,
                 Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes (limits.maxFetchBytes)",
                 HasPassedMaxBytes = true,
-            }
-            : ToFailureReply(call, result);
+            };
+        }
+
+        return ToFailureReply(call, exit);
     }
 
     private async Task<GitNetworkReply> PushAsync(Call call, CancellationToken cancellationToken)
@@ -263,28 +305,34 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         // The cached repository URL is missing after a failed call, so resolve the URL again.
         if (IsHttp(options) && _listing.GetLocation(options.Url) is null)
         {
-            var listing = await _listing.FindRefAsync(options, [], call.Login.Header, call.ReportProgress, cancellationToken);
+            var listing = await _listing.FindRefAsync(options, refs: [], call.Login.Header, call.ReportProgress, cancellationToken);
             if (listing.Error is not null)
             {
                 return listing;
             }
         }
 
-        var refspec = $"{(request.Force ? "+" : "")}{request.Commit}:{request.RemoteRefs.Single()}";
-        var result = await RunAsync(call, ["push", "--porcelain", "--no-verify"], [refspec], "", long.MaxValue, cancellationToken);
-        if (result.ExitCode == 0)
+        var forcePrefix = request.Force ? "+" : "";
+        var refspec = $"{forcePrefix}{request.Commit}:{request.RemoteRefs.Single()}";
+        string[] pushCommand = ["push", "--porcelain", "--no-verify"];
+        var exit = await RunGitAsync(call, pushCommand, [refspec], input: "", maxFileBytes: long.MaxValue, cancellationToken);
+        if (exit.ExitCode == 0)
         {
             return new() { RemoteRef = request.RemoteRefs[0], RemoteId = request.Commit };
         }
 
         // A rejected ref is printed as "!", the refspec and the reason, separated by tabs. See --porcelain in git-push(1).
-        var rejection = result.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal));
-        return rejection is not null
-            ? new() { Rejected = true, Message = $"{rejection.Split('\t')[^1]} {GitNetworkErrors.ExtractReason(result.Errors)}".Trim() }
-            : ToFailureReply(call, result);
+        var rejectionLine = exit.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal));
+        if (rejectionLine is null)
+        {
+            return ToFailureReply(call, exit);
+        }
+
+        var rejectionReason = rejectionLine.Split('\t')[^1];
+        return new() { Rejected = true, Message = $"{rejectionReason} {GitNetworkErrors.ExtractReason(exit.Errors)}".Trim() };
     }
 
-    private Task<ChildExit> RunAsync(
+    private Task<ChildExit> RunGitAsync(
         Call call,
         string[] command,
         string[] refspecs,
@@ -299,6 +347,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
         // A push always sends the token. A fetch over plain HTTP sends the token only if the server has requested authentication.
         var needsToken = location is null || location.MaySendLogin || call.Request.Operation == GitNetworkOperation.Push;
+        var authorizationHeader = needsToken ? call.Login.Header : null;
         var proxy =
             address.Protocol == "https" ? ProxyChoice.FindProxy(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
         var gitCall = new GitCall
@@ -306,7 +355,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             Directory = call.Request.Directory,
             Arguments = [.. command, address.Url, .. refspecs],
             Input = input,
-            Configuration = GitConfiguration.Render(options, needsToken ? call.Login.Header : null, proxy),
+            Configuration = GitConfiguration.Render(options, authorizationHeader, proxy),
             Protocol = address.Protocol,
             Limits = options.Limits,
             Share = options.Share,
@@ -317,16 +366,16 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);
 
-    private static GitNetworkReply ToFailureReply(Call call, ChildExit result) =>
-        result.TerminationReason is { } reason
+    private static GitNetworkReply ToFailureReply(Call call, ChildExit exit) =>
+        exit.TerminationReason is { } reason
             ? new() { Error = SyncErrorKind.TooLarge, Message = reason }
-            : GitNetworkErrors.ToReply(result.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
+            : GitNetworkErrors.ToReply(exit.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
 
     private static bool HasPackReachedSize(long bytes, string directory) =>
         new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 
     /// <summary>Returns the object ID that was last fetched for the remote ref, or null if the ref has not been fetched.</summary>
-    private static string? ReadLocalId(GitNetworkRequest request)
+    private static string? ReadLocalRefTarget(GitNetworkRequest request)
     {
         try
         {
@@ -339,10 +388,10 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
     }
 
-    /// <param name="progress">The most recent progress message, or an empty string if no message was received.</param>
-    private static string DescribeTimeout(TimeSpan timeout, string progress) =>
-        progress.Length > 0
-            ? $"the server sent no data for {timeout.TotalSeconds:0.###} s (last progress: \"{progress}\")"
+    /// <param name="lastProgress">The most recent progress message, or an empty string if no message was received.</param>
+    private static string DescribeTimeout(TimeSpan timeout, string lastProgress) =>
+        lastProgress.Length > 0
+            ? $"the server sent no data for {timeout.TotalSeconds:0.###} s (last progress: \"{lastProgress}\")"
             : $"the server did not respond within {timeout.TotalSeconds:0.###} s";
 
     /// <param name="ReportProgress">A callback that receives a progress message whenever data arrives from the server.</param>

@@ -16,7 +16,7 @@ internal static partial class GitNetworkErrors
     private const int MaxLineLength = 500;
 
     /// <summary>The message fragments that identify each kind of error. The first match wins.</summary>
-    private static readonly (string Text, SyncErrorKind Kind)[] Kinds =
+    private static readonly (string Text, SyncErrorKind Kind)[] ErrorKindsByFragment =
     [
         ("couldn't find remote ref", SyncErrorKind.RefMissing),
         ("proxy", SyncErrorKind.Unreachable),
@@ -36,7 +36,7 @@ internal static partial class GitNetworkErrors
     ];
 
     /// <summary>Message fragments that indicate that Git cannot find one of its helper programs.</summary>
-    private static readonly string[] MissingPrograms = ["cannot run ssh", "is not a git command", "unable to find remote helper"];
+    private static readonly string[] MissingProgramMessages = ["cannot run ssh", "is not a git command", "unable to find remote helper"];
 
     /// <summary>Message fragments that can indicate a corrupt local repository.</summary>
     private static readonly string[] CorruptionMessages =
@@ -60,7 +60,7 @@ internal static partial class GitNetworkErrors
     ];
 
     /// <summary>The prefixes of lines that do not help to explain a failure.</summary>
-    private static readonly string[] Noise =
+    private static readonly string[] NoisePrefixes =
     [
         "Please make sure you have the correct access rights",
         "and the repository exists.",
@@ -79,6 +79,31 @@ internal static partial class GitNetworkErrors
     public static GitNetworkReply ToReply(string output, bool isSsh, RepositoryLimits limits)
     {
         var trustedText = RemoveUntrustedText(output);
+        if (FindLocalFailure(output, trustedText, limits) is { } localFailure)
+        {
+            return localFailure;
+        }
+
+        if (ContainsText(trustedText, "mismatched algorithms") || ContainsText(trustedText, "unknown object format"))
+        {
+            return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
+        }
+
+        var reason = ExtractReason(output);
+        var httpStatus = FindHttpStatus(trustedText);
+        var sshErrorKind = isSsh ? SshErrors.Classify(trustedText, reason) : null;
+        var errorKind = httpStatus is null ? sshErrorKind : Classify(httpStatus.Value);
+        return new()
+        {
+            Error = errorKind ?? ClassifyErrorOutput(trustedText),
+            Message = reason,
+            MayBeCorruption = MayBeCorruption(output),
+            IsRateLimit = httpStatus == 429,
+        };
+    }
+
+    private static GitNetworkReply? FindLocalFailure(string output, string trustedText, RepositoryLimits limits)
+    {
         if (ContainsText(trustedText, "out of memory") || ContainsText(trustedText, "cannot allocate memory"))
         {
             return new()
@@ -88,7 +113,7 @@ internal static partial class GitNetworkErrors
             };
         }
 
-        if (Array.Exists(MissingPrograms, text => ContainsText(trustedText, text)))
+        if (Array.Exists(MissingProgramMessages, fragment => ContainsText(trustedText, fragment)))
         {
             return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {GitProgram.Requirement}" };
         }
@@ -98,20 +123,7 @@ internal static partial class GitNetworkErrors
             return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {UnknownUser.Remedy}" };
         }
 
-        if (ContainsText(trustedText, "mismatched algorithms") || ContainsText(trustedText, "unknown object format"))
-        {
-            return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
-        }
-
-        var status = FindHttpStatus(trustedText);
-        var sshError = isSsh ? SshErrors.Classify(trustedText, ExtractReason(output)) : null;
-        return new()
-        {
-            Error = status is null ? sshError ?? Classify(trustedText) : Classify(status.Value),
-            Message = ExtractReason(output),
-            MayBeCorruption = MayBeCorruption(output),
-            IsRateLimit = status == 429,
-        };
+        return null;
     }
 
     public static SyncErrorKind Classify(int status) =>
@@ -134,16 +146,19 @@ internal static partial class GitNetworkErrors
     }
 
     /// <summary>An unrecognized error counts as <c>Unreachable</c>, because the remote did not respond like a Git server.</summary>
-    private static SyncErrorKind Classify(string output)
+    private static SyncErrorKind ClassifyErrorOutput(string output)
     {
         if (LibGit2.IsResourceError(output))
         {
             return SyncErrorKind.Local;
         }
 
-        if (Array.Find(Kinds, kind => ContainsText(output, kind.Text)) is { Text: not null } match)
+        foreach (var (fragment, kind) in ErrorKindsByFragment)
         {
-            return match.Kind;
+            if (ContainsText(output, fragment))
+            {
+                return kind;
+            }
         }
 
         return MayBeCorruption(output) ? SyncErrorKind.Local : SyncErrorKind.Unreachable;
@@ -154,29 +169,35 @@ internal static partial class GitNetworkErrors
     {
         var lines = output
             .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Where(line => !IsProgress(line) && !Array.Exists(Noise, text => line.StartsWith(text, StringComparison.Ordinal)))
-            .Select(WithoutPrefix)
+            .Where(line => !IsProgress(line) && !IsNoise(line))
+            .Select(RemoveSeverityPrefixes)
             .Where(line => line.Length <= MaxLineLength && line.Any(char.IsLetterOrDigit))
             .ToList();
         return string.Join("; ", lines.TakeLast(MaxLines));
     }
 
     /// <summary>Returns the last line of the output, such as a progress report, or null if the output is blank.</summary>
-    public static string? GetLastLine(string output) =>
-        output.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() is { } line
-            ? Redaction.Sanitize(line)
-            : null;
+    public static string? GetLastLine(string output)
+    {
+        var lines = output.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return lines.Length == 0 ? null : Redaction.Sanitize(lines[^1]);
+    }
+
+    private static bool IsNoise(string line) => Array.Exists(NoisePrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
 
     private static bool IsProgress(string line) =>
         line.Contains("% (", StringComparison.Ordinal)
         || line.StartsWith("remote: Enumerating", StringComparison.Ordinal)
         || line.StartsWith("remote: Total", StringComparison.Ordinal);
 
-    private static string WithoutPrefix(string line)
+    private static string RemoveSeverityPrefixes(string line)
     {
         foreach (var prefix in (string[])["fatal: ", "error: ", "remote:"])
         {
-            line = line.StartsWith(prefix, StringComparison.Ordinal) ? line[prefix.Length..].Trim() : line;
+            if (line.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                line = line[prefix.Length..].Trim();
+            }
         }
 
         return line;
@@ -186,14 +207,14 @@ internal static partial class GitNetworkErrors
     private static string RemoveUntrustedText(string output)
     {
         var lines = output.Split(['\n', '\r']).Where(line => !line.StartsWith("remote:", StringComparison.Ordinal));
-        return NamePattern().Replace(string.Join('\n', lines), "");
+        return QuotedNameOrUrlPattern().Replace(string.Join('\n', lines), "");
     }
 
     private static int? FindHttpStatus(string output) =>
         StatusPattern().Match(output) is { Success: true } match ? int.Parse(match.ValueSpan, CultureInfo.InvariantCulture) : null;
 
     [GeneratedRegex(@"(?<=\s)'[^'\n]*'|\w+://\S+")]
-    private static partial Regex NamePattern();
+    private static partial Regex QuotedNameOrUrlPattern();
 
     [GeneratedRegex(@"(?<=returned error: )\d{3}\b")]
     private static partial Regex StatusPattern();

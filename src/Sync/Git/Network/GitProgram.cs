@@ -34,7 +34,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     {
         if (!_isVersionChecked)
         {
-            await CheckVersionAsync(call, onProgress, cancellationToken);
+            await ThrowIfVersionTooOldAsync(call, onProgress, cancellationToken);
             _isVersionChecked = true;
         }
 
@@ -47,7 +47,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         return await RunCommandAsync(command, cancellationToken);
     }
 
-    private async Task CheckVersionAsync(GitCall call, Action<string> onProgress, CancellationToken cancellationToken)
+    private async Task ThrowIfVersionTooOldAsync(GitCall call, Action<string> onProgress, CancellationToken cancellationToken)
     {
         var versionCall = call with { Arguments = ["--version"], Input = "" };
         var exit = await RunCommandAsync(CreateCommand(versionCall, configurationFile: "/dev/null", onProgress), cancellationToken);

@@ -7,11 +7,11 @@ internal sealed class GitServerCallLimiter
 {
     public const int MaxConcurrentCalls = 10;
 
-    private readonly ConcurrentDictionary<string, SemaphoreSlim> _servers = [];
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _semaphoresByServer = [];
 
     public async Task<T> RunAsync<T>(string url, Func<Task<T>> call, CancellationToken cancellationToken)
     {
-        var semaphore = _servers.GetOrAdd(RepositoryUrl.GetServer(url), _ => new(MaxConcurrentCalls));
+        var semaphore = _semaphoresByServer.GetOrAdd(RepositoryUrl.GetServer(url), _ => new(MaxConcurrentCalls));
         await semaphore.WaitAsync(cancellationToken);
         try
         {

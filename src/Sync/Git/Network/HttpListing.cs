@@ -13,8 +13,8 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// </summary>
 internal sealed class HttpListing : IDisposable
 {
-    private const string Service = "/info/refs?service=git-upload-pack";
-    private const string Advertisement = "application/x-git-upload-pack-advertisement";
+    private const string RefDiscoveryPath = "/info/refs?service=git-upload-pack";
+    private const string AdvertisementMediaType = "application/x-git-upload-pack-advertisement";
     private const int MaxRedirects = 5;
     private const int MaxErrorTextLength = 1000;
 
@@ -24,10 +24,10 @@ internal sealed class HttpListing : IDisposable
     /// The resolved location of each repository, keyed by the configured URL. The location differs from that URL if the server redirects
     /// requests for a renamed repository.
     /// </summary>
-    private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _locations = [];
+    private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _locationsByUrl = [];
 
     /// <summary>Returns null if the repository's refs have not been listed yet, or the last attempt failed.</summary>
-    public HttpRepositoryLocation? GetLocation(string url) => _locations.GetValueOrDefault(url);
+    public HttpRepositoryLocation? GetLocation(string url) => _locationsByUrl.GetValueOrDefault(url);
 
     /// <summary>Returns the first of the given refs that exists, together with its object ID.</summary>
     /// <param name="refs">The refs in order of preference. If the list is empty, the call only checks that the server responds.</param>
@@ -50,19 +50,20 @@ internal sealed class HttpListing : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            return CreateFailure(SyncErrorKind.Unreachable, (exception.InnerException as AuthenticationException ?? exception).Message);
+            var cause = exception.InnerException as AuthenticationException ?? exception;
+            return CreateFailure(SyncErrorKind.Unreachable, cause.Message);
         }
         finally
         {
             if (isLocationValid)
             {
-                _locations[options.Url] = call.Location;
+                _locationsByUrl[options.Url] = call.Location;
             }
             else
             {
                 // Discard the cached location, so that the next call starts from the configured URL. The repository may have moved, or the
                 // server software may have changed.
-                _locations.TryRemove(options.Url, out _);
+                _locationsByUrl.TryRemove(options.Url, out _);
             }
         }
     }
@@ -74,29 +75,42 @@ internal sealed class HttpListing : IDisposable
         if (refs.Count > 0 && call.Location.HasProtocol2)
         {
             var reply = await QueryRefsAsync(call, refs, cancellationToken);
-            if (reply.Error is not (SyncErrorKind.NotFound or SyncErrorKind.Unreachable))
+            var mayHaveMoved = reply.Error is SyncErrorKind.NotFound or SyncErrorKind.Unreachable;
+            if (!mayHaveMoved)
             {
                 return reply;
             }
         }
 
+        return await LookUpRefFromConfiguredUrlAsync(call, refs, cancellationToken);
+    }
+
+    private async Task<GitNetworkReply> LookUpRefFromConfiguredUrlAsync(
+        Call call,
+        IReadOnlyList<string> refs,
+        CancellationToken cancellationToken
+    )
+    {
         call.Location = HttpRepositoryLocation.From(call.Options.Url);
-        for (var redirects = 0; redirects <= MaxRedirects; redirects++)
+        for (var redirectCount = 0; redirectCount <= MaxRedirects; redirectCount++)
         {
-            using var response = await SendAsync(call, Service, query: null, cancellationToken);
+            using var response = await SendAsync(call, RefDiscoveryPath, query: null, cancellationToken);
             var isRedirect = (int)response.StatusCode is >= 300 and < 400;
-            if (response.Headers.Location is not { } location || !isRedirect)
+            var redirectTarget = response.Headers.Location;
+            if (!isRedirect || redirectTarget is null)
             {
                 return await ReadAdvertisementAsync(call, response, refs, cancellationToken);
             }
 
-            var url = call.Location.Url;
-            if (ResolveRedirect(url, location) is not { } nextUrl)
+            var currentUrl = call.Location.Url;
+            var allowedUrl = FindAllowedRedirectUrl(currentUrl, redirectTarget);
+            if (allowedUrl is null)
             {
-                return CreateFailure(SyncErrorKind.Refused, $"redirect to {Redaction.Sanitize(new Uri(new Uri(url), location).Host)}");
+                var refusedHost = new Uri(new Uri(currentUrl), redirectTarget).Host;
+                return CreateFailure(SyncErrorKind.Refused, $"redirect to {Redaction.Sanitize(refusedHost)}");
             }
 
-            call.Location = call.Location with { Url = nextUrl };
+            call.Location = call.Location with { Url = allowedUrl };
         }
 
         return CreateFailure(SyncErrorKind.Refused, $"more than {MaxRedirects} redirects");
@@ -111,99 +125,121 @@ internal sealed class HttpListing : IDisposable
     {
         if (!response.IsSuccessStatusCode)
         {
-            return await ReadFailureAsync(response, call.Login is not null, cancellationToken);
+            return await ReadFailureAsync(response, hasLogin: call.Login is not null, cancellationToken);
         }
 
-        if (response.Content.Headers.ContentType?.MediaType != Advertisement)
+        if (response.Content.Headers.ContentType?.MediaType != AdvertisementMediaType)
         {
             var server = new Uri(call.Location.Url).Authority;
             return CreateFailure(SyncErrorKind.Unreachable, $"{server} responded, but is not a Git server");
         }
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
-        var firstLine = await lines.ReadAsync(cancellationToken);
-        if (firstLine?.StartsWith("# service=", StringComparison.Ordinal) == true)
-        {
-            await lines.ReadAsync(cancellationToken);
-            firstLine = await lines.ReadAsync(cancellationToken);
-        }
-
+        var firstLine = await ReadLineAfterServiceHeaderAsync(lines, cancellationToken);
         call.Location = call.Location with { HasProtocol2 = firstLine == "version 2" };
         if (!call.Location.HasProtocol2)
         {
-            return SelectRef(refs, await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
+            var idsByRef = await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken);
+            return SelectFirstExistingRef(refs, idsByRef);
         }
 
-        while (await lines.ReadAsync(cancellationToken) is { } capability)
+        if (await AdvertisesSha256Async(lines, cancellationToken))
         {
-            if (capability == "object-format=sha256")
-            {
-                return CreateFailure(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
-            }
+            return CreateFailure(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
         }
 
         return refs.Count == 0 ? new() : await QueryRefsAsync(call, refs, cancellationToken);
     }
 
+    private static async Task<string?> ReadLineAfterServiceHeaderAsync(PacketLines lines, CancellationToken cancellationToken)
+    {
+        var firstLine = await lines.ReadAsync(cancellationToken);
+        var isServiceHeader = firstLine is not null && firstLine.StartsWith("# service=", StringComparison.Ordinal);
+        if (!isServiceHeader)
+        {
+            return firstLine;
+        }
+
+        // Skip the flush packet that ends the header.
+        await lines.ReadAsync(cancellationToken);
+        return await lines.ReadAsync(cancellationToken);
+    }
+
+    private static async Task<bool> AdvertisesSha256Async(PacketLines capabilities, CancellationToken cancellationToken)
+    {
+        while (await capabilities.ReadAsync(cancellationToken) is { } capability)
+        {
+            if (capability == "object-format=sha256")
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private async Task<GitNetworkReply> QueryRefsAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
         var query = new StringBuilder(PacketLines.Encode("command=ls-refs\n")).Append(PacketLines.Delimiter);
-        foreach (var name in refs)
+        foreach (var refName in refs)
         {
-            query.Append(PacketLines.Encode($"ref-prefix {name}\n"));
+            query.Append(PacketLines.Encode($"ref-prefix {refName}\n"));
         }
 
         query.Append(PacketLines.Flush);
         using var response = await SendAsync(call, "/git-upload-pack", query.ToString(), cancellationToken);
         if (!response.IsSuccessStatusCode)
         {
-            return await ReadFailureAsync(response, call.Login is not null, cancellationToken);
+            return await ReadFailureAsync(response, hasLogin: call.Login is not null, cancellationToken);
         }
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
         var firstLine = await lines.ReadAsync(cancellationToken);
-        return SelectRef(refs, await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
+        return SelectFirstExistingRef(refs, await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
     }
 
     private static async Task<Dictionary<string, string>> ReadRefIdsAsync(
         PacketLines lines,
-        string? line,
+        string? firstLine,
         IReadOnlyList<string> refs,
         Action<string> onProgress,
         CancellationToken cancellationToken
     )
     {
         var idsByRef = new Dictionary<string, string>(StringComparer.Ordinal);
-        for (; line is not null; line = await lines.ReadAsync(cancellationToken))
+        for (var line = firstLine; line is not null; line = await lines.ReadAsync(cancellationToken))
         {
             onProgress("listing refs");
-
-            // In the older protocol, the server's capabilities follow the first ref name.
-            var withoutCapabilities = line.Split('\0')[0];
-            var (id, name) = withoutCapabilities.Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
             if (line.StartsWith("ERR ", StringComparison.Ordinal))
             {
                 throw new InvalidDataException(line);
             }
 
-            if (refs.Contains(name))
+            // In the older protocol, the server's capabilities follow the first ref name.
+            var lineWithoutCapabilities = line.Split('\0')[0];
+            if (lineWithoutCapabilities.Split(' ', 2) is [var objectId, var refName] && refs.Contains(refName))
             {
-                idsByRef[name] = RefSelector.IsCommit(id) ? id : throw new InvalidDataException($"invalid object ID '{id}' for {name}");
+                if (!RefSelector.IsCommit(objectId))
+                {
+                    throw new InvalidDataException($"invalid object ID '{objectId}' for {refName}");
+                }
+
+                idsByRef[refName] = objectId;
             }
         }
 
         return idsByRef;
     }
 
-    private static GitNetworkReply SelectRef(IReadOnlyList<string> refs, Dictionary<string, string> idsByRef)
+    private static GitNetworkReply SelectFirstExistingRef(IReadOnlyList<string> refs, Dictionary<string, string> idsByRef)
     {
         if (refs.Count == 0)
         {
             return new();
         }
 
-        return refs.FirstOrDefault(idsByRef.ContainsKey) is { } name
-            ? new() { RemoteRef = name, RemoteId = idsByRef[name] }
+        return refs.FirstOrDefault(idsByRef.ContainsKey) is { } refName
+            ? new() { RemoteRef = refName, RemoteId = idsByRef[refName] }
             : new() { Error = SyncErrorKind.RefMissing };
     }
 
@@ -213,25 +249,13 @@ internal sealed class HttpListing : IDisposable
     private async Task<HttpResponseMessage> SendAsync(Call call, string path, string? query, CancellationToken cancellationToken)
     {
         var url = new Uri(call.Location.Url + path);
-        var login = call.Location.MaySendLogin ? call.Login : null;
-        using var request = new HttpRequestMessage(query is null ? HttpMethod.Get : HttpMethod.Post, url);
-        if (query is not null)
-        {
-            request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(query));
-            request.Content.Headers.ContentType = new("application/x-git-upload-pack-request");
-        }
-
-        // Some servers accept only clients that identify themselves as Git.
-        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("git", "2.0"));
-        request.Headers.Add("Git-Protocol", "version=2");
-        if (login is not null)
-        {
-            request.Headers.TryAddWithoutValidation("Authorization", login);
-        }
-
+        var sentLogin = call.Location.MaySendLogin ? call.Login : null;
+        using var request = CreateRequest(url, query, sentLogin);
         var client = _clients.Get(call.Options, url);
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        var shouldRetryWithLogin = response.StatusCode == HttpStatusCode.Unauthorized && login != call.Login;
+
+        var wasLoginWithheld = sentLogin != call.Login;
+        var shouldRetryWithLogin = response.StatusCode == HttpStatusCode.Unauthorized && wasLoginWithheld;
         if (!shouldRetryWithLogin)
         {
             return response;
@@ -242,17 +266,39 @@ internal sealed class HttpListing : IDisposable
         return await SendAsync(call, path, query, cancellationToken);
     }
 
+    private static HttpRequestMessage CreateRequest(Uri url, string? body, string? authorizationHeader)
+    {
+        var method = body is null ? HttpMethod.Get : HttpMethod.Post;
+        var request = new HttpRequestMessage(method, url);
+        if (body is not null)
+        {
+            request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
+            request.Content.Headers.ContentType = new("application/x-git-upload-pack-request");
+        }
+
+        // Some servers accept only clients that identify themselves as Git.
+        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("git", "2.0"));
+        request.Headers.Add("Git-Protocol", "version=2");
+        if (authorizationHeader is not null)
+        {
+            request.Headers.TryAddWithoutValidation("Authorization", authorizationHeader);
+        }
+
+        return request;
+    }
+
     /// <returns>
     /// The repository URL that a redirect points to, or null if the redirect leads to another server or downgrades to plain HTTP.
     /// </returns>
-    private static string? ResolveRedirect(string url, Uri location)
+    private static string? FindAllowedRedirectUrl(string url, Uri location)
     {
         var origin = new Uri(url);
         var target = new Uri(origin, location);
         var isSameServer = target.Scheme == origin.Scheme && target.Authority == origin.Authority;
         var isHttpsUpgrade = origin.Scheme == Uri.UriSchemeHttp && target.Scheme == Uri.UriSchemeHttps && target.Host == origin.Host;
-        var isRepository = target.UserInfo.Length == 0 && target.AbsoluteUri.EndsWith(Service, StringComparison.Ordinal);
-        return isRepository && (isSameServer || isHttpsUpgrade) ? target.AbsoluteUri[..^Service.Length] : null;
+        var isRepository = target.UserInfo.Length == 0 && target.AbsoluteUri.EndsWith(RefDiscoveryPath, StringComparison.Ordinal);
+        var isAllowedServer = isSameServer || isHttpsUpgrade;
+        return isRepository && isAllowedServer ? target.AbsoluteUri[..^RefDiscoveryPath.Length] : null;
     }
 
     private static async Task<GitNetworkReply> ReadFailureAsync(
@@ -264,7 +310,8 @@ internal sealed class HttpListing : IDisposable
         var status = (int)response.StatusCode;
         var reason = status == 401 && !hasLogin ? "HTTP 401, no credentials were sent" : $"HTTP {status}";
         var errorText = await ReadErrorTextAsync(response, cancellationToken);
-        return CreateFailure(GitNetworkErrors.Classify(status), errorText.Length > 0 ? $"{reason}: {errorText}" : reason) with
+        var message = errorText.Length > 0 ? $"{reason}: {errorText}" : reason;
+        return CreateFailure(GitNetworkErrors.Classify(status), message) with
         {
             IsRateLimit = status == 429,
             RetryAfter = response.Headers.RetryAfter?.Delta,

@@ -15,6 +15,9 @@ internal sealed class PacketLines(Stream stream)
 
     private const int PrefixLength = 4;
 
+    /// <summary>The lengths 0 to 2 mark control packets, and a line has a length of at least 4.</summary>
+    private const int UndefinedLength = 3;
+
     private readonly byte[] _buffer = new byte[ushort.MaxValue];
 
     public static string Encode(string line) =>
@@ -26,13 +29,15 @@ internal sealed class PacketLines(Stream stream)
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
         await stream.ReadExactlyAsync(_buffer.AsMemory(0, PrefixLength), cancellationToken);
-        var head = Encoding.ASCII.GetString(_buffer, 0, PrefixLength);
-        if (!int.TryParse(head, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var length) || length == PrefixLength - 1)
+        var lengthPrefix = Encoding.ASCII.GetString(_buffer, 0, PrefixLength);
+        var isHexNumber = int.TryParse(lengthPrefix, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var length);
+        if (!isHexNumber || length == UndefinedLength)
         {
             throw new InvalidDataException("invalid Git protocol response");
         }
 
-        if (length < PrefixLength)
+        var isControlPacket = length < PrefixLength;
+        if (isControlPacket)
         {
             return null;
         }

@@ -10,7 +10,7 @@ internal static partial class SshCommand
 {
     public static IReadOnlyList<string> BuildArguments(RepositoryOptions options)
     {
-        var seconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");
+        var timeoutSeconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");
         var url = new Uri(options.Url);
         string[] settings =
         [
@@ -23,8 +23,8 @@ internal static partial class SshCommand
             "PasswordAuthentication=no",
             "KbdInteractiveAuthentication=no",
             "ClearAllForwardings=yes",
-            $"ConnectTimeout={seconds}",
-            $"ServerAliveInterval={seconds}",
+            $"ConnectTimeout={timeoutSeconds}",
+            $"ServerAliveInterval={timeoutSeconds}",
             "SendEnv=GIT_PROTOCOL",
         ];
         var settingFlags = settings.SelectMany(setting => (string[])["-o", setting]);

@@ -41,12 +41,24 @@ internal static class SshErrors
         var isRejected =
             output.Contains("Could not read from remote repository", StringComparison.Ordinal)
             || output.Contains("remote error:", StringComparison.Ordinal);
-        return isRejected && reason.Length > 0 ? FindErrorKind(ServerErrors, reason) ?? SyncErrorKind.Busy : null;
+        if (!isRejected || reason.Length == 0)
+        {
+            return null;
+        }
+
+        return FindErrorKind(ServerErrors, reason) ?? SyncErrorKind.Busy;
     }
 
-    private static SyncErrorKind? FindErrorKind((string[] Texts, SyncErrorKind Kind)[] errors, string output) =>
-        errors
-            .Where(error => error.Texts.Any(text => output.Contains(text, StringComparison.OrdinalIgnoreCase)))
-            .Select(error => (SyncErrorKind?)error.Kind)
-            .FirstOrDefault();
+    private static SyncErrorKind? FindErrorKind((string[] Texts, SyncErrorKind Kind)[] knownErrors, string output)
+    {
+        foreach (var (fragments, kind) in knownErrors)
+        {
+            if (fragments.Any(fragment => output.Contains(fragment, StringComparison.OrdinalIgnoreCase)))
+            {
+                return kind;
+            }
+        }
+
+        return null;
+    }
 }

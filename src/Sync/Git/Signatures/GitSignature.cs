@@ -45,22 +45,23 @@ internal sealed record GitSignature(string Text, string Payload)
     public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;
-        var start = Math.Max(FindHeader(message, SshHeader), FindHeader(message, OpenPgpHeader));
-        if (start < 0 || tag.Tagger is not { } tagger)
+        var signatureStart = Math.Max(FindHeaderIndex(message, SshHeader), FindHeaderIndex(message, OpenPgpHeader));
+        if (signatureStart < 0 || tag.Tagger is null)
         {
             return null;
         }
 
-        var offset = tagger.When.Offset;
-        var zone = string.Create(CultureInfo.InvariantCulture, $"{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hhmm}");
-        return new(
-            message[start..],
+        var tagger = tag.Tagger;
+        var utcOffset = tagger.When.Offset;
+        var offsetSign = utcOffset < TimeSpan.Zero ? '-' : '+';
+        var timeZone = string.Create(CultureInfo.InvariantCulture, $"{offsetSign}{utcOffset:hhmm}");
+        var payload =
             $"object {tag.Target.Sha}\ntype commit\ntag {tag.Name}\n"
-                + $"tagger {tagger.Name} <{tagger.Email}> {tagger.When.ToUnixTimeSeconds()} {zone}\n\n{message[..start]}"
-        );
+            + $"tagger {tagger.Name} <{tagger.Email}> {tagger.When.ToUnixTimeSeconds()} {timeZone}\n\n{message[..signatureStart]}";
+        return new(message[signatureStart..], payload);
     }
 
-    private static int FindHeader(string message, string header)
+    private static int FindHeaderIndex(string message, string header)
     {
         if (message.StartsWith(header, StringComparison.Ordinal))
         {

@@ -11,12 +11,14 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 internal sealed class OpenPgpKeys
 {
     private const string Header = "-----BEGIN PGP PUBLIC KEY BLOCK-----";
+    private const string RevokedKeyError = "has been revoked";
 
-    private readonly ImmutableArray<PgpPublicKeyRing> _keys;
+    private readonly ImmutableArray<PgpPublicKeyRing> _keyRings;
     private readonly string _file;
     private readonly DateTimeOffset _now;
 
-    private OpenPgpKeys(string file, ImmutableArray<PgpPublicKeyRing> keys, DateTimeOffset now) => (_file, _keys, _now) = (file, keys, now);
+    private OpenPgpKeys(string file, ImmutableArray<PgpPublicKeyRing> keyRings, DateTimeOffset now) =>
+        (_file, _keyRings, _now) = (file, keyRings, now);
 
     /// <exception cref="IOException">The file is unreadable or contains no keys.</exception>
     public static async Task<OpenPgpKeys> ReadAsync(string file, DateTimeOffset now, CancellationToken cancellationToken)
@@ -25,18 +27,18 @@ internal sealed class OpenPgpKeys
         var blocks = (await File.ReadAllTextAsync(file, cancellationToken)).Split(Header)[1..];
         try
         {
-            var keys = blocks
-                .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Header + block))).GetKeyRings())
+            var keyRings = blocks
+                .SelectMany(block => ParseKeyRings(Header + block))
                 // Merge duplicate keys, because a newer export of the same key may contain a new expiration date or a revocation.
                 .GroupBy(keyRing => Convert.ToHexString(keyRing.GetPublicKey().GetFingerprint()))
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
                 .ToImmutableArray();
-            if (keys.IsEmpty)
+            if (keyRings.IsEmpty)
             {
                 throw new IOException($"{file} contains no OpenPGP keys. Export a key with gpg --export --armor");
             }
 
-            return new(file, keys, now);
+            return new(file, keyRings, now);
         }
         catch (PgpException exception)
         {
@@ -51,9 +53,13 @@ internal sealed class OpenPgpKeys
         {
             using var armor = new ArmoredInputStream(AsStream(signature.Text));
             var packets = new PgpObjectFactory(armor);
-            return packets.NextPgpObject() is PgpSignatureList { Count: 1 } signatures && packets.NextPgpObject() is null
-                ? FindSignatureError(signatures[0], signature.Payload)
-                : TrustedKeys.InvalidSignature;
+            if (packets.NextPgpObject() is not PgpSignatureList { Count: 1 } signatures)
+            {
+                return TrustedKeys.InvalidSignature;
+            }
+
+            var hasTrailingPacket = packets.NextPgpObject() is not null;
+            return hasTrailingPacket ? TrustedKeys.InvalidSignature : FindSignatureError(signatures[0], signature.Payload);
         }
 #pragma warning disable CA1031 // The signature is untrusted input, so any parser exception means that it is invalid.
         catch (Exception)
@@ -65,22 +71,26 @@ internal sealed class OpenPgpKeys
 
     private string? FindSignatureError(PgpSignature signature, string payload)
     {
-        var keyRing = _keys.FirstOrDefault(keyRing => keyRing.GetPublicKey(signature.KeyId) is not null);
+        var keyRing = _keyRings.FirstOrDefault(keyRing => keyRing.GetPublicKey(signature.KeyId) is not null);
         if (keyRing is null)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} is not listed in {_file}";
         }
 
-        var key = keyRing.GetPublicKey(signature.KeyId);
-        var primary = keyRing.GetPublicKey();
-        var reason = FindKeyError(primary, null);
-        reason ??= key.IsMasterKey ? null : FindKeyError(key, primary);
-        if (reason is not null)
+        var signingKey = keyRing.GetPublicKey(signature.KeyId);
+        var primaryKey = keyRing.GetPublicKey();
+        var keyError = FindPrimaryKeyError(primaryKey);
+        if (keyError is null && !signingKey.IsMasterKey)
         {
-            return $"the OpenPGP signing key {signature.KeyId:X16} {reason}";
+            keyError = FindSubkeyError(signingKey, primaryKey);
         }
 
-        return FindVerificationError(signature, key, payload);
+        if (keyError is not null)
+        {
+            return $"the OpenPGP signing key {signature.KeyId:X16} {keyError}";
+        }
+
+        return FindVerificationError(signature, signingKey, payload);
     }
 
     private string? FindVerificationError(PgpSignature signature, PgpPublicKey key, string payload)
@@ -90,9 +100,10 @@ internal sealed class OpenPgpKeys
             return $"the signature uses a weak hash algorithm ({signature.HashAlgorithm}). Sign with SHA-256 or stronger";
         }
 
-        if (signature.GetHashedSubPackets()?.GetSignatureExpirationTime() is > 0 and var seconds)
+        var lifetimeSeconds = signature.GetHashedSubPackets()?.GetSignatureExpirationTime() ?? 0;
+        if (lifetimeSeconds > 0)
         {
-            var expiry = OpenPgpSelfSignatures.ToUtc(signature.CreationTime).AddSeconds(seconds);
+            var expiry = OpenPgpSelfSignatures.ToUtc(signature.CreationTime).AddSeconds(lifetimeSeconds);
             if (expiry <= _now)
             {
                 return $"the signature expired on {FormatDate(expiry)}. Create a new signature";
@@ -101,38 +112,42 @@ internal sealed class OpenPgpKeys
 
         signature.InitVerify(key);
         signature.Update(Encoding.UTF8.GetBytes(payload));
-        return signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify() ? null : TrustedKeys.InvalidSignature;
+        var isValid = signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify();
+        return isValid ? null : TrustedKeys.InvalidSignature;
     }
 
-    /// <param name="primary">The primary key if <c>key</c> is a subkey, otherwise null.</param>
     /// <returns>A sentence fragment that explains why the key is rejected, or null if the key is valid.</returns>
-    private string? FindKeyError(PgpPublicKey key, PgpPublicKey? primary)
+    private string? FindPrimaryKeyError(PgpPublicKey primaryKey) =>
+        primaryKey.HasRevocation() ? RevokedKeyError : FindExpiryError(OpenPgpSelfSignatures.FindExpiry(primaryKey));
+
+    /// <returns>A sentence fragment that explains why the subkey is rejected, or null if the subkey is valid.</returns>
+    private string? FindSubkeyError(PgpPublicKey subkey, PgpPublicKey primaryKey)
     {
-        if (key.HasRevocation())
+        if (subkey.HasRevocation())
         {
-            return "has been revoked";
+            return RevokedKeyError;
         }
 
-        var expiry = primary is null ? OpenPgpSelfSignatures.FindExpiry(key) : null;
-        if (primary is not null)
+        if (OpenPgpSelfSignatures.FindBinding(subkey, primaryKey) is not { } binding)
         {
-            if (OpenPgpSelfSignatures.FindBinding(key, primary) is not { } binding)
-            {
-                return "is not signed by its primary key";
-            }
-
-            if (!OpenPgpSelfSignatures.MaySign(binding, key, primary))
-            {
-                return "is a subkey without the signing capability";
-            }
-
-            expiry = OpenPgpSelfSignatures.ReadExpiry(binding, key);
+            return "is not signed by its primary key";
         }
 
-        return expiry <= _now
+        if (!OpenPgpSelfSignatures.MaySign(binding, subkey, primaryKey))
+        {
+            return "is a subkey without the signing capability";
+        }
+
+        return FindExpiryError(OpenPgpSelfSignatures.ReadExpiry(binding, subkey));
+    }
+
+    private string? FindExpiryError(DateTimeOffset? expiry) =>
+        expiry <= _now
             ? $"expired on {FormatDate(expiry.Value)}. Extend the key's expiration date, and export the key to {_file} again"
             : null;
-    }
+
+    private static IEnumerable<PgpPublicKeyRing> ParseKeyRings(string armoredBlock) =>
+        new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(armoredBlock))).GetKeyRings();
 
     private static string FormatDate(DateTimeOffset time) => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 

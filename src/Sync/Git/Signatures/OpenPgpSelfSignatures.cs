@@ -9,73 +9,84 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 internal static class OpenPgpSelfSignatures
 {
     /// <returns>The expiration time, or null if the key does not expire.</returns>
-    public static DateTimeOffset? FindExpiry(PgpPublicKey primary)
+    public static DateTimeOffset? FindExpiry(PgpPublicKey primaryKey)
     {
         // A direct-key signature takes precedence over the certifications of user IDs.
-        var directSignature = FindNewest(
-            primary.GetSignaturesOfType(PgpSignature.DirectKey),
-            primary,
-            signature => signature.VerifyCertification(primary)
+        var directSignature = FindNewestValidSignature(
+            primaryKey.GetSignaturesOfType(PgpSignature.DirectKey),
+            primaryKey,
+            signature => signature.VerifyCertification(primaryKey)
         );
-        var userIds = primary
+        var certifications = primaryKey
             .GetUserIds()
-            .Select(userId => FindCertification(userId, primary))
-            .Where(userId => userId.Certification is not null)
+            .Select(userId => FindCertification(userId, primaryKey))
+            .OfType<UserIdCertification>()
             .ToList();
 
         // Ignore revoked user IDs, unless all user IDs are revoked. In that case, their expiration times still apply to the key.
-        var effectiveIds = userIds.TrueForAll(userId => userId.IsRevoked) ? userIds : userIds.Where(userId => !userId.IsRevoked);
-        var certifications = effectiveIds.Select(userId => userId.Certification).OrderByDescending(signature => signature!.CreationTime);
-        PgpSignature?[] selfSignatures = [directSignature, .. certifications];
-        return selfSignatures.Select(signature => ReadExpiry(signature, primary)).FirstOrDefault(expiry => expiry is not null);
+        var unrevokedCertifications = certifications.FindAll(certification => !certification.IsRevoked);
+        var effectiveCertifications = unrevokedCertifications.Count > 0 ? unrevokedCertifications : certifications;
+        var userIdSignatures = effectiveCertifications.Select(certification => certification.Signature);
+        PgpSignature?[] selfSignatures = [directSignature, .. userIdSignatures.OrderByDescending(signature => signature.CreationTime)];
+        return selfSignatures.Select(signature => ReadExpiry(signature, primaryKey)).FirstOrDefault(expiry => expiry is not null);
     }
 
     /// <returns>The newest binding signature, or null if the primary key has not signed the subkey.</returns>
-    public static PgpSignature? FindBinding(PgpPublicKey subkey, PgpPublicKey primary) =>
-        FindNewest(
+    public static PgpSignature? FindBinding(PgpPublicKey subkey, PgpPublicKey primaryKey) =>
+        FindNewestValidSignature(
             subkey.GetSignaturesOfType(PgpSignature.SubkeyBinding),
-            primary,
-            signature => signature.VerifyCertification(primary, subkey)
+            primaryKey,
+            signature => signature.VerifyCertification(primaryKey, subkey)
         );
 
     /// <returns>The key expiration time that the signature specifies, or null if it specifies no expiration.</returns>
-    public static DateTimeOffset? ReadExpiry(PgpSignature? signature, PgpPublicKey key) =>
-        signature?.GetHashedSubPackets()?.GetKeyExpirationTime() is > 0 and var seconds
-            ? ToUtc(key.CreationTime).AddSeconds(seconds)
-            : null;
+    public static DateTimeOffset? ReadExpiry(PgpSignature? signature, PgpPublicKey key)
+    {
+        var lifetimeSeconds = signature?.GetHashedSubPackets()?.GetKeyExpirationTime() ?? 0;
+        return lifetimeSeconds > 0 ? ToUtc(key.CreationTime).AddSeconds(lifetimeSeconds) : null;
+    }
 
     /// <summary>
     /// Returns true if a subkey has the signing flag and a valid back signature, which proves that the subkey belongs to the primary key.
     /// Without the back signature, an attacker could bind another user's subkey to the attacker's primary key.
     /// </summary>
-    public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primary)
+    public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primaryKey)
     {
         var hasSigningFlag = (binding.GetHashedSubPackets().GetKeyFlags() & PgpKeyFlags.CanSign) != 0;
-        return hasSigningFlag && ListEmbeddedSignatures(binding).Any(IsValidBackSignature);
-
-        bool IsValidBackSignature(PgpSignature signature) =>
-            signature.SignatureType == PgpSignature.PrimaryKeyBinding
-            && IsSignedBy(signature, subkey, backSignature => backSignature.VerifyCertification(primary, subkey));
+        return hasSigningFlag && ListEmbeddedSignatures(binding).Any(signature => IsValidBackSignature(signature, subkey, primaryKey));
     }
 
     public static DateTimeOffset ToUtc(DateTime time) => new(DateTime.SpecifyKind(time, DateTimeKind.Utc));
 
     /// <summary>Returns the newest certification of a user ID, and whether the key's owner revoked the ID afterward.</summary>
-    private static (PgpSignature? Certification, bool IsRevoked) FindCertification(string userId, PgpPublicKey primary)
+    private static UserIdCertification? FindCertification(string userId, PgpPublicKey primaryKey)
     {
-        var certification = FindNewestMatching(signature => signature.IsCertification());
-        var revocation = FindNewestMatching(signature => signature.SignatureType == PgpSignature.CertificationRevocation);
-        return (certification, revocation?.CreationTime >= certification?.CreationTime);
+        bool VerifyForUserId(PgpSignature signature) => signature.VerifyCertification(userId, primaryKey);
 
-        PgpSignature? FindNewestMatching(Func<PgpSignature, bool> isOfKind) =>
-            FindNewest(
-                primary.GetSignaturesForId(userId).Where(isOfKind),
-                primary,
-                signature => signature.VerifyCertification(userId, primary)
-            );
+        var certifications = primaryKey.GetSignaturesForId(userId).Where(signature => signature.IsCertification());
+        var newestCertification = FindNewestValidSignature(certifications, primaryKey, VerifyForUserId);
+        var revocations = primaryKey
+            .GetSignaturesForId(userId)
+            .Where(signature => signature.SignatureType == PgpSignature.CertificationRevocation);
+        var newestRevocation = FindNewestValidSignature(revocations, primaryKey, VerifyForUserId);
+        if (newestCertification is null)
+        {
+            return null;
+        }
+
+        var isRevoked = newestRevocation is not null && newestRevocation.CreationTime >= newestCertification.CreationTime;
+        return new(newestCertification, isRevoked);
     }
 
-    private static PgpSignature? FindNewest(IEnumerable<PgpSignature> signatures, PgpPublicKey signer, Func<PgpSignature, bool> verify) =>
+    private static bool IsValidBackSignature(PgpSignature signature, PgpPublicKey subkey, PgpPublicKey primaryKey) =>
+        signature.SignatureType == PgpSignature.PrimaryKeyBinding
+        && IsSignedBy(signature, subkey, backSignature => backSignature.VerifyCertification(primaryKey, subkey));
+
+    private static PgpSignature? FindNewestValidSignature(
+        IEnumerable<PgpSignature> signatures,
+        PgpPublicKey signer,
+        Func<PgpSignature, bool> verify
+    ) =>
         signatures
             .Where(signature => signature.KeyId == signer.KeyId && IsSignedBy(signature, signer, verify))
             .MaxBy(signature => signature.CreationTime);
@@ -84,7 +95,13 @@ internal static class OpenPgpSelfSignatures
     {
         PgpSignatureSubpacketVector?[] subpackets = [binding.GetHashedSubPackets(), binding.GetUnhashedSubPackets()];
         var signatureLists = subpackets.Select(packets => packets?.GetEmbeddedSignatures()).OfType<PgpSignatureList>();
-        return signatureLists.SelectMany(list => Enumerable.Range(0, list.Count).Select(index => list[index]));
+        foreach (var signatures in signatureLists)
+        {
+            for (var index = 0; index < signatures.Count; index++)
+            {
+                yield return signatures[index];
+            }
+        }
     }
 
     private static bool IsSignedBy(PgpSignature signature, PgpPublicKey key, Func<PgpSignature, bool> verify)
@@ -92,4 +109,6 @@ internal static class OpenPgpSelfSignatures
         signature.InitVerify(key);
         return verify(signature);
     }
+
+    private sealed record UserIdCertification(PgpSignature Signature, bool IsRevoked);
 }

@@ -11,8 +11,13 @@ public static class SigningKey
     {
         // Pass an empty passphrase, so that ssh-keygen rejects an encrypted key instead of prompting.
         string[] arguments = ["sign", "-n", SshKeygen.SignatureNamespace, "-P", "", "-f", keyFile];
-        var result = await SshKeygen.RunAsync(arguments, text, cancellationToken);
-        return result.Succeeded ? result.Output.TrimEnd('\n') : throw new IOException(DescribeUnusableKey(keyFile, result.Reason));
+        var keygenResult = await SshKeygen.RunAsync(arguments, text, cancellationToken);
+        if (!keygenResult.Succeeded)
+        {
+            throw new IOException(DescribeUnusableKey(keyFile, keygenResult.Reason));
+        }
+
+        return keygenResult.Output.TrimEnd('\n');
     }
 
     private static string DescribeUnusableKey(string keyFile, string reason) =>

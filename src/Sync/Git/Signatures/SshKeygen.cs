@@ -29,9 +29,12 @@ internal static class SshKeygen
         try
         {
             var exit = await ChildProcess.RunAsync(command, cancellationToken);
-            return exit.ExceededLimit is null
-                ? new(exit.ExitCode == 0, exit.Output, exit.Errors)
-                : throw new IOException($"cannot create or verify a signature: ssh-keygen timed out after {Deadline.TotalSeconds} s");
+            if (exit.ExceededLimit is not null)
+            {
+                throw new IOException($"cannot create or verify a signature: ssh-keygen timed out after {Deadline.TotalSeconds} s");
+            }
+
+            return new(Succeeded: exit.ExitCode == 0, exit.Output, exit.Errors);
         }
         catch (Win32Exception exception)
         {

@@ -14,8 +14,8 @@ internal sealed class SshSignature(string file, string payload)
         foreach (var principal in principals.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             string[] arguments = ["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", principal];
-            var result = await RunKeygenAsync(arguments, cancellationToken);
-            if (result.Succeeded)
+            var keygenResult = await RunKeygenAsync(arguments, cancellationToken);
+            if (keygenResult.Succeeded)
             {
                 return true;
             }
@@ -31,15 +31,15 @@ internal sealed class SshSignature(string file, string payload)
     /// <exception cref="IOException">ssh-keygen failed without checking the signature.</exception>
     public async Task<string?> FindKeyAsync(CancellationToken cancellationToken)
     {
-        var result = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.SignatureNamespace], cancellationToken);
-        if (result.Succeeded)
+        var keygenResult = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.SignatureNamespace], cancellationToken);
+        if (keygenResult.Succeeded)
         {
-            return result.Output.Split(" with ")[^1].Trim();
+            return keygenResult.Output.Split(" with ")[^1].Trim();
         }
 
         // Any other failure is an error in ssh-keygen and does not mean that the signature is invalid.
-        var isInvalidSignature = result.Output.Contains("Could not verify signature", StringComparison.Ordinal);
-        return isInvalidSignature ? null : throw new IOException($"cannot verify a signature with ssh-keygen: {result.Reason}");
+        var isInvalidSignature = keygenResult.Output.Contains("Could not verify signature", StringComparison.Ordinal);
+        return isInvalidSignature ? null : throw new IOException($"cannot verify a signature with ssh-keygen: {keygenResult.Reason}");
     }
 
     private Task<SshKeygenResult> RunKeygenAsync(string[] arguments, CancellationToken cancellationToken) =>

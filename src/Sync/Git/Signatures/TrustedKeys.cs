@@ -16,37 +16,56 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
         {
             null => "the signature is missing",
             { IsValidUtf8: false } => "the signed content is not valid UTF-8",
-            { IsSsh: true } => sshFile is null
-                ? "the signature uses an SSH key, but verify.keys is not set"
-                : await FindSshErrorAsync(sshFile, signature, cancellationToken),
-            { IsOpenPgp: true } => openPgpFile is null
-                ? "the signature uses an OpenPGP key, but verify.openPgpKeys is not set"
-                : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureError(signature),
+            { IsSsh: true } => await FindSshErrorAsync(signature, cancellationToken),
+            { IsOpenPgp: true } => await FindOpenPgpErrorAsync(signature, cancellationToken),
             _ => "only SSH and OpenPGP signatures are supported",
         };
 
-    private static async Task<string?> FindSshErrorAsync(string file, GitSignature signature, CancellationToken cancellationToken)
+    private async Task<string?> FindOpenPgpErrorAsync(GitSignature signature, CancellationToken cancellationToken)
     {
+        if (openPgpFile is null)
+        {
+            return "the signature uses an OpenPGP key, but verify.openPgpKeys is not set";
+        }
+
+        var keys = await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken);
+        return keys.FindSignatureError(signature);
+    }
+
+    private async Task<string?> FindSshErrorAsync(GitSignature signature, CancellationToken cancellationToken)
+    {
+        if (sshFile is null)
+        {
+            return "the signature uses an SSH key, but verify.keys is not set";
+        }
+
         // Read the file first to detect errors, because ssh-keygen treats an unreadable file as empty.
-        await File.ReadAllBytesAsync(file, cancellationToken);
-        var folder = Directory.CreateTempSubdirectory("signature-");
+        await ThrowIfUnreadableAsync(sshFile, cancellationToken);
+        var temporaryFolder = Directory.CreateTempSubdirectory("signature-");
         try
         {
-            var path = Path.Combine(folder.FullName, "signature");
-            await File.WriteAllTextAsync(path, signature.Text, new UTF8Encoding(false), cancellationToken);
-            var ssh = new SshSignature(path, signature.Payload);
-            if (await ssh.IsTrustedAsync(file, cancellationToken))
+            var signatureFile = Path.Combine(temporaryFolder.FullName, "signature");
+            await File.WriteAllTextAsync(
+                signatureFile,
+                signature.Text,
+                new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
+                cancellationToken
+            );
+            var sshSignature = new SshSignature(signatureFile, signature.Payload);
+            if (await sshSignature.IsTrustedAsync(sshFile, cancellationToken))
             {
                 return null;
             }
 
-            return await ssh.FindKeyAsync(cancellationToken) is { } key
-                ? $"the signing key ({key}) is not listed in {file}"
-                : InvalidSignature;
+            var signingKey = await sshSignature.FindKeyAsync(cancellationToken);
+            return signingKey is null ? InvalidSignature : $"the signing key ({signingKey}) is not listed in {sshFile}";
         }
         finally
         {
-            folder.Delete(recursive: true);
+            temporaryFolder.Delete(recursive: true);
         }
     }
+
+    private static async Task ThrowIfUnreadableAsync(string file, CancellationToken cancellationToken) =>
+        await File.ReadAllBytesAsync(file, cancellationToken);
 }

@@ -24,17 +24,22 @@ public sealed partial class StatusBranch
     )
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
-        return await _repository.RunAsync(FetchAndReadAsync, cancellationToken);
+        return await _repository.RunAsync(() => FetchAndReadFolderAsync(folder, chargeBytes, cancellationToken), cancellationToken);
+    }
 
-        async Task<IReadOnlyDictionary<string, string>> FetchAndReadAsync()
+    private async Task<IReadOnlyDictionary<string, string>> FetchAndReadFolderAsync(
+        string folder,
+        Action<long> chargeBytes,
+        CancellationToken cancellationToken
+    )
+    {
+        var fetchError = IsCached ? null : await FetchAsync(cancellationToken);
+        if (fetchError is not null)
         {
-            if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
-            {
-                throw new IOException(fetchError.ToString());
-            }
-
-            return _repository.Read(repository => ReadTipFolder(repository, folder, chargeBytes));
+            throw new IOException(fetchError.ToString());
         }
+
+        return _repository.Read(repository => ReadTipFolder(repository, folder, chargeBytes));
     }
 
     private IReadOnlyDictionary<string, string> ReadTipFolder(Repository repository, string folder, Action<long> chargeBytes)

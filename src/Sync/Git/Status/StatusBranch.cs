@@ -25,7 +25,7 @@ public sealed partial class StatusBranch : IDisposable
     private readonly BareRepository _repository;
     private readonly TimeProvider _time;
     private readonly Random _random;
-    private long? _lastSeen;
+    private long? _tipConfirmedAt;
 
     /// <summary>The ID of a tip commit of the remote status branch that was unreadable even after the local copy was rebuilt.</summary>
     private string? _unusableTip;
@@ -34,7 +34,7 @@ public sealed partial class StatusBranch : IDisposable
     /// The last known tip commit of the status branch, and the status that the commit contains. This lets the next commit write only the
     /// files that changed.
     /// </summary>
-    private (string Tip, StatusCommit Status)? _written;
+    private WrittenStatus? _written;
 
     private StatusBranch(BareRepository repository, string name, TimeProvider time, Random random)
     {
@@ -56,7 +56,7 @@ public sealed partial class StatusBranch : IDisposable
 
     private StatusAuthor Author => _repository.Options.StatusAuthor;
 
-    private bool IsCached => _lastSeen is { } lastSeen && _time.GetElapsedTime(lastSeen) < CacheTtl;
+    private bool IsCached => _tipConfirmedAt is { } lastSeen && _time.GetElapsedTime(lastSeen) < CacheTtl;
 
     /// <param name="directory">
     /// The folder for this branch's exclusive use, separate from the mirror. It is created if it does not exist.
@@ -114,7 +114,7 @@ public sealed partial class StatusBranch : IDisposable
         using var lockScope = await _repository.LockAsync(cancellationToken);
         try
         {
-            return await _repository.RunAsync(() => WriteLockedAsync(status, cancellationToken), cancellationToken);
+            return await _repository.RunAsync(() => WriteWithRetriesAsync(status, cancellationToken), cancellationToken);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -124,66 +124,86 @@ public sealed partial class StatusBranch : IDisposable
         }
     }
 
-    private async Task<StatusWriteResult> WriteLockedAsync(StatusCommit status, CancellationToken cancellationToken)
+    private async Task<StatusWriteResult> WriteWithRetriesAsync(StatusCommit status, CancellationToken cancellationToken)
     {
-        for (var tries = 1; ; tries++)
+        for (var attempt = 1; ; attempt++)
         {
-            if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
+            var finalResult = await AttemptWriteAsync(status, attempt, cancellationToken);
+            if (finalResult is not null)
             {
-                return new StatusWriteResult.Failed(fetchError);
+                return finalResult;
             }
 
-            var (parent, commit, tipError, otherCluster) = _repository.Read(repository => BuildDraft(repository, status));
-            Conflict = otherCluster is null
-                ? null
-                : SyncErrors.CreateWriteError(SyncErrorKind.OtherCluster, $"ID {otherCluster}", _repository.Options, Name);
-            if (Conflict is not null)
-            {
-                // Discard the cached branch tip. Users resolve the conflict by deleting the branch, and the next status update must detect
-                // that deletion.
-                _lastSeen = null;
-                return new StatusWriteResult.Failed(Conflict);
-            }
-
-            if (commit is null)
-            {
-                _written = (parent!, status);
-                return new StatusWriteResult.Unchanged();
-            }
-
-            commit = await SignAsync(commit, cancellationToken);
-
-            // Invalidate the cached tip until the server responds, because a push that times out may still have succeeded.
-            _lastSeen = null;
-            var reply = await PushAsync(commit, force: tipError is not null, cancellationToken);
-            if (reply.Error is { } error)
-            {
-                return CreateFailure(error, reply.Message);
-            }
-
-            if (!reply.Rejected)
-            {
-                SetFetchedRef(commit);
-                _lastSeen = _time.GetTimestamp();
-                _written = (commit, status);
-                return new StatusWriteResult.Written(commit, tries) { Replaced = tipError };
-            }
-
-            if (await RefetchAfterRejectionAsync(reply, parent, tries, cancellationToken) is { } failure)
-            {
-                return failure;
-            }
-
-            var pause = FirstPause * (_random.NextDouble() * (1 << (tries - 1)));
-            await Task.Delay(pause, _time, cancellationToken);
+            var backoffFactor = 1 << (attempt - 1);
+            var jitteredPause = FirstPause * (_random.NextDouble() * backoffFactor);
+            await Task.Delay(jitteredPause, _time, cancellationToken);
         }
     }
 
+    /// <returns>The final result, or null if the write should be retried after a concurrent push.</returns>
+    private async Task<StatusWriteResult?> AttemptWriteAsync(StatusCommit status, int attempt, CancellationToken cancellationToken)
+    {
+        var fetchError = IsCached ? null : await FetchAsync(cancellationToken);
+        if (fetchError is not null)
+        {
+            return new StatusWriteResult.Failed(fetchError);
+        }
+
+        var draft = _repository.Read(repository => BuildDraft(repository, status));
+        if (draft.OtherCluster is not null)
+        {
+            Conflict = SyncErrors.CreateWriteError(SyncErrorKind.OtherCluster, $"ID {draft.OtherCluster}", _repository.Options, Name);
+
+            // Discard the cached branch tip. Users resolve the conflict by deleting the branch, and the next status update must detect that
+            // deletion.
+            _tipConfirmedAt = null;
+            return new StatusWriteResult.Failed(Conflict);
+        }
+
+        Conflict = null;
+        if (draft.Commit is null)
+        {
+            _written = new(draft.Tip!, status);
+            return new StatusWriteResult.Unchanged();
+        }
+
+        return await SignAndPushDraftAsync(draft, status, attempt, cancellationToken);
+    }
+
+    /// <returns>The final result, or null if the write should be retried after a concurrent push.</returns>
+    private async Task<StatusWriteResult?> SignAndPushDraftAsync(
+        Draft draft,
+        StatusCommit status,
+        int attempt,
+        CancellationToken cancellationToken
+    )
+    {
+        var commit = await SignAsync(draft.Commit!, cancellationToken);
+
+        // Invalidate the cached tip until the server responds, because a push that times out may still have succeeded.
+        _tipConfirmedAt = null;
+        var reply = await PushAsync(commit, force: draft.TipError is not null, cancellationToken);
+        if (reply.Error is { } errorKind)
+        {
+            return CreateFailure(errorKind, reply.Message);
+        }
+
+        if (reply.Rejected)
+        {
+            return await RefetchAndFindPermanentFailureAsync(reply, draft.Tip, attempt, cancellationToken);
+        }
+
+        SetFetchedRef(commit);
+        _tipConfirmedAt = _time.GetTimestamp();
+        _written = new(commit, status);
+        return new StatusWriteResult.Written(commit, attempt) { Replaced = draft.TipError };
+    }
+
     /// <returns>The failure, or null if the push should be retried.</returns>
-    private async Task<StatusWriteResult.Failed?> RefetchAfterRejectionAsync(
+    private async Task<StatusWriteResult.Failed?> RefetchAndFindPermanentFailureAsync(
         GitNetworkReply reply,
-        string? parent,
-        int tries,
+        string? previousTip,
+        int attempt,
         CancellationToken cancellationToken
     )
     {
@@ -192,14 +212,15 @@ public sealed partial class StatusBranch : IDisposable
             return new StatusWriteResult.Failed(refetchError);
         }
 
-        if (ReadFetchedRef() == parent)
+        var hasTipMoved = ReadFetchedRef() != previousTip;
+        if (!hasTipMoved)
         {
             // The remote tip has not moved, so a concurrent push is not the cause. The server rejected the commit itself, and a retry
             // would not help.
             return CreateFailure(SyncErrorKind.Refused, reply.Message);
         }
 
-        return tries == MaxTries ? CreateFailure(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}") : null;
+        return attempt == MaxTries ? CreateFailure(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}") : null;
     }
 
     /// <summary>
@@ -209,13 +230,13 @@ public sealed partial class StatusBranch : IDisposable
     public async Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken)
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
-        if (_repository.ClearIfFragmented() is not { } before)
+        if (_repository.ClearIfFragmented() is not { } bytesBefore)
         {
             return null;
         }
 
-        _lastSeen = null;
-        return (before, 0);
+        _tipConfirmedAt = null;
+        return (bytesBefore, 0);
     }
 
     public void Dispose() => _repository.Dispose();
@@ -232,13 +253,14 @@ public sealed partial class StatusBranch : IDisposable
             return SyncErrors.CreateWriteError(error, reply.Message, _repository.Options, Name);
         }
 
-        if (reply.Error == SyncErrorKind.RefMissing && ReadFetchedRef() is not null)
+        var wasBranchDeleted = reply.Error == SyncErrorKind.RefMissing && ReadFetchedRef() is not null;
+        if (wasBranchDeleted)
         {
             // The remote branch was deleted. Clear the local copy, because it is shallow and lacks the history that a push would need.
             _repository.Clear();
         }
 
-        _lastSeen = _time.GetTimestamp();
+        _tipConfirmedAt = _time.GetTimestamp();
         return null;
     }
 
@@ -262,9 +284,9 @@ public sealed partial class StatusBranch : IDisposable
             return commit;
         }
 
-        var text = _repository.Read(repository => StatusCommitBuilder.GetRawText(repository.Lookup<Commit>(commit)));
-        var signature = await SigningKey.SignAsync(Author.SigningKeyFile, text, cancellationToken);
-        return _repository.Read(repository => repository.ObjectDatabase.CreateCommitWithSignature(text, signature).Sha);
+        var payload = _repository.Read(repository => StatusCommitBuilder.GetRawText(repository.Lookup<Commit>(commit)));
+        var signature = await SigningKey.SignAsync(Author.SigningKeyFile, payload, cancellationToken);
+        return _repository.Read(repository => repository.ObjectDatabase.CreateCommitWithSignature(payload, signature).Sha);
     }
 
     private Draft BuildDraft(Repository repository, StatusCommit status)
@@ -276,23 +298,28 @@ public sealed partial class StatusBranch : IDisposable
         catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
         {
             var reason = $"{_unusableTip}: {Redaction.Sanitize(exception.Message)}";
-            var recreated = status with { Body = $"Recreated the branch because its tip was unreadable ({reason}).\n{status.Body}" };
-            return new(_unusableTip, StatusCommitBuilder.Build(repository, null, recreated, Author)!.Sha, TipError: reason);
+            var explainedStatus = status with { Body = $"Recreated the branch because its tip was unreadable ({reason}).\n{status.Body}" };
+            var rootCommit = StatusCommitBuilder.Build(repository, tip: null, explainedStatus, Author)!;
+            return new(_unusableTip, rootCommit.Sha, TipError: reason);
         }
     }
 
     private Draft BuildOnTip(Repository repository, StatusCommit status)
     {
         var tip = FindTip(repository);
-        var tipStatus = _written is var (writtenTip, writtenStatus) && writtenTip == tip?.Sha ? writtenStatus : null;
+        var tipStatus = _written?.Tip == tip?.Sha ? _written?.Status : null;
         if (tipStatus is not null && status.HasSameFiles(tipStatus))
         {
-            return new(tip!.Sha);
+            return new(tip!.Sha, Commit: null);
         }
 
-        return StatusCommitBuilder.FindOtherCluster(repository, tip, status) is { } otherCluster
-            ? new(tip?.Sha, OtherCluster: otherCluster)
-            : new(tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, Author, tipStatus)?.Sha);
+        if (StatusCommitBuilder.FindOtherCluster(repository, tip, status) is { } otherClusterId)
+        {
+            return new(tip?.Sha, OtherCluster: otherClusterId);
+        }
+
+        var newCommit = StatusCommitBuilder.Build(repository, tip, status, Author, tipStatus);
+        return new(tip?.Sha, newCommit?.Sha);
     }
 
     private string? ReadFetchedRef() => _repository.Read(repository => repository.Refs[FetchedRef]?.TargetIdentifier);
@@ -309,4 +336,6 @@ public sealed partial class StatusBranch : IDisposable
     /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.
     /// </param>
     private sealed record Draft(string? Tip, string? Commit = null, string? TipError = null, string? OtherCluster = null);
+
+    private sealed record WrittenStatus(string Tip, StatusCommit Status);
 }

@@ -57,13 +57,18 @@ public sealed record StatusCommit
 
     /// <summary>Returns true if this status and the other status would produce the same Git tree on the same parent commit.</summary>
     internal bool HasSameFiles(StatusCommit other) =>
-        KubernetesCluster == other.KubernetesCluster
-        && OwnedFolders.SequenceEqual(other.OwnedFolders)
-        && (ReferenceEquals(Files, other.Files) || HasEqualContents(other));
+        KubernetesCluster == other.KubernetesCluster && OwnedFolders.SequenceEqual(other.OwnedFolders) && HasEqualContents(other);
 
-    private bool HasEqualContents(StatusCommit other) =>
-        Files.Count == other.Files.Count
-        && Files.Zip(other.Files).All(pair => pair.First.Key == pair.Second.Key && pair.First.Value == pair.Second.Value);
+    private bool HasEqualContents(StatusCommit other)
+    {
+        if (ReferenceEquals(Files, other.Files))
+        {
+            return true;
+        }
+
+        return Files.Count == other.Files.Count
+            && Files.Zip(other.Files).All(files => files.First.Key == files.Second.Key && files.First.Value == files.Second.Value);
+    }
 
     internal void ThrowIfUnusable()
     {

@@ -46,50 +46,69 @@ internal static class StatusCommitBuilder
     /// <summary>Returns the ID of another Kubernetes cluster that owns the branch, or null if there is no conflict.</summary>
     public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status)
     {
-        if (status.KubernetesCluster is not { } clusterId || tip?[ClusterFile] is not { Mode: Mode.NonExecutableFile, Target: Blob blob })
+        if (status.KubernetesCluster is null)
         {
             return null;
         }
 
+        var storedId = ReadStoredClusterId(repository, tip);
+        var isOtherCluster = storedId.Length > 0 && !IsSameWriter(storedId, status.KubernetesCluster);
+        return isOtherCluster ? Redaction.Sanitize(storedId) : null;
+    }
+
+    /// <summary>Returns an empty string if the file is missing or too large to be an ID.</summary>
+    private static string ReadStoredClusterId(Repository repository, Commit? tip)
+    {
+        if (tip?[ClusterFile] is not { Mode: Mode.NonExecutableFile, Target: Blob blob })
+        {
+            return "";
+        }
+
         var isSmall = repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id) is { Size: < 1024 };
-        var storedId = isSmall ? blob.GetContentText().Trim() : "";
-        return storedId.Length == 0 || IsSameWriter(storedId, clusterId) ? null : Redaction.Sanitize(storedId);
+        return isSmall ? blob.GetContentText().Trim() : "";
     }
 
     /// <summary>
     /// Returns true if two Kubernetes cluster IDs refer to the same operator. An ID has the form <c>CLUSTER</c> or <c>CLUSTER SHARD</c>. An
     /// ID without a shard name matches every shard of the same cluster.
     /// </summary>
-    private static bool IsSameWriter(string first, string second) =>
-        first == second || first == second.Split(' ')[0] || first.Split(' ')[0] == second;
+    private static bool IsSameWriter(string firstId, string secondId) =>
+        firstId == secondId || firstId == RemoveShardName(secondId) || RemoveShardName(firstId) == secondId;
+
+    private static string RemoveShardName(string clusterId) => clusterId.Split(' ')[0];
 
     private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? tipStatus)
     {
         var definition = tip is null ? new TreeDefinition() : TreeDefinition.From(tip.Tree);
-        var tipFiles =
-            tipStatus is not null && tipStatus.OwnedFolders.SequenceEqual(status.OwnedFolders)
-                ? tipStatus.Files
-                : ImmutableSortedDictionary<string, string>.Empty;
+        var tipFiles = ImmutableSortedDictionary<string, string>.Empty;
+        if (tipStatus is not null && tipStatus.OwnedFolders.SequenceEqual(status.OwnedFolders))
+        {
+            tipFiles = tipStatus.Files;
+        }
+
         foreach (var stalePath in FindPathsToRemove(status, tipFiles))
         {
             definition.Remove(stalePath);
         }
 
-        foreach (var (path, content) in status.Files.Where(file => tipFiles.GetValueOrDefault(file.Key) != file.Value))
+        foreach (var (path, content) in status.Files)
         {
-            Add(path, content);
+            if (tipFiles.GetValueOrDefault(path) != content)
+            {
+                definition.Add(path, WriteBlob(repository, content), Mode.NonExecutableFile);
+            }
         }
 
-        if (status is { KubernetesCluster: { } cluster, SourceCommit: not null })
+        if (status is { KubernetesCluster: { } clusterId, SourceCommit: not null })
         {
-            Add(ClusterFile, $"{cluster}\n");
+            definition.Add(ClusterFile, WriteBlob(repository, $"{clusterId}\n"), Mode.NonExecutableFile);
         }
 
         return repository.ObjectDatabase.CreateTree(definition);
-
-        void Add(string path, string content) =>
-            definition.Add(path, repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content)), Mode.NonExecutableFile);
     }
+
+    private static ObjectId WriteBlob(Repository repository, string content) =>
+        repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content));
 
     /// <param name="tipFiles">
     /// The files in the branch tip, or an empty dictionary if those files are unknown. With an empty dictionary, all folders in
@@ -123,15 +142,17 @@ internal static class StatusCommitBuilder
     private static string FormatMessage(StatusCommit status, Commit? tip)
     {
         var subject = Redaction.Sanitize(status.Subject);
-        var message = new StringBuilder(subject.Length <= MaxSubjectLength ? subject : subject[..MaxSubjectLength] + "…").Append("\n\n");
+        var shortSubject = subject.Length <= MaxSubjectLength ? subject : subject[..MaxSubjectLength] + "…";
+        var message = new StringBuilder(shortSubject).Append("\n\n");
         if (status.Body.Length > 0)
         {
             message.Append(status.Body.ReplaceLineEndings("\n").Trim('\n')).Append("\n\n");
         }
 
-        if ((status.SourceCommit ?? ReadSourceCommit(tip)) is { } source)
+        var sourceCommit = status.SourceCommit ?? ReadSourceCommit(tip);
+        if (sourceCommit is not null)
         {
-            message.Append(SourceTrailer).Append(source).Append('\n');
+            message.Append(SourceTrailer).Append(sourceCommit).Append('\n');
         }
 
         return message.Append("Report-Digest: ").Append(status.ReportDigest).Append('\n').ToString();

@@ -18,32 +18,43 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> cha
     private const long MaxFileBytes = 1024 * 1024;
     private const long MaxBytes = 64 * MaxFileBytes;
 
-    private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
-    private int _entries;
-    private long _bytes;
+    private readonly Dictionary<string, string> _contentByPath = new(StringComparer.Ordinal);
+    private int _visitedEntryCount;
+    private long _totalBytes;
 
     /// <param name="folder">The folder to read, or null if the branch has no such folder.</param>
     public IReadOnlyDictionary<string, string> Read(TreeEntry? folder)
     {
         CollectEntry(folder);
-        return _files;
+        return _contentByPath;
     }
 
     private void CollectEntry(TreeEntry? entry)
     {
-        _entries++;
+        _visitedEntryCount++;
         switch (entry?.Target)
         {
-            case Tree tree when entry.Path.Count(letter => letter == '/') < MaxDepth:
-                foreach (var child in tree.TakeWhile(_ => _files.Count < MaxFiles && _entries < MaxEntries))
-                {
-                    CollectEntry(child);
-                }
-
+            case Tree folder when GetDepth(entry.Path) < MaxDepth:
+                CollectChildren(folder);
                 break;
             case Blob blob when entry.Mode == Mode.NonExecutableFile:
                 CollectFile(entry.Path, blob);
                 break;
+        }
+    }
+
+    private static int GetDepth(string path) => path.Count(character => character == '/');
+
+    private void CollectChildren(Tree folder)
+    {
+        foreach (var child in folder)
+        {
+            if (_contentByPath.Count >= MaxFiles || _visitedEntryCount >= MaxEntries)
+            {
+                return;
+            }
+
+            CollectEntry(child);
         }
     }
 
@@ -52,16 +63,16 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> cha
         // Read the size from the object's header, because accessing any Blob property loads the whole blob. A missing object causes an
         // error when it is read.
         var size = repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id)?.Size ?? blob.Size;
-        if (size > MaxFileBytes || _bytes + size > MaxBytes)
+        if (size > MaxFileBytes || _totalBytes + size > MaxBytes)
         {
             return;
         }
 
-        _bytes += size;
+        _totalBytes += size;
         chargeBytes((size + path.Length) * sizeof(char));
         if (!blob.IsBinary)
         {
-            _files[path.Replace('\\', '/')] = blob.GetContentText();
+            _contentByPath[path.Replace('\\', '/')] = blob.GetContentText();
         }
     }
 }
