@@ -20,7 +20,7 @@ internal sealed class ForgeApi
     private readonly ForgeApiConventions _conventions;
     private readonly HttpClient _http;
     private readonly ForgeCredentials _credentials;
-    private (string? Token, string Name)? _login;
+    private (string? Token, string Name)? _cachedLogin;
 
     public ForgeApi(ForgeOptions options, ForgeApiConventions conventions, TimeProvider time, HttpMessageHandler? network = null)
     {
@@ -36,8 +36,13 @@ internal sealed class ForgeApi
     }
 
     /// <summary>Creates a client with other credentials that shares the connections and the response cache of an existing client.</summary>
-    public ForgeApi(ForgeApi shared, ForgeCredentials credentials) =>
-        (_options, _conventions, _http, _credentials) = (shared._options, shared._conventions, shared._http, credentials);
+    public ForgeApi(ForgeApi existingClient, ForgeCredentials credentials) =>
+        (_options, _conventions, _http, _credentials) = (
+            existingClient._options,
+            existingClient._conventions,
+            existingClient._http,
+            credentials
+        );
 
     /// <param name="path">The escaped path and query, relative to the API root.</param>
     /// <returns>The provider's response, which may have an error status.</returns>
@@ -48,22 +53,17 @@ internal sealed class ForgeApi
 
         // Concatenate the strings, because Uri would drop the last segment of a root that has no trailing slash.
         var uri = new Uri($"{_options.Api.AbsoluteUri.TrimEnd('/')}/{path}");
-        for (var redirects = 0; ; redirects++)
+        for (var redirectCount = 0; ; redirectCount++)
         {
             using var response = await SendAsync(method, uri, body, token, cancellationToken);
-            var isRedirect = _conventions.FollowsRedirects && (int)response.StatusCode is 301 or 302 or 307 or 308;
-            if (isRedirect && redirects < MaxRedirects && response.Headers.Location is { } location)
+            var isRedirect = (int)response.StatusCode is 301 or 302 or 307 or 308;
+            var shouldFollowRedirect = isRedirect && _conventions.FollowsRedirects && redirectCount < MaxRedirects;
+            if (!shouldFollowRedirect || response.Headers.Location is null)
             {
-                uri = new(uri, location);
-                continue;
+                return await ReadResponseAsync(response, token, cancellationToken);
             }
 
-            return new(
-                response.StatusCode,
-                await response.Content.ReadAsByteArrayAsync(cancellationToken),
-                response.Headers.TryGetValues("Link", out var links) ? string.Join(", ", links) : "",
-                new Redaction("", token)
-            );
+            uri = new(uri, response.Headers.Location);
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class ForgeApi
         try
         {
             var payload = JsonSerializer.Deserialize<T>(response.Body, Json);
-            if (payload is null || !IsComplete(payload))
+            if (payload is null || !HasRequiredFields(payload))
             {
                 throw new JsonException("The response is empty or has no ID");
             }
@@ -103,7 +103,7 @@ internal sealed class ForgeApi
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
                 $"{_options.Api.Host} returned an invalid {_conventions.Name} API response. Check pullRequests.api.",
-                null,
+                retryAt: null,
                 exception
             );
         }
@@ -145,14 +145,15 @@ internal sealed class ForgeApi
         }
 
         var token = await ReadTokenAsync(cancellationToken);
-        if (_login is not { } login || login.Token != token)
+        if (_cachedLogin is { } cachedLogin && cachedLogin.Token == token)
         {
-            var user = await SendRequestAsync<TUser>(HttpMethod.Get, "user", null, cancellationToken);
-            login = (token, readName(user));
-            _login = login;
+            return cachedLogin.Name;
         }
 
-        return login.Name;
+        var user = await SendRequestAsync<TUser>(HttpMethod.Get, "user", body: null, cancellationToken);
+        var username = readName(user);
+        _cachedLogin = (token, username);
+        return username;
     }
 
     private async Task<string?> ReadTokenAsync(CancellationToken cancellationToken)
@@ -163,11 +164,22 @@ internal sealed class ForgeApi
         }
         catch (UnusableTokenException error)
         {
-            throw new ForgeException(ForgeErrorKind.Auth, error.Message, null, error);
+            throw new ForgeException(ForgeErrorKind.Auth, error.Message, retryAt: null, error);
         }
     }
 
-    private static bool IsComplete(object payload) =>
+    private static async Task<ForgeResponse> ReadResponseAsync(
+        HttpResponseMessage response,
+        string? token,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        var linkHeader = response.Headers.TryGetValues("Link", out var links) ? string.Join(", ", links) : "";
+        return new(response.StatusCode, body, linkHeader, new Redaction("", token));
+    }
+
+    private static bool HasRequiredFields(object payload) =>
         payload switch
         {
             IIdentified identified => identified.IsIdentified,
@@ -197,9 +209,9 @@ internal sealed class ForgeApi
         {
             return await _http.SendAsync(request, cancellationToken);
         }
-        catch (ForgeException exception) when (exception.Kind == ForgeErrorKind.Auth && _credentials.OnRejected is { } explain)
+        catch (ForgeException exception) when (exception.Kind == ForgeErrorKind.Auth && _credentials.OnRejected is { } createRejectionError)
         {
-            throw explain(exception);
+            throw createRejectionError(exception);
         }
     }
 }

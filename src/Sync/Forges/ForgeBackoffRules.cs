@@ -19,10 +19,14 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
     /// </summary>
     public ServerCall IdentifyCall(HttpRequestMessage request)
     {
-        var (login, rejection) = options.App is { } app
-            ? ($"installation {app.Installation} of {app.Id}", BackoffScope.Repository)
-            : (HashToken(request), BackoffScope.Login);
-        return new(options.Api.Authority, login, options.Repository, rejection, AfterRejectedToken);
+        var server = options.Api.Authority;
+        if (options.App is { } app)
+        {
+            var installationLogin = $"installation {app.Installation} of {app.Id}";
+            return new(server, installationLogin, options.Repository, BackoffScope.Repository, AfterRejectedToken);
+        }
+
+        return new(server, HashToken(request), options.Repository, BackoffScope.Login, AfterRejectedToken);
     }
 
     /// <returns>The failure, or null if the next request needs no delay.</returns>
@@ -33,8 +37,7 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
         var delay = GetRequestedDelay(response);
 
         // GitHub uses status 403 both for rate limits and for missing permissions.
-        bool IndicatesRateLimit(ReadOnlySpan<byte> text) => delay is not null || text.IndexOf("rate limit"u8) >= 0;
-        var isRateLimitAs403 = status == 403 && IndicatesRateLimit(body);
+        var isRateLimitAs403 = status == 403 && IndicatesRateLimit(delay, body);
         if (status == 429 || isRateLimitAs403)
         {
             return new(BackoffCause.RateLimited, $"exceeded the API rate limit for {host}", delay);
@@ -80,16 +83,23 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
         }
 
         const long EndOfYear9999 = 253_402_300_800;
-        var isExhausted = ReadHeader(response, "remaining") == 0;
-        var resetTime = isExhausted ? ReadHeader(response, "reset") : null;
+        var isExhausted = ReadRateLimitHeader(response, "remaining") == 0;
+        var resetTime = isExhausted ? ReadRateLimitHeader(response, "reset") : null;
         return resetTime is > 0 and < EndOfYear9999 ? DateTimeOffset.FromUnixTimeSeconds(resetTime.Value) - time.GetUtcNow() : null;
     }
 
-    private long? ReadHeader(HttpResponseMessage response, string name) =>
-        response.Headers.TryGetValues(rateLimitHeaders + name, out var values)
-        && long.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            ? value
-            : null;
+    private long? ReadRateLimitHeader(HttpResponseMessage response, string nameSuffix)
+    {
+        if (!response.Headers.TryGetValues(rateLimitHeaders + nameSuffix, out var headerValues))
+        {
+            return null;
+        }
+
+        return long.TryParse(headerValues.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
+    private static bool IndicatesRateLimit(TimeSpan? requestedDelay, ReadOnlySpan<byte> body) =>
+        requestedDelay is not null || body.IndexOf("rate limit"u8) >= 0;
 
     private static string HashToken(HttpRequestMessage request)
     {

@@ -39,17 +39,25 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     {
         RequireConfiguredHost(request.RequestUri!);
         var call = _rules.IdentifyCall(request);
-        return request.Method == HttpMethod.Get || request.Method == HttpMethod.Head
-            ? await SendOnceAsync(request, call, cancellationToken)
-            : await _backoffs.ThrottleWriteAsync(
-                call,
-                options.MinWriteInterval,
-                () => SendOnceAsync(request, call, cancellationToken),
-                cancellationToken
-            );
+        var isRead = request.Method == HttpMethod.Get || request.Method == HttpMethod.Head;
+        if (isRead)
+        {
+            return await SendWithBackoffAndCacheAsync(request, call, cancellationToken);
+        }
+
+        return await _backoffs.ThrottleWriteAsync(
+            call,
+            options.MinWriteInterval,
+            () => SendWithBackoffAndCacheAsync(request, call, cancellationToken),
+            cancellationToken
+        );
     }
 
-    private async Task<HttpResponseMessage> SendOnceAsync(HttpRequestMessage request, ServerCall call, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendWithBackoffAndCacheAsync(
+        HttpRequestMessage request,
+        ServerCall call,
+        CancellationToken cancellationToken
+    )
     {
         if (_backoffs.Find(call) is { } backoff)
         {
@@ -98,17 +106,20 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         await using var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
         using var body = new MemoryStream();
         var buffer = new byte[64 * 1024];
-        while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var count)
+        while (true)
         {
-            if (body.Length + count > options.MaxResponseBytes)
+            var bytesRead = await stream.ReadAsync(buffer, cancellationToken);
+            if (bytesRead == 0)
+            {
+                return body.ToArray();
+            }
+            if (body.Length + bytesRead > options.MaxResponseBytes)
             {
                 throw CreateTooLargeException();
             }
 
-            body.Write(buffer, 0, count);
+            body.Write(buffer, 0, bytesRead);
         }
-
-        return body.ToArray();
     }
 
     private void RequireConfiguredHost(Uri uri)

@@ -18,7 +18,7 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
         }
 
         var path = url.AbsolutePath.Trim('/');
-        path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
+        path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
         if (ForgeFactory.Kinds.FirstOrDefault(forge => forge.PublicHosts.Contains(url.Host)) is { } publicKind)
         {
             return new($"https://{url.Host}/{path}", publicKind.Pages);

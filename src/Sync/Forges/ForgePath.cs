@@ -7,6 +7,6 @@ internal static class ForgePath
     public static string FromUrl(Uri repositoryUrl)
     {
         var path = Uri.UnescapeDataString(repositoryUrl.AbsolutePath).Trim('/');
-        return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
+        return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
     }
 }

@@ -17,15 +17,19 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
             {
                 using var document = JsonDocument.Parse(Body);
                 var root = document.RootElement;
-                if (
-                    root.ValueKind == JsonValueKind.Object
-                    && (root.TryGetProperty("message", out var message) || root.TryGetProperty("error", out message))
-                )
+                if (root.ValueKind != JsonValueKind.Object)
                 {
-                    return Redaction.Apply(message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText());
+                    return "";
                 }
 
-                return "";
+                var hasMessage = root.TryGetProperty("message", out var message) || root.TryGetProperty("error", out message);
+                if (!hasMessage)
+                {
+                    return "";
+                }
+
+                var messageText = message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText();
+                return Redaction.Apply(messageText);
             }
             catch (JsonException)
             {

@@ -138,8 +138,9 @@ public sealed record CommitStatus(string Context, CommitState State, string Desc
             return Description;
         }
 
-        var ends = StringInfo.ParseCombiningCharacters(Description);
-        return Description[..ends.Last(end => end < maxLength)] + "…";
+        var graphemeStarts = StringInfo.ParseCombiningCharacters(Description);
+        var cutIndex = graphemeStarts.Last(start => start < maxLength);
+        return Description[..cutIndex] + "…";
     }
 }
 

@@ -17,8 +17,8 @@ internal sealed class ResponseCache
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<Uri, CachedResponse> _responses = [];
-    private long _clock;
+    private readonly Dictionary<Uri, CachedResponse> _responsesByUri = [];
+    private long _useCounter;
 
     /// <summary>Makes a GET request conditional if its response is cached.</summary>
     /// <returns>
@@ -29,13 +29,13 @@ internal sealed class ResponseCache
     {
         lock (_lock)
         {
-            if (request.Method != HttpMethod.Get || !_responses.TryGetValue(request.RequestUri!, out var entry))
+            if (request.Method != HttpMethod.Get || !_responsesByUri.TryGetValue(request.RequestUri!, out var storedResponse))
             {
                 return null;
             }
 
-            request.Headers.IfNoneMatch.Add(entry.Tag);
-            return entry;
+            request.Headers.IfNoneMatch.Add(storedResponse.Tag);
+            return storedResponse;
         }
     }
 
@@ -65,9 +65,9 @@ internal sealed class ResponseCache
     {
         lock (_lock)
         {
-            if (_responses.TryGetValue(uri, out var entry) && entry.Tag.Equals(cachedResponse.Tag))
+            if (_responsesByUri.TryGetValue(uri, out var storedResponse) && storedResponse.Tag.Equals(cachedResponse.Tag))
             {
-                _responses[uri] = entry with { LastUsed = ++_clock };
+                _responsesByUri[uri] = storedResponse with { LastUsed = ++_useCounter };
             }
         }
     }
@@ -75,13 +75,15 @@ internal sealed class ResponseCache
     private void Store(Uri uri, EntityTagHeaderValue tag, HttpResponseMessage response)
     {
         var body = Compress(response.Content);
-        var link = response.Headers.TryGetValues("Link", out var links) ? links.ToArray() : [];
+        var linkHeaders = response.Headers.TryGetValues("Link", out var links) ? links.ToArray() : [];
         lock (_lock)
         {
-            _responses[uri] = new(tag, body, response.Content.Headers.ContentType, link, ++_clock);
-            while (_responses.Count > MaxResponses || _responses.Values.Sum(entry => entry.Body.Length) > MaxBytes)
+            _responsesByUri[uri] = new(tag, body, response.Content.Headers.ContentType, linkHeaders, ++_useCounter);
+            while (
+                _responsesByUri.Count > MaxResponses || _responsesByUri.Values.Sum(storedResponse => storedResponse.Body.Length) > MaxBytes
+            )
             {
-                _responses.Remove(_responses.MinBy(entry => entry.Value.LastUsed).Key);
+                _responsesByUri.Remove(_responsesByUri.MinBy(storedResponse => storedResponse.Value.LastUsed).Key);
             }
         }
     }

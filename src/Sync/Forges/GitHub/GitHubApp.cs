@@ -30,10 +30,10 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     private volatile GitHubToken? _token;
     private long _issuedAt;
 
-    public ForgeCredentials InstallationCredentials => new("Token ", GetTokenAsync, OnRejected);
+    public ForgeCredentials InstallationCredentials => new("Token ", GetTokenAsync, DiscardTokenAndExplainRejection);
 
     /// <summary>The client for the endpoints that require the App's JWT instead of an installation token.</summary>
-    private ForgeApi AppApi => field ??= new(api, new("Bearer ", CreateJwtAsync, OnRejected));
+    private ForgeApi AppApi => field ??= new(api, new("Bearer ", CreateJwtAsync, DiscardTokenAndExplainRejection));
 
     /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
     public void DiscardToken() => _token = null;
@@ -51,7 +51,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     }
 
     public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
-        (await AppApi.SendRequestAsync<GitHubIntegration>(HttpMethod.Get, "app", null, cancellationToken)).Login;
+        (await AppApi.SendRequestAsync<GitHubIntegration>(HttpMethod.Get, "app", body: null, cancellationToken)).Login;
 
     /// <exception cref="ForgeException">GitHub did not issue a token.</exception>
     public async Task<string?> GetTokenAsync(CancellationToken cancellationToken)
@@ -59,14 +59,15 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         await _lock.WaitAsync(cancellationToken);
         try
         {
-            if (_token is not { } token || token.ExpiresAt - time.GetUtcNow() < RenewalMargin)
+            if (_token is { } cachedToken && cachedToken.ExpiresAt - time.GetUtcNow() >= RenewalMargin)
             {
-                token = await CreateTokenAsync(cancellationToken);
-                Volatile.Write(ref _issuedAt, time.GetTimestamp());
-                _token = token;
+                return cachedToken.Token;
             }
 
-            return token.Token;
+            var newToken = await CreateTokenAsync(cancellationToken);
+            Volatile.Write(ref _issuedAt, time.GetTimestamp());
+            _token = newToken;
+            return newToken.Token;
         }
         finally
         {
@@ -77,7 +78,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     private async Task<GitHubToken> CreateTokenAsync(CancellationToken cancellationToken)
     {
         var path = $"app/installations/{app.Installation}/access_tokens";
-        var response = await AppApi.SendRequestAsync(HttpMethod.Post, path, null, cancellationToken);
+        var response = await AppApi.SendRequestAsync(HttpMethod.Post, path, body: null, cancellationToken);
         if (response.Status == HttpStatusCode.NotFound)
         {
             throw new ForgeException(
@@ -89,7 +90,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         return AppApi.ReadBody<GitHubToken>(response);
     }
 
-    private ForgeException OnRejected(ForgeException error)
+    private ForgeException DiscardTokenAndExplainRejection(ForgeException error)
     {
         DiscardToken();
         return new(
@@ -106,18 +107,17 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     {
         var key = await AccessToken.ReadTextAsync(app.PrivateKeyFile, cancellationToken);
         var now = time.GetUtcNow();
-        var claims = string.Create(
-            CultureInfo.InvariantCulture,
-            $$"""{"iat":{{(now - ClockSkew).ToUnixTimeSeconds()}},"exp":"""
-                + $$"""{{(now + JwtLifetime - ClockSkew).ToUnixTimeSeconds()}},"iss":"{{app.Id}}"}"""
-        );
-        var unsigned = $"{Encode("""{"alg":"RS256","typ":"JWT"}""")}.{Encode(claims)}";
+        var issuedAt = (now - ClockSkew).ToUnixTimeSeconds();
+        var expiresAt = (now + JwtLifetime - ClockSkew).ToUnixTimeSeconds();
+        var header = """{"alg":"RS256","typ":"JWT"}""";
+        var claims = string.Create(CultureInfo.InvariantCulture, $$"""{"iat":{{issuedAt}},"exp":{{expiresAt}},"iss":"{{app.Id}}"}""");
+        var unsignedJwt = $"{EncodeBase64Url(header)}.{EncodeBase64Url(claims)}";
         try
         {
             using var rsa = RSA.Create();
             rsa.ImportFromPem(key);
-            var signature = rsa.SignData(Encoding.ASCII.GetBytes(unsigned), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-            return $"{unsigned}.{Base64Url.EncodeToString(signature)}";
+            var signature = rsa.SignData(Encoding.ASCII.GetBytes(unsignedJwt), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+            return $"{unsignedJwt}.{Base64Url.EncodeToString(signature)}";
         }
         catch (Exception exception) when (exception is ArgumentException or CryptographicException)
         {
@@ -128,5 +128,5 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         }
     }
 
-    private static string Encode(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
+    private static string EncodeBase64Url(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
 }

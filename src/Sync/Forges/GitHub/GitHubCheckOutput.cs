@@ -27,14 +27,17 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
 
     private static string Summarize(CommitStatus status)
     {
-        var errors = status.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
-        var counts = $"Errors: {errors}, warnings: {status.Findings.Length - errors}.";
-        var comment = status.Url is { } url ? $" See the operator's [comment]({url}) for details." : "";
-        var omitted = status.Findings.Length - MaxAnnotations;
-        return omitted <= 0
-            ? counts + comment
-            : $"{counts}{comment}\n\nShowing {MaxAnnotations} annotations ({omitted} omitted). "
-                + "Run `gitops-operator validate` for the full list.";
+        var errorCount = status.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
+        var commentLink = status.Url is { } url ? $" See the operator's [comment]({url}) for details." : "";
+        var summary = $"Errors: {errorCount}, warnings: {status.Findings.Length - errorCount}.{commentLink}";
+        var omittedCount = status.Findings.Length - MaxAnnotations;
+        if (omittedCount <= 0)
+        {
+            return summary;
+        }
+
+        return $"{summary}\n\nShowing {MaxAnnotations} annotations ({omittedCount} omitted). "
+            + "Run `gitops-operator validate` for the full list.";
     }
 }
 

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Sync.Forges.GitHub;
 /// GitHub Apps can create check runs. If a required check exists both as a check run and as a commit status, GitHub requires both to pass.
 /// The operator therefore never creates both for one commit. See "Troubleshooting required status checks" on docs.github.com.
 /// </summary>
-/// <param name="repository">The path of the repository in the API.</param>
-internal sealed class GitHubChecks(GitHubConnection connection, string repository)
+/// <param name="repositoryPath">The path of the repository in the API.</param>
+internal sealed class GitHubChecks(GitHubConnection connection, string repositoryPath)
 {
     /// <summary>
     /// The maximum number of annotations that GitHub accepts per request. Each further request adds its annotations to the check run.
@@ -23,12 +23,12 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
     public async Task<bool> TrySetAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
     {
         var annotations = GitHubCheckOutput.CreateAnnotations(status.Findings);
-        var runExists = false;
+        var hasCheckRun = false;
         try
         {
             var latestRun = await FindLatestRunAsync(commit, status.Context, cancellationToken);
-            runExists = latestRun is not null;
-            if (!runExists && await HasStatusAsync(commit, status.Context, cancellationToken))
+            hasCheckRun = latestRun is not null;
+            if (!hasCheckRun && await HasCommitStatusAsync(commit, status.Context, cancellationToken))
             {
                 return false;
             }
@@ -37,21 +37,22 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
             // runs have the same name, GitHub uses the newest.
             var digest = ComputeDigest(annotations);
             var isRestart = status.State == CommitState.Pending && latestRun?.Status == "completed";
-            var run = latestRun?.ExternalId == digest && !isRestart ? latestRun : null;
+            var canReuseLatestRun = latestRun?.ExternalId == digest && !isRestart;
+            var run = canReuseLatestRun ? latestRun : null;
 
             // A previous request may have succeeded although its response was lost, so skip the annotations that GitHub already has.
-            var sentCount = run?.Output?.AnnotationsCount ?? 0;
+            var sentAnnotationCount = run?.Output?.AnnotationsCount ?? 0;
             do
             {
-                var output = GitHubCheckOutput.Create(status, [.. annotations.Skip(sentCount).Take(PageSize)]);
+                var output = GitHubCheckOutput.Create(status, [.. annotations.Skip(sentAnnotationCount).Take(PageSize)]);
                 run = await UpsertRunAsync(run, commit, digest, status, output, cancellationToken);
-                runExists = true;
-                sentCount += PageSize;
-            } while (sentCount < annotations.Length);
+                hasCheckRun = true;
+                sentAnnotationCount += PageSize;
+            } while (sentAnnotationCount < annotations.Length);
 
             return true;
         }
-        catch (ForgeException error) when (!runExists && error.Kind == ForgeErrorKind.Forbidden)
+        catch (ForgeException error) when (!hasCheckRun && error.Kind == ForgeErrorKind.Forbidden)
         {
             return false;
         }
@@ -60,8 +61,12 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
     /// <summary>Returns a digest of the annotations, which is stored as the check run's external ID.</summary>
     private static string ComputeDigest(ImmutableArray<GitHubAnnotation> annotations)
     {
-        var text = string.Join('\n', annotations.Select(line => $"{line.Path}:{line.StartLine}:{line.AnnotationLevel}:{line.Message}"));
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
+        const int DigestLength = 32;
+        var lines = annotations.Select(annotation =>
+            $"{annotation.Path}:{annotation.StartLine}:{annotation.AnnotationLevel}:{annotation.Message}"
+        );
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+        return Convert.ToHexStringLower(hash)[..DigestLength];
     }
 
     private Task<GitHubCheckRun> UpsertRunAsync(
@@ -81,34 +86,41 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
             CommitState.ActionRequired => "action_required",
             _ => null,
         };
+        var commitOfNewRun = run is null ? commit : null;
+        var runStatus = conclusion is null ? "in_progress" : "completed";
         var body = new
         {
             Name = status.Context,
-            HeadSha = run is null ? commit : null,
+            HeadSha = commitOfNewRun,
             ExternalId = digest,
             DetailsUrl = status.Url,
-            Status = conclusion is null ? "in_progress" : "completed",
+            Status = runStatus,
             Conclusion = conclusion,
             Output = output,
         };
         var (method, path) = run is null ? (HttpMethod.Post, "check-runs") : (HttpMethod.Patch, $"check-runs/{run.Id}");
-        return connection.Api.SendRequestAsync<GitHubCheckRun>(method, $"{repository}/{path}", body, cancellationToken);
+        return connection.Api.SendRequestAsync<GitHubCheckRun>(method, $"{repositoryPath}/{path}", body, cancellationToken);
     }
 
     /// <returns>The newest check run that this App created with the given name, or null if no such run exists.</returns>
     private async Task<GitHubCheckRun?> FindLatestRunAsync(string commit, string context, CancellationToken cancellationToken)
     {
         var login = await connection.GetLoginAsync(cancellationToken);
-        var path = $"{repository}/commits/{commit}/check-runs?check_name={Uri.EscapeDataString(context)}&per_page=100";
-        var list = await connection.Api.SendRequestAsync<GitHubCheckRunList>(HttpMethod.Get, path, null, cancellationToken);
-        return list.CheckRuns!.Where(run => string.Equals(run?.App?.Login, login, StringComparison.OrdinalIgnoreCase))
-            .MaxBy(run => run!.Id);
+        var path = $"{repositoryPath}/commits/{commit}/check-runs?check_name={Uri.EscapeDataString(context)}&per_page=100";
+        var runList = await connection.Api.SendRequestAsync<GitHubCheckRunList>(HttpMethod.Get, path, body: null, cancellationToken);
+        var runsOfThisApp = runList.CheckRuns!.Where(run => string.Equals(run?.App?.Login, login, StringComparison.OrdinalIgnoreCase));
+        return runsOfThisApp.MaxBy(run => run!.Id);
     }
 
-    private async Task<bool> HasStatusAsync(string commit, string context, CancellationToken cancellationToken)
+    private async Task<bool> HasCommitStatusAsync(string commit, string context, CancellationToken cancellationToken)
     {
-        var path = $"{repository}/commits/{commit}/status?per_page=100";
-        var combined = await connection.Api.SendRequestAsync<GitHubCombinedStatus>(HttpMethod.Get, path, null, cancellationToken);
-        return combined.Statuses!.Any(status => status?.Context == context);
+        var path = $"{repositoryPath}/commits/{commit}/status?per_page=100";
+        var combinedStatus = await connection.Api.SendRequestAsync<GitHubCombinedStatus>(
+            HttpMethod.Get,
+            path,
+            body: null,
+            cancellationToken
+        );
+        return combinedStatus.Statuses!.Any(status => status?.Context == context);
     }
 }

@@ -12,18 +12,25 @@ internal sealed class GitHubConnection
         _login = options.Login.Length > 0 ? options.Login : null;
         var permissions = options.App is null ? "pull requests and commit statuses" : "pull requests, commit statuses and checks";
         var conventions = new ForgeApiConventions(
-            "GitHub",
-            "Authorization",
-            "Token ",
-            "x-ratelimit-",
-            $"Grant the token write permission for {permissions}"
+            Name: "GitHub",
+            TokenHeader: "Authorization",
+            TokenPrefix: "Token ",
+            RateLimitHeaders: "x-ratelimit-",
+            Permissions: $"Grant the token write permission for {permissions}"
         )
         {
             FollowsRedirects = true,
         };
-        var api = new ForgeApi(options, conventions, time, new GitHubHandler(this, network ?? ForgeHttp.CreateNetworkHandler(options)));
-        App = options.App is { } app ? new(app, options.Api.Host, api, time) : null;
-        Api = App is null ? api : new(api, App.InstallationCredentials);
+        var handler = new GitHubHandler(this, network ?? ForgeHttp.CreateNetworkHandler(options));
+        var tokenFileApi = new ForgeApi(options, conventions, time, handler);
+        if (options.App is null)
+        {
+            Api = tokenFileApi;
+            return;
+        }
+
+        App = new GitHubApp(options.App, options.Api.Host, tokenFileApi, time);
+        Api = new ForgeApi(tokenFileApi, App.InstallationCredentials);
     }
 
     public ForgeApi Api { get; }
@@ -31,10 +38,15 @@ internal sealed class GitHubConnection
     /// <summary>The GitHub App, or null if a token file is used.</summary>
     public GitHubApp? App { get; }
 
-    public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
-        App is null
-            ? await Api.ReadLoginAsync<GitHubUser>(user => user.Login!, cancellationToken)
-            : _login ??= await App.GetLoginAsync(cancellationToken);
+    public async Task<string> GetLoginAsync(CancellationToken cancellationToken)
+    {
+        if (App is null)
+        {
+            return await Api.ReadLoginAsync<GitHubUser>(user => user.Login!, cancellationToken);
+        }
+
+        return _login ??= await App.GetLoginAsync(cancellationToken);
+    }
 
     /// <summary>
     /// Pins the GitHub API version, because newer API versions do not report a pull request's merge commit. Also repeats a request if

@@ -14,7 +14,7 @@ internal sealed class GitHubForge : IForge
 
     private readonly GitHubConnection _connection;
     private readonly ForgeApi _api;
-    private readonly string _repository;
+    private readonly string _repositoryPath;
     private readonly GitHubChecks? _checks;
 
     public GitHubForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
@@ -27,10 +27,10 @@ internal sealed class GitHubForge : IForge
             );
         }
 
-        _repository = $"repos/{Uri.EscapeDataString(owner)}/{Uri.EscapeDataString(name)}";
+        _repositoryPath = $"repos/{Uri.EscapeDataString(owner)}/{Uri.EscapeDataString(name)}";
         _connection = new(options, time, network);
         _api = _connection.Api;
-        _checks = options.App is null ? null : new(_connection, _repository);
+        _checks = options.App is null ? null : new(_connection, _repositoryPath);
     }
 
     /// <summary>The comment length limit that GitHub documents.</summary>
@@ -48,8 +48,8 @@ internal sealed class GitHubForge : IForge
         for (var page = 1; ; page++)
         {
             var pulls = await ListPullsAsync($"{query}&page={page}", cancellationToken);
-            var needsMore = openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest())));
-            if (!needsMore || pulls.Count < PageSize)
+            var shouldReadNextPage = openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest())));
+            if (!shouldReadNextPage || pulls.Count < PageSize)
             {
                 return openPulls;
             }
@@ -72,46 +72,43 @@ internal sealed class GitHubForge : IForge
     public async Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken)
     {
         var branch = string.Join('/', target.Split('/').Select(Uri.EscapeDataString));
-        var path = $"{_repository}/git/matching-refs/heads/gh-readonly-queue/{branch}/pr-";
-        var references = await _api.SendRequestAsync<List<GitHubReference>>(HttpMethod.Get, path, null, cancellationToken);
+        var path = $"{_repositoryPath}/git/matching-refs/heads/gh-readonly-queue/{branch}/pr-";
+        var references = await _api.SendRequestAsync<List<GitHubReference>>(HttpMethod.Get, path, body: null, cancellationToken);
         return [.. references.Select(reference => reference.ToQueuedMerge(target)).OfType<QueuedMerge>()];
     }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
+        (
+            await _api.FindAsync<GitHubPull>(HttpMethod.Get, $"{_repositoryPath}/pulls/{number}", body: null, cancellationToken)
+        )?.ToPullRequest();
 
     public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
         var login = await _connection.GetLoginAsync(cancellationToken);
-        var (match, lastPage) = await SearchPageAsync(1);
-        var stopPage = Math.Max(1, lastPage - MaxCommentPages + 1);
-        for (var page = lastPage; match is null && page > stopPage; page--)
-        {
-            (match, _) = await SearchPageAsync(page);
-        }
-
-        return match?.ToComment();
-
-        async Task<(GitHubComment? Found, int LastPage)> SearchPageAsync(int page)
-        {
-            var path = $"{_repository}/issues/{number}/comments?per_page={PageSize}&page={page}";
-            var response = await _api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
-            return (_api.ReadBody<List<GitHubComment>>(response).Find(IsOperatorComment), response.LastPage ?? page);
-        }
-
         bool IsOperatorComment(GitHubComment comment) =>
             string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase)
             && (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
+
+        var firstPage = await ReadCommentPageAsync(number, page: 1, cancellationToken);
+        var operatorComment = firstPage.Comments.Find(IsOperatorComment);
+        var lowestPageToSearch = Math.Max(1, firstPage.LastPageNumber - MaxCommentPages + 1) + 1;
+        for (var page = firstPage.LastPageNumber; operatorComment is null && page >= lowestPageToSearch; page--)
+        {
+            var laterPage = await ReadCommentPageAsync(number, page, cancellationToken);
+            operatorComment = laterPage.Comments.Find(IsOperatorComment);
+        }
+
+        return operatorComment?.ToComment();
     }
 
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)
     {
-        var path = $"{_repository}/issues/{number}/comments";
+        var path = $"{_repositoryPath}/issues/{number}/comments";
         return (await _api.SendRequestAsync<GitHubComment>(HttpMethod.Post, path, new { body }, cancellationToken)).ToComment();
     }
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, GetCommentPath(comment), null, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, GetCommentPath(comment), body: null, cancellationToken))?.ToComment();
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GitHubComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
@@ -135,12 +132,21 @@ internal sealed class GitHubForge : IForge
             Description = status.TruncateDescription(MaxDescriptionLength),
             TargetUrl = status.Url,
         };
-        await _api.SendRequestAsync<GitHubStatus>(HttpMethod.Post, $"{_repository}/statuses/{pull.Head}", body, cancellationToken);
+        await _api.SendRequestAsync<GitHubStatus>(HttpMethod.Post, $"{_repositoryPath}/statuses/{pull.Head}", body, cancellationToken);
         return true;
     }
 
-    private string GetCommentPath(long comment) => $"{_repository}/issues/comments/{comment}";
+    private async Task<CommentPage> ReadCommentPageAsync(int number, int page, CancellationToken cancellationToken)
+    {
+        var path = $"{_repositoryPath}/issues/{number}/comments?per_page={PageSize}&page={page}";
+        var response = await _api.SendRequestAsync(HttpMethod.Get, path, body: null, cancellationToken);
+        return new(_api.ReadBody<List<GitHubComment>>(response), response.LastPage ?? page);
+    }
+
+    private string GetCommentPath(long comment) => $"{_repositoryPath}/issues/comments/{comment}";
 
     private Task<List<GitHubPull>> ListPullsAsync(string query, CancellationToken cancellationToken) =>
-        _api.SendRequestAsync<List<GitHubPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
+        _api.SendRequestAsync<List<GitHubPull>>(HttpMethod.Get, $"{_repositoryPath}/pulls?{query}", body: null, cancellationToken);
+
+    private sealed record CommentPage(List<GitHubComment> Comments, int LastPageNumber);
 }

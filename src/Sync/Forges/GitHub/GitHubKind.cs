@@ -23,7 +23,7 @@ internal sealed class GitHubKind : IForgeKind
         }
 
         var path = repositoryUrl.AbsolutePath.Trim('/');
-        path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
+        path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
         return IsRepository(path) ? (GetApiUrl(repositoryUrl), path) : null;
     }
 

@@ -19,16 +19,19 @@ internal sealed record GitHubPull(
     /// <returns>Null if a required field is missing.</returns>
     public PullRequest? ToPullRequest()
     {
-        if (State is null || Head?.Sha is not { } head || !RefSelector.IsCommit(head) || Base?.Ref is not { } target)
+        var headCommit = Head?.Sha ?? "";
+        if (State is null || !RefSelector.IsCommit(headCommit) || Base?.Ref is null)
         {
             return null;
         }
 
-        var closedState = Merged == true || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
+        var isMerged = Merged ?? false;
+        var closedState = isMerged || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
         var state = State == "open" ? PullRequestState.Open : closedState;
-        var isFromFork = Head.Repo?.Id is not { } source || source != Base.Repo?.Id;
+        var sourceRepositoryId = Head?.Repo?.Id;
+        var isFromFork = sourceRepositoryId is null || sourceRepositoryId != Base.Repo?.Id;
         var mergeCommit = RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null;
-        return new(Number, state, head, target, User?.Login ?? "", isFromFork, mergeCommit, Locked ?? false)
+        return new(Number, state, headCommit, Base.Ref, User?.Login ?? "", isFromFork, mergeCommit, Locked ?? false)
         {
             Title = Title ?? "",
             Base = Base.Sha,
@@ -57,15 +60,31 @@ internal sealed record GitHubReference(string? Ref, GitHubObject? Object)
     /// <summary>Parses a merge queue ref. Returns null if the ref has a different format.</summary>
     public QueuedMerge? ToQueuedMerge(string target)
     {
-        if (Ref is null || Object?.Sha is not { } commit || !RefSelector.IsCommit(commit))
+        var commit = Object?.Sha ?? "";
+        if (Ref is null || !RefSelector.IsCommit(commit))
         {
             return null;
         }
 
-        var numberText = Ref.Split("/pr-")[^1].Split('-')[0];
-        return int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? new(Ref, new(number, PullRequestState.Open, commit, target, "", FromFork: false, MergeCommit: null, IsLocked: false))
-            : null;
+        var pullNumberText = Ref.Split("/pr-")[^1].Split('-')[0];
+        if (!int.TryParse(pullNumberText, NumberStyles.None, CultureInfo.InvariantCulture, out var pullNumber))
+        {
+            return null;
+        }
+
+        return new(
+            Ref,
+            new PullRequest(
+                pullNumber,
+                PullRequestState.Open,
+                commit,
+                target,
+                Author: "",
+                FromFork: false,
+                MergeCommit: null,
+                IsLocked: false
+            )
+        );
     }
 }
 

@@ -39,7 +39,8 @@ internal sealed record GitLabMergeRequest(
             _ => PullRequestState.Closed,
         };
         var isFromFork = SourceProjectId is null || SourceProjectId != TargetProjectId;
-        var mergeCommit = State == "merged" ? MergeCommitSha ?? SquashCommitSha ?? Sha : null;
+        var commitIfMerged = MergeCommitSha ?? SquashCommitSha ?? Sha;
+        var mergeCommit = state == PullRequestState.Merged ? commitIfMerged : null;
         return new(Iid, state, Sha, TargetBranch, Author?.Username ?? "", isFromFork, mergeCommit, DiscussionLocked ?? false)
         {
             Title = Title ?? "",

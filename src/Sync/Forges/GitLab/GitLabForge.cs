@@ -22,7 +22,7 @@ internal sealed class GitLabForge : IForge
 
     private readonly ForgeApi _api;
     private readonly GitLabStatuses _statuses;
-    private readonly string _path;
+    private readonly string _projectPath;
 
     private GitLabProject? _project;
 
@@ -30,7 +30,7 @@ internal sealed class GitLabForge : IForge
     {
         _api = new(options, ApiConventions, time, network);
         _statuses = new(_api, time);
-        _path = options.Repository;
+        _projectPath = options.Repository;
     }
 
     /// <summary>
@@ -46,9 +46,11 @@ internal sealed class GitLabForge : IForge
         var query = $"state=opened&target_branch={Uri.EscapeDataString(target)}&order_by=created_at&sort=asc&per_page={PageSize}";
         while (query is not null)
         {
-            var (rows, nextQuery) = await ListPageAsync(query, cancellationToken);
-            var needsMore = openPulls.AddPage(rows.Select(row => (row.Iid, row.ToPullRequest())));
-            query = needsMore ? nextQuery : null;
+            var (mergeRequests, nextQuery) = await ReadMergeRequestPageAsync(query, cancellationToken);
+            var shouldReadNextPage = openPulls.AddPage(
+                mergeRequests.Select(mergeRequest => (mergeRequest.Iid, mergeRequest.ToPullRequest()))
+            );
+            query = shouldReadNextPage ? nextQuery : null;
         }
 
         return openPulls;
@@ -56,14 +58,17 @@ internal sealed class GitLabForge : IForge
 
     public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
     {
-        var (rows, _) = await ListPageAsync($"state=merged&order_by=updated_at&sort=desc&per_page={MaxRecentlyMerged}", cancellationToken);
-        return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
+        var (mergeRequests, _) = await ReadMergeRequestPageAsync(
+            $"state=merged&order_by=updated_at&sort=desc&per_page={MaxRecentlyMerged}",
+            cancellationToken
+        );
+        return [.. mergeRequests.Select(mergeRequest => mergeRequest.ToPullRequest()).OfType<PullRequest>()];
     }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken)
     {
-        var path = await GetRequestPathAsync(number, cancellationToken);
-        var request = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, null, cancellationToken);
+        var path = await GetMergeRequestPathAsync(number, cancellationToken);
+        var request = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken);
         return request?.ToPullRequest();
     }
 
@@ -74,35 +79,37 @@ internal sealed class GitLabForge : IForge
         string? query = $"sort=asc&order_by=created_at&per_page={PageSize}";
         for (var page = 0; query is not null && page < MaxNotePages; page++)
         {
-            var response = await _api.SendRequestAsync(HttpMethod.Get, $"{path}?{query}", null, cancellationToken);
-            if (_api.ReadBody<List<GitLabNote>>(response).Find(IsOperatorNote) is { } operatorNote)
+            var response = await _api.SendRequestAsync(HttpMethod.Get, $"{path}?{query}", body: null, cancellationToken);
+            var notes = _api.ReadBody<List<GitLabNote>>(response);
+            if (notes.Find(note => IsUserNoteWithPrefix(note, login, prefix)) is { } operatorNote)
             {
                 return ToComment(number, operatorNote);
             }
 
-            var continuesFromNewest = page == 0 && response.NextQuery is not null;
-            query = continuesFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : response.NextQuery;
+            var shouldContinueFromNewest = page == 0 && response.NextQuery is not null;
+            query = shouldContinueFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : response.NextQuery;
         }
 
         return null;
-
-        bool IsOperatorNote(GitLabNote note) =>
-            !note.System
-            && string.Equals(note.Author?.Username, login, StringComparison.OrdinalIgnoreCase)
-            && (note.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
     }
+
+    private static bool IsUserNoteWithPrefix(GitLabNote note, string login, string prefix) =>
+        !note.System
+        && string.Equals(note.Author?.Username, login, StringComparison.OrdinalIgnoreCase)
+        && (note.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
 
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)
     {
         var path = await GetNotesPathAsync(number, cancellationToken);
         var response = await _api.SendRequestAsync(HttpMethod.Post, path, new { body = QuickActions.Escape(body) }, cancellationToken);
-        return ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
+        await ThrowIfDiscussionLockedAsync(number, response, cancellationToken);
+        return ToComment(number, _api.ReadBody<GitLabNote>(response));
     }
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken)
     {
         var notesPath = await GetNotesPathAsync(number, cancellationToken);
-        var note = await _api.FindAsync<GitLabNote>(HttpMethod.Get, $"{notesPath}/{comment}", null, cancellationToken);
+        var note = await _api.FindAsync<GitLabNote>(HttpMethod.Get, $"{notesPath}/{comment}", body: null, cancellationToken);
         return note is null ? null : ToComment(number, note);
     }
 
@@ -110,68 +117,85 @@ internal sealed class GitLabForge : IForge
     {
         var path = $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}";
         var response = await _api.SendRequestAsync(HttpMethod.Put, path, new { body = QuickActions.Escape(body) }, cancellationToken);
-        return response.Status == System.Net.HttpStatusCode.NotFound
-            ? null
-            : ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
+        if (response.Status == System.Net.HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+
+        await ThrowIfDiscussionLockedAsync(number, response, cancellationToken);
+        return ToComment(number, _api.ReadBody<GitLabNote>(response));
     }
 
-    public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken) =>
-        await _statuses.SetAsync((await GetProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
+    public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
+    {
+        var project = await GetProjectAsync(cancellationToken);
+        return await _statuses.SetAsync(project.Id, pull, status, cancellationToken);
+    }
 
-    public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken) =>
-        (await GitLabMergeGate.ReadAsync(_api, (await GetProjectAsync(cancellationToken)).Id, number, cancellationToken))?.Version;
+    public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken)
+    {
+        var project = await GetProjectAsync(cancellationToken);
+        var mergeGate = await GitLabMergeGate.ReadAsync(_api, project.Id, number, cancellationToken);
+        return mergeGate?.Version;
+    }
 
     public async Task<Dictionary<int, string>> ReadStatusActivityAsync(
         IReadOnlyList<PullRequest> pulls,
         CancellationToken cancellationToken
     )
     {
-        var path = $"projects/{(await GetProjectAsync(cancellationToken)).Id}/pipelines?order_by=updated_at&sort=desc&per_page={PageSize}";
-        var pipelines = pulls.Count == 0 ? [] : await GitLabMergeGate.ListPipelinesAsync(_api, path, cancellationToken);
-        return pulls.ToDictionary(
-            pull => pull.Number,
-            pull => pull.Head + string.Concat(pipelines.Where(pipeline => BelongsTo(pipeline, pull)))
-        );
+        var project = await GetProjectAsync(cancellationToken);
+        if (pulls.Count == 0)
+        {
+            return [];
+        }
 
-        static bool BelongsTo(GitLabPipeline pipeline, PullRequest pull) =>
-            pipeline.Sha == pull.Head || pipeline.Ref?.StartsWith($"refs/merge-requests/{pull.Number}/", StringComparison.Ordinal) == true;
+        var path = $"projects/{project.Id}/pipelines?order_by=updated_at&sort=desc&per_page={PageSize}";
+        var recentPipelines = await GitLabMergeGate.ListPipelinesAsync(_api, path, cancellationToken);
+        return pulls.ToDictionary(pull => pull.Number, pull => FormatActivityFingerprint(pull, recentPipelines));
+    }
+
+    private static string FormatActivityFingerprint(PullRequest pull, List<GitLabPipeline> recentPipelines)
+    {
+        var refPrefix = $"refs/merge-requests/{pull.Number}/";
+        var pipelinesOfPull = recentPipelines.Where(pipeline =>
+            pipeline.Sha == pull.Head || (pipeline.Ref ?? "").StartsWith(refPrefix, StringComparison.Ordinal)
+        );
+        return pull.Head + string.Concat(pipelinesOfPull);
     }
 
     /// <summary>A 403 response does not state its cause, so a separate request checks for a locked discussion.</summary>
-    private async Task<ForgeResponse> EnsureUnlockedAsync(int number, ForgeResponse response, CancellationToken cancellationToken)
+    private async Task ThrowIfDiscussionLockedAsync(int number, ForgeResponse response, CancellationToken cancellationToken)
     {
         if (response.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
         {
             throw new ForgeException(
                 ForgeErrorKind.Locked,
-                $"The discussion on merge request {number} in {_path} is locked. "
+                $"The discussion on merge request {number} in {_projectPath} is locked. "
                     + "Unlock the discussion, or add the token's user to the project."
             );
         }
-
-        return response;
     }
 
-    private ForgeComment ToComment(int number, GitLabNote note) =>
-        new(
-            note.Id,
-            QuickActions.Restore(note.Body ?? ""),
-            _project?.WebUrl is { } url ? $"{url}/-/merge_requests/{number}#note_{note.Id}" : null
-        );
+    private ForgeComment ToComment(int number, GitLabNote note)
+    {
+        var noteUrl = _project?.WebUrl is { } projectUrl ? $"{projectUrl}/-/merge_requests/{number}#note_{note.Id}" : null;
+        return new(note.Id, QuickActions.Restore(note.Body ?? ""), noteUrl);
+    }
 
-    private async Task<(List<GitLabMergeRequest> Rows, string? Next)> ListPageAsync(string query, CancellationToken cancellationToken)
+    private async Task<MergeRequestPage> ReadMergeRequestPageAsync(string query, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);
         var path = $"projects/{project.Id}/merge_requests?{query}";
-        var response = await _api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
-        return (_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextQuery);
+        var response = await _api.SendRequestAsync(HttpMethod.Get, path, body: null, cancellationToken);
+        return new(_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextQuery);
     }
 
-    private async Task<string> GetRequestPathAsync(int number, CancellationToken cancellationToken) =>
+    private async Task<string> GetMergeRequestPathAsync(int number, CancellationToken cancellationToken) =>
         $"projects/{(await GetProjectAsync(cancellationToken)).Id}/merge_requests/{number}";
 
     private async Task<string> GetNotesPathAsync(int number, CancellationToken cancellationToken) =>
-        await GetRequestPathAsync(number, cancellationToken) + "/notes";
+        await GetMergeRequestPathAsync(number, cancellationToken) + "/notes";
 
     /// <summary>
     /// Looks up the project once and caches the result. Later requests use the project's numeric ID, which remains valid if the project is
@@ -180,8 +204,10 @@ internal sealed class GitLabForge : IForge
     private async Task<GitLabProject> GetProjectAsync(CancellationToken cancellationToken) =>
         _project ??= await _api.SendRequestAsync<GitLabProject>(
             HttpMethod.Get,
-            $"projects/{Uri.EscapeDataString(_path)}",
-            null,
+            $"projects/{Uri.EscapeDataString(_projectPath)}",
+            body: null,
             cancellationToken
         );
+
+    private sealed record MergeRequestPage(List<GitLabMergeRequest> MergeRequests, string? NextQuery);
 }

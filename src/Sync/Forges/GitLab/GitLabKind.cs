@@ -16,10 +16,16 @@ internal sealed class GitLabKind : IForgeKind
 
     public ForgePages Pages { get; } = new("-/commit", "-/blob", "-/merge_requests");
 
-    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl) =>
-        repositoryUrl.Scheme == Uri.UriSchemeHttps && IsRepository(ForgePath.FromUrl(repositoryUrl))
-            ? (new($"https://{repositoryUrl.Authority}/api/v4/"), ForgePath.FromUrl(repositoryUrl))
-            : null;
+    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl)
+    {
+        if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
+        {
+            return null;
+        }
+
+        var projectPath = ForgePath.FromUrl(repositoryUrl);
+        return IsRepository(projectPath) ? (new Uri($"https://{repositoryUrl.Authority}/api/v4/"), projectPath) : null;
+    }
 
     public bool IsRepository(string repository) =>
         repository.Split('/') is { Length: > 1 } parts && Array.TrueForAll(parts, part => part.Length > 0);

@@ -23,26 +23,28 @@ internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipelin
     public static async Task<GitLabMergeGate?> ReadAsync(ForgeApi api, long project, int number, CancellationToken cancellationToken)
     {
         var path = $"projects/{project}/merge_requests/{number}";
-        if (await api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, null, cancellationToken) is not { } request)
+        if (await api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken) is not { } mergeRequest)
         {
             return null;
         }
 
-        if (request.HeadPipeline is { IsExternal: false })
+        if (mergeRequest.HeadPipeline is { IsExternal: false })
         {
-            return new(request, HiddenPipeline: null);
+            return new(mergeRequest, HiddenPipeline: null);
         }
 
         var pipelines = await ListPipelinesAsync(api, $"{path}/pipelines?per_page=100", cancellationToken);
 
         // GitLab prefers merge request pipelines to branch pipelines, and then the newest pipeline.
-        return new(request, pipelines.Where(pipeline => !pipeline.IsExternal).MaxBy(pipeline => (pipeline.IsForMergeRequest, pipeline.Id)));
+        var ciPipelines = pipelines.Where(pipeline => !pipeline.IsExternal);
+        var preferredPipeline = ciPipelines.MaxBy(pipeline => (pipeline.IsForMergeRequest, pipeline.Id));
+        return new(mergeRequest, HiddenPipeline: preferredPipeline);
     }
 
     /// <summary>Returns an empty list if access is denied, which can happen if the project has CI/CD disabled.</summary>
     public static async Task<List<GitLabPipeline>> ListPipelinesAsync(ForgeApi api, string path, CancellationToken cancellationToken)
     {
-        var response = await api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
+        var response = await api.SendRequestAsync(HttpMethod.Get, path, body: null, cancellationToken);
         return response.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound ? [] : api.ReadBody<List<GitLabPipeline>>(response);
     }
 }

@@ -21,43 +21,64 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     public async Task<bool> SetAsync(long project, PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
         var gate = await GitLabMergeGate.ReadAsync(api, project, pull.Number, cancellationToken);
-        if (gate?.Request.Sha != pull.Head)
+        if (gate is null || gate.Request.Sha != pull.Head)
         {
             // A newer push replaced the reviewed commit. The new head commit will receive its own status.
             return true;
         }
 
-        if (gate.Request.SourceProjectId is not { } source)
+        if (gate.Request.SourceProjectId is not { } sourceProjectId)
         {
             return false;
         }
 
         var job = new Job(status.Context, FormatState(status.State), status.TruncateDescription(MaxDescriptionLength), status.Url);
-        if (gate.Head is not { } head || !await IsForCommitAsync(project, head, pull.Head, cancellationToken))
+        if (gate.Head is { } headPipeline && await IsPipelineForCommitAsync(project, headPipeline, pull.Head, cancellationToken))
         {
-            // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If
-            // the merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
-            var awaitsCi = gate.UsesCi || await RequiresMergeRequestPipelineAsync(project, cancellationToken);
-            return awaitsCi
-                || await PostJobAsync(project, source, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
+            var gatedJob = await KeepPendingUntilCiSucceedsAsync(project, gate.HiddenPipeline, pull.Head, job, cancellationToken);
+
+            // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
+            var pipelineProjectId = headPipeline.ProjectId ?? sourceProjectId;
+            return await TryAddJobToPipelineAsync(project, pipelineProjectId, headPipeline, gatedJob, cancellationToken);
         }
 
-        // Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
-        if (
-            job.State == "success"
-            && gate.HiddenPipeline is { HasSucceeded: false } pipeline
-            && await IsForCommitAsync(project, pipeline, pull.Head, cancellationToken)
-        )
+        // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If the
+        // merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
+        var isAwaitingCi = gate.UsesCi || await RequiresMergeRequestPipelineAsync(project, cancellationToken);
+        if (isAwaitingCi)
         {
-            job = job with
-            {
-                State = "pending",
-                Description = $"Pipeline #{pipeline.Id} has not succeeded. Retry it, or run a new pipeline",
-            };
+            return true;
         }
 
-        // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
-        return await AddToPipelineAsync(project, head.ProjectId ?? source, head, job, cancellationToken);
+        return await TryPostJobAsync(project, sourceProjectId, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
+    }
+
+    /// <summary>
+    /// Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
+    /// </summary>
+    private async Task<Job> KeepPendingUntilCiSucceedsAsync(
+        long project,
+        GitLabPipeline? ciPipeline,
+        string commit,
+        Job job,
+        CancellationToken cancellationToken
+    )
+    {
+        if (job.State != "success" || ciPipeline is null || ciPipeline.HasSucceeded)
+        {
+            return job;
+        }
+
+        if (!await IsPipelineForCommitAsync(project, ciPipeline, commit, cancellationToken))
+        {
+            return job;
+        }
+
+        return job with
+        {
+            State = "pending",
+            Description = $"Pipeline #{ciPipeline.Id} has not succeeded. Retry it, or run a new pipeline",
+        };
     }
 
     /// <summary>
@@ -66,38 +87,52 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     /// </summary>
     private async Task<bool> RequiresMergeRequestPipelineAsync(long project, CancellationToken cancellationToken)
     {
-        if ((await ReadSettingsAsync(project, cancellationToken)).OnlyAllowMergeIfPipelineSucceeds != true)
+        var settings = await ReadSettingsAsync(project, cancellationToken);
+        var mustPipelinesSucceed = settings.OnlyAllowMergeIfPipelineSucceeds ?? false;
+        if (!mustPipelinesSucceed)
         {
             return false;
         }
 
         var path = $"projects/{project}/pipelines?source=merge_request_event&per_page=1";
-        return await GitLabMergeGate.ListPipelinesAsync(api, path, cancellationToken) is [{ IsForMergeRequest: true }, ..];
+        var pipelines = await GitLabMergeGate.ListPipelinesAsync(api, path, cancellationToken);
+        return pipelines is [{ IsForMergeRequest: true }, ..];
     }
 
     private Task<GitLabProject> ReadSettingsAsync(long project, CancellationToken cancellationToken) =>
-        api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{project}", null, cancellationToken);
+        api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{project}", body: null, cancellationToken);
 
     /// <summary>
     /// Returns true if a pipeline runs for the given commit. Merged results pipelines and merge trains run on a temporary merge commit, and
     /// the API reveals their source commit only as a parent of that merge commit.
     /// </summary>
-    private async Task<bool> IsForCommitAsync(long project, GitLabPipeline pipeline, string commit, CancellationToken cancellationToken)
+    private async Task<bool> IsPipelineForCommitAsync(
+        long project,
+        GitLabPipeline pipeline,
+        string commit,
+        CancellationToken cancellationToken
+    )
     {
-        if (pipeline.Sha == commit || !pipeline.IsForMergeResult)
+        if (pipeline.Sha == commit)
         {
-            return pipeline.Sha == commit;
+            return true;
+        }
+
+        if (!pipeline.IsForMergeResult)
+        {
+            return false;
         }
 
         var path = $"projects/{pipeline.ProjectId ?? project}/repository/commits/{Uri.EscapeDataString(pipeline.Sha ?? "")}";
-        var mergeCommit = await api.FindAsync<GitLabCommit>(HttpMethod.Get, path, null, cancellationToken);
-        return mergeCommit?.ParentIds?.Contains(commit) == true;
+        var mergeCommit = await api.FindAsync<GitLabCommit>(HttpMethod.Get, path, body: null, cancellationToken);
+        var parentIds = mergeCommit?.ParentIds ?? [];
+        return parentIds.Contains(commit);
     }
 
-    /// <param name="owner">The ID of the project that contains the pipeline.</param>
-    private async Task<bool> AddToPipelineAsync(
+    /// <param name="pipelineProjectId">The ID of the project that contains the pipeline.</param>
+    private async Task<bool> TryAddJobToPipelineAsync(
         long project,
-        long owner,
+        long pipelineProjectId,
         GitLabPipeline pipeline,
         Job job,
         CancellationToken cancellationToken
@@ -105,31 +140,42 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     {
         var commit = Uri.EscapeDataString(pipeline.Sha!);
         var query = $"name={Uri.EscapeDataString(job.Name)}&pipeline_id={pipeline.Id}&per_page=100";
-        var path = $"projects/{owner}/repository/commits/{commit}/statuses?{query}";
-        var response = await api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
+        var path = $"projects/{pipelineProjectId}/repository/commits/{commit}/statuses?{query}";
+        var response = await api.SendRequestAsync(HttpMethod.Get, path, body: null, cancellationToken);
         if (response.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
             return false;
         }
 
         // GitLab ignores the pipeline_id parameter before version 17.8.
-        var current = api.ReadBody<List<GitLabStatus>>(response)
+        var currentStatus = api.ReadBody<List<GitLabStatus>>(response)
             .Where(status => status.Name == job.Name && status.PipelineId == pipeline.Id)
             .MaxBy(status => status.Id);
 
         // GitLab cannot change the description of a pending status.
-        var keepsDescription = job.State == "pending" || current?.Description == job.Description;
-        if (current?.Status == job.State && keepsDescription)
+        var isDescriptionFinal = job.State == "pending" || currentStatus?.Description == job.Description;
+        var isUpToDate = currentStatus?.Status == job.State && isDescriptionFinal;
+        if (isUpToDate)
         {
             return true;
         }
 
-        if (current is null && await WouldUnblockMergeAsync(project, pipeline, cancellationToken))
+        if (currentStatus is null && await WouldUnblockMergeAsync(project, pipeline, cancellationToken))
         {
             return true;
         }
 
-        return await PostJobAsync(project, owner, commit, job with { Ref = pipeline.Ref, PipelineId = pipeline.Id }, cancellationToken);
+        return await TryPostJobAsync(
+            project,
+            pipelineProjectId,
+            commit,
+            job with
+            {
+                Ref = pipeline.Ref,
+                PipelineId = pipeline.Id,
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>
@@ -143,12 +189,20 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return pipeline.HasFailedToStart;
         }
 
-        return (await ReadSettingsAsync(project, cancellationToken)).AllowMergeOnSkippedPipeline != true;
+        var settings = await ReadSettingsAsync(project, cancellationToken);
+        var canMergeIfSkipped = settings.AllowMergeOnSkippedPipeline ?? false;
+        return !canMergeIfSkipped;
     }
 
-    private async Task<bool> PostJobAsync(long project, long owner, string commit, Job job, CancellationToken cancellationToken)
+    private async Task<bool> TryPostJobAsync(
+        long project,
+        long pipelineProjectId,
+        string commit,
+        Job job,
+        CancellationToken cancellationToken
+    )
     {
-        var path = $"projects/{owner}/statuses/{commit}";
+        var path = $"projects/{pipelineProjectId}/statuses/{commit}";
         var response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);
         for (var attempt = 1; response.Status == HttpStatusCode.Conflict && attempt < MaxTries; attempt++)
         {
@@ -156,11 +210,12 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);
         }
 
+        var isForkProject = pipelineProjectId != project;
         return response.Status switch
         {
             < HttpStatusCode.MultipleChoices => true,
             HttpStatusCode.BadRequest when response.ErrorMessage.Contains("Cannot transition", StringComparison.OrdinalIgnoreCase) => true,
-            HttpStatusCode.Forbidden or HttpStatusCode.NotFound when owner != project => false,
+            HttpStatusCode.Forbidden or HttpStatusCode.NotFound when isForkProject => false,
             HttpStatusCode.Forbidden => throw new ForgeException(
                 ForgeErrorKind.Forbidden,
                 $"Cannot set a commit status on {Redaction.Sanitize(job.Ref ?? "")}: GitLab returned HTTP 403. If the source branch is "

@@ -20,13 +20,14 @@ internal sealed record GiteaPull(
     /// <summary>Returns null without a head commit or target branch. Other missing or invalid fields get the safer value.</summary>
     public PullRequest? ToPullRequest()
     {
-        if (Head?.Sha is not { } head || !RefSelector.IsCommit(head) || Base?.Ref is not { } target)
+        var headCommit = Head?.Sha ?? "";
+        if (!RefSelector.IsCommit(headCommit) || Base?.Ref is null)
         {
             return null;
         }
 
         var mergeCommit = RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null;
-        return new(Number, GetState(), head, target, User?.Login ?? "", IsFromOutside, mergeCommit, IsLocked)
+        return new(Number, GetState(), headCommit, Base.Ref, User?.Login ?? "", IsFromOutside, mergeCommit, IsLocked)
         {
             Title = Title ?? "",
             Base = MergeBase,

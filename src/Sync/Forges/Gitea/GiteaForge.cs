@@ -17,12 +17,12 @@ internal sealed class GiteaForge : IForge
     );
 
     private readonly ForgeApi _api;
-    private readonly string _repository;
+    private readonly string _repositoryPath;
 
     public GiteaForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, ApiConventions, time, network);
-        _repository = $"repos/{string.Join('/', options.Repository.Split('/').Select(Uri.EscapeDataString))}";
+        _repositoryPath = $"repos/{string.Join('/', options.Repository.Split('/').Select(Uri.EscapeDataString))}";
     }
 
     /// <summary>Gitea documents no limit. This value matches the other providers and is enough for a readable comment.</summary>
@@ -37,8 +37,10 @@ internal sealed class GiteaForge : IForge
         for (var page = 1; ; page++)
         {
             var rows = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-            var needsMore = openPulls.AddPage(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest())));
-            if (!needsMore)
+            var shouldReadNextPage = openPulls.AddPage(
+                rows.Select((row, index) => (GetNumberOrPlaceholder(row, index), row?.ToPullRequest()))
+            );
+            if (!shouldReadNextPage)
             {
                 return openPulls;
             }
@@ -52,26 +54,29 @@ internal sealed class GiteaForge : IForge
     }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
+        (
+            await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repositoryPath}/pulls/{number}", body: null, cancellationToken)
+        )?.ToPullRequest();
 
     /// <summary>Searches for the operator's comment. Gitea returns all comments in a single response.</summary>
     public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
         var login = await _api.ReadLoginAsync<GiteaUser>(user => user.Login!, cancellationToken);
-        var comments = await _api.SendRequestAsync<List<GiteaComment>>(HttpMethod.Get, GetCommentsPath(number), null, cancellationToken);
-        return comments
-            .Find(comment =>
-                string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase)
-                && (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal)
-            )
-            ?.ToComment();
+        var comments = await _api.SendRequestAsync<List<GiteaComment>>(
+            HttpMethod.Get,
+            GetCommentsPath(number),
+            body: null,
+            cancellationToken
+        );
+        var operatorComments = comments.Where(comment => string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase));
+        return operatorComments.FirstOrDefault(comment => (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal))?.ToComment();
     }
 
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken) =>
         (await _api.SendRequestAsync<GiteaComment>(HttpMethod.Post, GetCommentsPath(number), new { body }, cancellationToken)).ToComment();
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, GetCommentPath(comment), null, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, GetCommentPath(comment), body: null, cancellationToken))?.ToComment();
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
@@ -91,7 +96,7 @@ internal sealed class GiteaForge : IForge
             description = status.Description,
             target_url = status.Url,
         };
-        var response = await _api.SendRequestAsync(HttpMethod.Post, $"{_repository}/statuses/{pull.Head}", body, cancellationToken);
+        var response = await _api.SendRequestAsync(HttpMethod.Post, $"{_repositoryPath}/statuses/{pull.Head}", body, cancellationToken);
         if ((int)response.Status >= 300)
         {
             throw _api.CreateException(response);
@@ -100,10 +105,13 @@ internal sealed class GiteaForge : IForge
         return true;
     }
 
-    private string GetCommentsPath(int number) => $"{_repository}/issues/{number}/comments";
+    /// <summary>An unreadable row has no number. Its placeholder is never positive, so it cannot collide with a real number.</summary>
+    private static int GetNumberOrPlaceholder(GiteaPull? row, int rowIndex) => row?.Number ?? -rowIndex;
 
-    private string GetCommentPath(long id) => $"{_repository}/issues/comments/{id}";
+    private string GetCommentsPath(int number) => $"{_repositoryPath}/issues/{number}/comments";
+
+    private string GetCommentPath(long id) => $"{_repositoryPath}/issues/comments/{id}";
 
     private Task<GiteaPullPage> ListPullsAsync(string query, CancellationToken cancellationToken) =>
-        _api.SendRequestAsync<GiteaPullPage>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
+        _api.SendRequestAsync<GiteaPullPage>(HttpMethod.Get, $"{_repositoryPath}/pulls?{query}", body: null, cancellationToken);
 }

@@ -13,10 +13,21 @@ internal sealed class GiteaKind : IForgeKind
 
     public ForgePages Pages { get; } = new("commit", "src/commit", "pulls");
 
-    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl) =>
-        repositoryUrl.Scheme == Uri.UriSchemeHttps && ForgePath.FromUrl(repositoryUrl).Split('/') is [.. var subpath, var owner, var name]
-            ? (new($"https://{repositoryUrl.Authority}/{string.Concat(subpath.Select(part => part + "/"))}api/v1/"), $"{owner}/{name}")
-            : null;
+    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl)
+    {
+        if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
+        {
+            return null;
+        }
+
+        if (ForgePath.FromUrl(repositoryUrl).Split('/') is not [.. var subpathSegments, var owner, var repositoryName])
+        {
+            return null;
+        }
+
+        var subpath = string.Concat(subpathSegments.Select(segment => segment + "/"));
+        return (new Uri($"https://{repositoryUrl.Authority}/{subpath}api/v1/"), $"{owner}/{repositoryName}");
+    }
 
     public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
 
