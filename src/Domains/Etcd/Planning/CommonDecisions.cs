@@ -16,26 +16,28 @@ internal static class CommonDecisions
     public static Decision<EtcdStep> RunIfSafe<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
         where TGated : EtcdStep, IGatedStep
     {
-        var result = context.Gate(context, step);
+        var gateResult = context.Gate(context, step);
         var sentence = step.Describe(context.Live).Sentence;
-        return result switch
+        if (gateResult.FirstBlocker is not { } failedCheck)
         {
-            { IsOpen: true } => new Act(preparation ?? step),
-            { FirstBlocker: { IsTransient: true } transient } => new Progress(
-                $"safety checks to pass: {transient.Message} (next step: {sentence})"
-            ),
-            _ when UnrunnableMemberRules.FindBlocker(context) is { } unrunnable => unrunnable,
-            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Message}", GetRemediation(blocker)),
-            _ => throw new InvalidOperationException("The quorum gate is closed but reports no blocker"),
-        };
+            return new Act(preparation ?? step);
+        }
+
+        if (failedCheck.IsTransient)
+        {
+            return new Progress($"safety checks to pass: {failedCheck.Message} (next step: {sentence})");
+        }
+
+        return UnrunnableMemberRules.FindBlocker(context)
+            ?? new Blocked(failedCheck.Rule, $"cannot {sentence}: {failedCheck.Message}", GetRemediation(failedCheck));
     }
 
     /// <summary>
     /// Returns the suggested fix for a failed quorum safety check. An etcd alarm remains active until it is disarmed, even if the affected
     /// member has left. Most other conditions clear on their own.
     /// </summary>
-    private static string GetRemediation(GateCheck blocker) =>
-        blocker.Rule switch
+    private static string GetRemediation(GateCheck failedCheck) =>
+        failedCheck.Rule switch
         {
             var rule when rule == EtcdBlockers.NoAlarm => "The operator resumes automatically when the corrupt member has been replaced",
             var rule when rule == EtcdBlockers.OneClusterId =>
@@ -90,8 +92,7 @@ internal static class CommonDecisions
         RecordPurpose purpose = default
     )
     {
-        bool IsBehindRecord(LogPosition current) => record.LastLogPosition is { } recorded && current.IsBehind(recorded);
-        if (context.CertainPosition is { } position && !IsBehindRecord(position))
+        if (context.CertainPosition is { } position && !IsBehindRecord(position, record))
         {
             record = record with { LastLogPosition = position };
         }
@@ -113,6 +114,9 @@ internal static class CommonDecisions
 
         return new Act(new EtcdStep.WriteRecord(WaitingRules.WithWaitingMembers(context, record), reason) { Purpose = purpose });
     }
+
+    private static bool IsBehindRecord(LogPosition position, EtcdRecord record) =>
+        record.LastLogPosition is { } recordedPosition && position.IsBehind(recordedPosition);
 
     public static Decision<EtcdStep> WriteIntent(EtcdPlanningContext context, EtcdIntent intent, string reason) =>
         WriteRecord(context, context.Record with { Intent = intent }, reason);

@@ -34,10 +34,10 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
 
     public string HashHistoryDiscard(string incarnation, DiscardedHistory history)
     {
-        var keptIds = $"kept: {string.Join(' ', history.KeptIds.Select(id => Invariant($"{id:x}")))}";
+        var keptIdsText = $"kept: {string.Join(' ', history.KeptIds.Select(id => Invariant($"{id:x}")))}";
         return ComputeDigest(
             [incarnation, .. history.Members.Select(member => member.ClaimUid ?? "ephemeral")],
-            history.Members.Select(member => (Invariant($"discard member {member.Index}"), keptIds))
+            history.Members.Select(member => (Invariant($"discard member {member.Index}"), keptIdsText))
         );
     }
 
@@ -63,20 +63,24 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
             members.Select(member => ($"start {Names.GetMemberName(member.Index)} with what its volume holds", "record lost"))
         );
 
-    public string HashRecordRebuild(string incarnation, MemberLive[] members) =>
-        ComputeDigest(
-            [incarnation, .. members.Select(GetVolumeId)],
-            members.Select(member =>
-                ($"write the record of {Names.GetMemberName(member.Index)} anew", member.Entry is null ? "not listed" : "listed")
-            )
-        );
+    public string HashRecordRebuild(string incarnation, MemberLive[] members)
+    {
+        List<(string Name, string Before)> effects = [];
+        foreach (var member in members)
+        {
+            var listing = member.Entry is null ? "not listed" : "listed";
+            effects.Add(($"write the record of {Names.GetMemberName(member.Index)} anew", listing));
+        }
+
+        return ComputeDigest([incarnation, .. members.Select(GetVolumeId)], effects);
+    }
 
     /// <summary>The digest changes if another member starts to respond, or if the surviving member's applied Raft index changes.</summary>
-    public string HashMemberRecovery(string incarnation, int survivor, ulong appliedIndex, IEnumerable<int> unresponsive) =>
+    public string HashMemberRecovery(string incarnation, int survivorIndex, ulong appliedIndex, IEnumerable<int> unresponsive) =>
         ComputeDigest(
             [incarnation],
             (
-                Invariant($"go on with {Names.GetMemberName(survivor)} at index {appliedIndex}"),
+                Invariant($"go on with {Names.GetMemberName(survivorIndex)} at index {appliedIndex}"),
                 $"without {string.Join(", ", unresponsive.Select(Names.GetMemberName))}"
             )
         );

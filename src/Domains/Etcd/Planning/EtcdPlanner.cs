@@ -44,9 +44,12 @@ public static class EtcdPlanner
         // A cluster can be blocked for months, and members and clients reject expired certificates.
         var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused;
         var mayRenew = isBlocked && !rule.HasAny(RuleTraits.StopsRenewal);
-        return mayRenew && CertificateRules.RenewExpiring(context) is { } renewal
-            ? (renewal, PlannerRules.Certificates)
-            : (decision, rule.Id);
+        if (mayRenew && CertificateRules.RenewExpiring(context) is { } renewal)
+        {
+            return (renewal, PlannerRules.Certificates);
+        }
+
+        return (decision, rule.Id);
     }
 
     /// <summary>
@@ -72,12 +75,13 @@ public static class EtcdPlanner
 
         var mode = SelectionMode.ForPostponedStep(context, mayRun);
         var selection = mode.Select(context, PlannerRules.All);
-        if (selection is (null, { Traits: RuleTraits.Restores }, _))
+        var isRestoreWithheld = selection is { Decision: null, Rule.Traits: RuleTraits.Restores };
+        if (isRestoreWithheld)
         {
             selection = PendingRestoreRules.SelectMaintenance(context, mode);
         }
 
-        return selection is ({ } decision, { } rule, _) ? (decision, rule.Id) : null;
+        return selection is { Decision: { } decision, Rule: { } rule } ? (decision, rule.Id) : null;
     }
 
     internal static EtcdPlanningContext CreateContext(EtcdDesired desired, EtcdLive live) =>

@@ -166,10 +166,19 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// The voters that have been unresponsive for a long time because Kubernetes cannot run their pods. The result is empty if another
     /// voter is unhealthy for a different reason. The result is also empty if several voters are down and quorum is lost.
     /// </summary>
-    public MemberLive[] UnrunnableVoters =>
-        UnhealthyVoters is var unhealthy && unhealthy.All(MemberHealth.IsUnrunnable) && (unhealthy.Length == 1 || HasHealthyQuorum)
-            ? unhealthy
-            : [];
+    public MemberLive[] UnrunnableVoters
+    {
+        get
+        {
+            var unhealthyVoters = UnhealthyVoters;
+            if (!unhealthyVoters.All(MemberHealth.IsUnrunnable))
+            {
+                return [];
+            }
+
+            return unhealthyVoters.Length == 1 || HasHealthyQuorum ? unhealthyVoters : [];
+        }
+    }
 
     /// <summary>
     /// The voters that have been unresponsive for a long time and have no running process. If the etcd member list is unavailable, every
@@ -190,10 +199,20 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
         Intent switch
         {
             null => true,
-            EtcdIntent.Add add => FindMember(add.Index) is not { } member || (member.Entry is null && !MemberHealth.HasObjects(member)),
+            EtcdIntent.Add add => !HasBegunJoining(add.Index),
             EtcdIntent.Remove { Reason: RemovalReason.Departed } => true,
             EtcdIntent.Remove remove => FindMember(remove.Index)?.Entry?.Id == remove.MemberId,
             EtcdIntent.Update => true,
             _ => false,
         };
+
+    private bool HasBegunJoining(int index)
+    {
+        if (FindMember(index) is not { } member)
+        {
+            return false;
+        }
+
+        return member.Entry is not null || MemberHealth.HasObjects(member);
+    }
 }

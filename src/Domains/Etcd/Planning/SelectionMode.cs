@@ -17,11 +17,14 @@ internal sealed record SelectionMode(
     /// withheld steps, such as the replacement of a member, end the search.
     /// </summary>
     /// <param name="isRestarting">Whether a rolling restart may run.</param>
-    public static SelectionMode ForReportMode(bool isRestarting) =>
-        new(
-            Allows: (rule, _) => rule.HasAny(RuleTraits.Routine) || (isRestarting && rule.HasAny(RuleTraits.Restarts)),
+    public static SelectionMode ForReportMode(bool isRestarting)
+    {
+        var allowedTraits = isRestarting ? RuleTraits.Routine | RuleTraits.Restarts : RuleTraits.Routine;
+        return new(
+            Allows: (rule, _) => rule.HasAny(allowedTraits),
             AfterWithholding: (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
         );
+    }
 
     /// <summary>
     /// Finds the work that can proceed while a step waits, for example for a maintenance window. Scaling up and routine maintenance
@@ -36,7 +39,10 @@ internal sealed record SelectionMode(
         var fallbackMode = record is { Intent: null, Successor: null }
             ? new SelectionMode(Allows: (rule, step) => rule.HasAny(allowedTraits) && mayRun(step), AfterWithholding: (mode, _) => mode)
             : null;
-        return new((_, step) => mayRun(step), (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : fallbackMode);
+        return new(
+            Allows: (_, step) => mayRun(step),
+            AfterWithholding: (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : fallbackMode
+        );
     }
 
     /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>
@@ -51,7 +57,8 @@ internal sealed record SelectionMode(
                 continue;
             }
 
-            if (decision is not Decision<EtcdStep>.Act { Step: var step } || mode.Allows(rule, step))
+            var step = (decision as Decision<EtcdStep>.Act)?.Step;
+            if (step is null || mode.Allows(rule, step))
             {
                 return new(AddedSettingRules.BlockStart(context, decision) ?? decision, rule, withheldStep);
             }
@@ -59,13 +66,13 @@ internal sealed record SelectionMode(
             withheldStep ??= step;
             if (mode.AfterWithholding(mode, rule) is not { } nextMode)
             {
-                return new(null, rule, withheldStep);
+                return new(Decision: null, rule, withheldStep);
             }
 
             mode = nextMode;
         }
 
-        return new(null, null, withheldStep);
+        return new(Decision: null, Rule: null, withheldStep);
     }
 }
 

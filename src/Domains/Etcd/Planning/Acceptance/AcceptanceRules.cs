@@ -32,17 +32,17 @@ internal static class AcceptanceRules
             return null;
         }
 
-        var acceptable = GetAcceptableSpec(context);
-        var isComplete = acceptable == context.Desired.Source;
-        if (acceptable.Spec == context.Accepted.Spec && !isComplete)
+        var acceptableManifest = GetAcceptableSpec(context);
+        var isComplete = acceptableManifest == context.Desired.Source;
+        if (acceptableManifest.Spec == context.Accepted.Spec && !isComplete)
         {
             return null;
         }
 
-        var acceptableDesired = context.Desired with { Source = acceptable };
+        var acceptableDesired = context.Desired with { Source = acceptableManifest };
         return context.ReviewHold is { } hold
             ? ReviewRules.PostponeChange(context, hold)
-            : AcceptManifest(context with { Desired = acceptableDesired }, isComplete);
+            : DecideAcceptanceWrite(context with { Desired = acceptableDesired }, isComplete);
     }
 
     public static string DescribeDeferredFields(EtcdPlanningContext context)
@@ -52,14 +52,20 @@ internal static class AcceptanceRules
             return "";
         }
 
-        var previous = context.Accepted.Spec;
-        var requested = context.Desired.Spec;
-        string[] fields =
-        [
-            .. previous.Version == requested.Version ? Array.Empty<string>() : [$"spec.version {requested.Version}"],
-            .. previous.Storage == requested.Storage ? Array.Empty<string>() : ["spec.storage"],
-        ];
-        return fields.Length == 0 ? "" : $". The latest change to {string.Join(" and ", fields)} is deferred until all members respond";
+        var previousSpec = context.Accepted.Spec;
+        var requestedSpec = context.Desired.Spec;
+        List<string> fields = [];
+        if (previousSpec.Version != requestedSpec.Version)
+        {
+            fields.Add($"spec.version {requestedSpec.Version}");
+        }
+
+        if (previousSpec.Storage != requestedSpec.Storage)
+        {
+            fields.Add("spec.storage");
+        }
+
+        return fields.Count == 0 ? "" : $". The latest change to {string.Join(" and ", fields)} is deferred until all members respond";
     }
 
     /// <summary>
@@ -87,16 +93,23 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsHistoryInDoubt(EtcdPlanningContext context)
     {
-        bool HasConflictingLists() => context.Live.OtherLists.Any(other => other.List is not null);
-        bool IsLogBehind() => context.Record.LastLogPosition is { } recorded && context.Position?.IsBehind(recorded) == true;
-        return context.Live.Membership is not null && (HasConflictingLists() || IsLogBehind());
+        if (context.Live.Membership is null)
+        {
+            return false;
+        }
+
+        var hasConflictingLists = context.Live.OtherLists.Any(report => report.List is not null);
+        return hasConflictingLists || IsLogBehindRecord(context);
     }
+
+    private static bool IsLogBehindRecord(EtcdPlanningContext context) =>
+        context.Record.LastLogPosition is { } recordedPosition && context.Position is { } position && position.IsBehind(recordedPosition);
 
     /// <summary>Returns the newest manifest, without the changes that must be deferred.</summary>
     public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
     {
-        var requested = context.Desired.Spec;
-        var spec = CanAcceptVersion(context) ? requested : WithVersion(context, GetVersionWhileDeferred(context));
+        var requestedSpec = context.Desired.Spec;
+        var spec = CanAcceptVersion(context) ? requestedSpec : WithVersion(context, GetVersionWhileDeferred(context));
         if (!CanAcceptStorage(context))
         {
             spec = spec with { Storage = GetStorageWhileDeferred(context) };
@@ -122,10 +135,20 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool CanAcceptVersion(EtcdPlanningContext context)
     {
-        var requested = context.Desired.Spec.Version;
-        bool IsVersionOfRestart() =>
-            context.Intent is EtcdIntent.Update update && (requested == update.From || requested == context.Accepted.Spec.Version);
-        return requested == GetVersionWhileDeferred(context) || IsVersionOfRestart() || CanValidateNewVersion(context);
+        var requestedVersion = context.Desired.Spec.Version;
+        return requestedVersion == GetVersionWhileDeferred(context)
+            || IsVersionOfCurrentRestart(context, requestedVersion)
+            || CanValidateNewVersion(context);
+    }
+
+    private static bool IsVersionOfCurrentRestart(EtcdPlanningContext context, EtcdVersion version)
+    {
+        if (context.Intent is not EtcdIntent.Update restart)
+        {
+            return false;
+        }
+
+        return version == restart.From || version == context.Accepted.Spec.Version;
     }
 
     private static bool CanValidateNewVersion(EtcdPlanningContext context) =>
@@ -161,22 +184,31 @@ internal static class AcceptanceRules
 
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
-        var requested = context.Desired.Spec;
-        var isPrevious = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
-        var previous = isPrevious ? context.PreviousSpec : context.Accepted.Spec;
-        var spec = requested with { Version = version };
-        if (requested.ImageDetails is { Tag: not null } or { Digest: not null })
+        var requestedSpec = context.Desired.Spec;
+        var isPreviousVersion = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
+        var fallbackSpec = isPreviousVersion ? context.PreviousSpec : context.Accepted.Spec;
+        var spec = requestedSpec with { Version = version };
+        var pinsImage = requestedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
+        if (pinsImage)
         {
-            spec = requested with
+            spec = requestedSpec with
             {
-                Version = previous.Version,
-                ImageRepository = previous.ImageRepository,
-                ImageDetails = previous.ImageDetails,
+                Version = fallbackSpec.Version,
+                ImageRepository = fallbackSpec.ImageRepository,
+                ImageDetails = fallbackSpec.ImageDetails,
             };
         }
 
-        var isSupported = EtcdFlags.FilterSupported(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
-        return isSupported ? spec : spec with { Options = spec.Options with { ExtraFlags = previous.Options.ExtraFlags } };
+        var supportedFlags = EtcdFlags.FilterSupported(spec.Version, spec.Options.ExtraFlags);
+        if (supportedFlags.Count == spec.Options.ExtraFlags.Count)
+        {
+            return spec;
+        }
+
+        return spec with
+        {
+            Options = spec.Options with { ExtraFlags = fallbackSpec.Options.ExtraFlags },
+        };
     }
 
     /// <summary>
@@ -186,14 +218,17 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool CanAcceptStorage(EtcdPlanningContext context)
     {
-        var previous = GetStorageWhileDeferred(context);
-        var requested = context.Desired.Spec.Storage;
-        bool CanReplaceMembers() => context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any();
-        return previous == requested || IsExpansion(previous, requested) || CanReplaceMembers();
+        var currentStorage = GetStorageWhileDeferred(context);
+        var requestedStorage = context.Desired.Spec.Storage;
+        return currentStorage == requestedStorage || IsExpansion(currentStorage, requestedStorage) || CanReplaceMembers(context);
     }
 
-    private static bool IsExpansion(MemberStorage previous, MemberStorage requested) =>
-        (previous, requested) is (MemberStorage.Persistent oldVolume, MemberStorage.Persistent newVolume)
+    private static bool CanReplaceMembers(EtcdPlanningContext context) =>
+        context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any();
+
+    private static bool IsExpansion(MemberStorage currentStorage, MemberStorage requestedStorage) =>
+        currentStorage is MemberStorage.Persistent oldVolume
+        && requestedStorage is MemberStorage.Persistent newVolume
         && oldVolume.StorageClassName == newVolume.StorageClassName
         && oldVolume.Size < newVolume.Size;
 
@@ -203,10 +238,16 @@ internal static class AcceptanceRules
     /// </summary>
     private static MemberStorage GetStorageWhileDeferred(EtcdPlanningContext context)
     {
-        var templates = context.StoppedVoters.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
-        return templates.Distinct().ToArray() is [({ } size, var storageClass)]
-            ? new MemberStorage.Persistent(size, storageClass)
-            : context.Accepted.Spec.Storage;
+        var claimTemplates = context
+            .StoppedVoters.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass))
+            .Distinct()
+            .ToArray();
+        if (claimTemplates is [var sharedTemplate] && sharedTemplate.ClaimSize is { } size)
+        {
+            return new MemberStorage.Persistent(size, sharedTemplate.StorageClass);
+        }
+
+        return context.Accepted.Spec.Storage;
     }
 
     private static bool HasNoMemberChange(EtcdPlanningContext context) => GetRemainingIntent(context) is null;
@@ -224,28 +265,27 @@ internal static class AcceptanceRules
             var intent => intent,
         };
 
-    private static Decision<EtcdStep> AcceptManifest(EtcdPlanningContext context, bool isComplete)
+    private static Decision<EtcdStep> DecideAcceptanceWrite(EtcdPlanningContext context, bool isComplete)
     {
         var intent = GetRemainingIntent(context);
-        return WriteRecord(
-            context,
-            context.Record with
-            {
-                Accepted = context.Desired.Source,
-                Held = null,
-                // During a removal, leave the count of failed joins at one, so that the volume of the member that failed to join is deleted
-                // too.
-                FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
-                Reconnects = 0,
-                IsPartlyApplied = DriftRules.NeedsRollout(context),
-                HasStarted = context.Record.HasStarted && IsHalfApplied(context),
-                Intent = intent,
-                SnapshotDue = IsSnapshotDue(context, intent),
-                DowngradedFrom = DowngradeRules.FindSourceRelease(context),
-            },
-            $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)} was "
-                + $"{(isComplete ? "" : "partially ")}accepted{DescribeChanges(context)}"
-        );
+        var record = context.Record with
+        {
+            Accepted = context.Desired.Source,
+            Held = null,
+
+            // During a removal, leave the count of failed joins at one, so that the volume of the member that failed to join is deleted
+            // too.
+            FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
+            Reconnects = 0,
+            IsPartlyApplied = DriftRules.NeedsRollout(context),
+            HasStarted = context.Record.HasStarted && IsHalfApplied(context),
+            Intent = intent,
+            SnapshotDue = IsSnapshotDue(context, intent),
+            DowngradedFrom = DowngradeRules.FindSourceRelease(context),
+        };
+        var commit = PlanText.ShortenCommit(context.Desired.Source.Commit);
+        var outcome = isComplete ? "accepted" : "partially accepted";
+        return WriteRecord(context, record, $"the manifest from commit {commit} was {outcome}{DescribeChanges(context)}");
     }
 
     /// <summary>
@@ -269,24 +309,24 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {
-        var desired = context.Desired.Spec;
-        if (context.Accepted.Spec.Version == desired.Version)
+        var desiredSpec = context.Desired.Spec;
+        if (context.Accepted.Spec.Version == desiredSpec.Version)
         {
             return context.Record.SnapshotDue;
         }
 
-        return desired.Storage is MemberStorage.Persistent
+        return desiredSpec.Storage is MemberStorage.Persistent
             && intent is not EtcdIntent.Update
-            && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desired.Version);
+            && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desiredSpec.Version);
     }
 
     private static string DescribeChanges(EtcdPlanningContext context)
     {
-        var (previous, desired) = (context.Accepted.Spec, context.Desired.Spec);
+        var (previousSpec, desiredSpec) = (context.Accepted.Spec, context.Desired.Spec);
         string[] changes =
         [
-            .. EtcdPlanSummary.DescribeChange("version", previous.Version, desired.Version),
-            .. EtcdPlanSummary.DescribeChange("size", previous.Size, desired.Size),
+            .. EtcdPlanSummary.DescribeChange("version", previousSpec.Version, desiredSpec.Version),
+            .. EtcdPlanSummary.DescribeChange("size", previousSpec.Size, desiredSpec.Size),
         ];
         return changes.Length == 0 ? "" : $": {string.Join(", ", changes)}";
     }

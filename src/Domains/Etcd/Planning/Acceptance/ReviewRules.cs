@@ -21,8 +21,8 @@ internal static class ReviewRules
 
     private static PlanForecast ComputePlanWithoutReview(EtcdPlanningContext context)
     {
-        var withoutHold = context.Live with { Record = context.Record with { Held = null } };
-        return EtcdForecast.ComputePlan(context.Desired with { Reviewed = null }, withoutHold, context.Hashes);
+        var liveWithoutHold = context.Live with { Record = context.Record with { Held = null } };
+        return EtcdForecast.ComputePlan(context.Desired with { Reviewed = null }, liveWithoutHold, context.Hashes);
     }
 
     /// <summary>
@@ -31,7 +31,8 @@ internal static class ReviewRules
     /// </summary>
     private static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == context.Desired.Spec)
+        var record = context.Live.Record;
+        if (record?.Accepted is null || record.Accepted.Spec == context.Desired.Spec)
         {
             return null;
         }

@@ -12,87 +12,116 @@ internal static class WaitingRules
 {
     public static EtcdRecord WithWaitingMembers(EtcdPlanningContext context, EtcdRecord newRecord)
     {
-        if (context.Live.Record is not { Accepted: { } before } record || newRecord is not { ClusterId: not null, Accepted: { } accepted })
+        var recordedManifest = context.Live.Record?.Accepted;
+        var newManifest = newRecord.Accepted;
+        if (recordedManifest is null || newManifest is null || newRecord.ClusterId is null)
         {
             return newRecord with { Waiting = null };
         }
 
-        if (record.Waiting is null && before == accepted)
+        var oldWaiting = context.Record.Waiting;
+        if (oldWaiting is null && recordedManifest == newManifest)
         {
             return newRecord;
         }
 
-        var desired = context.Desired.CreateTarget(accepted, context.Live);
-        int[] indexes = [.. context.Live.Members.Where(member => IsOutdated(context, member, desired)).Select(member => member.Index)];
-        if (indexes.Length == 0)
+        var newTarget = context.Desired.CreateTarget(newManifest, context.Live);
+        var outdatedMembers = context.Live.Members.Where(member => IsOutdated(context, member, newTarget));
+        int[] waitingIndexes = [.. outdatedMembers.Select(member => member.Index)];
+        if (waitingIndexes.Length == 0)
         {
             return newRecord with { Waiting = null };
         }
 
         // Record the oldest manifest that is still in use. A member whose own manifest is unknown reverts to it.
-        var oldestInUse = indexes.Any(index => RunsPreviousManifest(context, index)) ? FindOldestInUse(context, record.Waiting!) : before;
-        var areManifestsUnchanged = before == accepted && (oldestInUse == before || oldestInUse == record.Waiting!.Previous);
-        var intermediate = areManifestsUnchanged ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, oldestInUse);
-        var waiting = new WaitingMembers(oldestInUse, [.. indexes]) { Intermediate = intermediate };
-        return waiting == record.Waiting ? newRecord : newRecord with { Waiting = waiting };
+        var isAnyStillWaiting = waitingIndexes.Any(index => RunsPreviousManifest(context, index));
+        var oldestManifest = isAnyStillWaiting ? FindOldestManifestInUse(context, oldWaiting!) : recordedManifest;
+        var isOldestAlreadyRecorded = oldestManifest == recordedManifest || oldestManifest == oldWaiting?.Previous;
+        var areManifestsUnchanged = recordedManifest == newManifest && isOldestAlreadyRecorded;
+        var intermediateManifests = areManifestsUnchanged
+            ? oldWaiting!.Intermediate
+            : ListIntermediateManifests(context, waitingIndexes, oldestManifest);
+        var newWaiting = new WaitingMembers(oldestManifest, [.. waitingIndexes]) { Intermediate = intermediateManifests };
+        return newWaiting == oldWaiting ? newRecord : newRecord with { Waiting = newWaiting };
     }
 
     /// <summary>
     /// Returns the recorded previous manifest while a member may still run it. Afterward, a repair would bring its settings back,
     /// so the manifest of the waiting member with the lowest version takes its place.
     /// </summary>
-    private static AcceptedSpec FindOldestInUse(EtcdPlanningContext context, WaitingMembers waiting)
+    private static AcceptedSpec FindOldestManifestInUse(EtcdPlanningContext context, WaitingMembers waiting)
     {
-        var versions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).ToArray();
+        var runningVersions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).ToArray();
         var manifests = context
             .Live.Members.Where(member => RunsPreviousManifest(context, member.Index))
             .Select(member => context.GetTarget(member).KnownManifest)
             .ToArray();
-        var isSuperseded = manifests.All(source => source is not null && source.Commit != waiting.Previous.Commit);
-        var isPreviousInUse = !isSuperseded && versions.Contains(waiting.Previous.Spec.Version);
-        if (isPreviousInUse || versions.Any(version => version is null))
+        var isSuperseded = manifests.All(manifest => manifest is not null && manifest.Commit != waiting.Previous.Commit);
+        var isPreviousInUse = !isSuperseded && runningVersions.Contains(waiting.Previous.Spec.Version);
+        if (isPreviousInUse || runningVersions.Any(version => version is null))
         {
             return waiting.Previous;
         }
 
-        var oldest = manifests
-            .Where(source => source is not null && versions.Contains(source.Spec.Version))
-            .MinBy(source => source!.Spec.Version);
+        var oldestManifest = manifests
+            .Where(manifest => manifest is not null && runningVersions.Contains(manifest.Spec.Version))
+            .MinBy(manifest => manifest!.Spec.Version);
 
         // The manifest may include the cure of a repair, so it does not match its Git blob.
-        return oldest is null ? waiting.Previous : oldest with { BlobId = "" };
+        return oldestManifest is null ? waiting.Previous : oldestManifest with { BlobId = "" };
     }
 
     /// <summary>Lists the other manifests of the waiting members. They cannot be derived once a newer manifest is accepted.</summary>
-    private static ValueList<AcceptedSpec>? ListIntermediate(EtcdPlanningContext context, int[] indexes, AcceptedSpec oldestInUse)
+    private static ValueList<AcceptedSpec>? ListIntermediateManifests(
+        EtcdPlanningContext context,
+        int[] waitingIndexes,
+        AcceptedSpec oldestManifest
+    )
     {
-        var manifests = indexes.Select(index => context.GetTarget(new(index)).KnownManifest).OfType<AcceptedSpec>();
-        var others = manifests.Where(source => source.Spec != oldestInUse.Spec).DistinctBy(source => source.Spec).ToArray();
-        return others.Length > 0 && EtcdSpecSize.FitInSpareCapacity(others.Select(source => source.Spec)) ? [.. others] : null;
+        var intermediateManifests = waitingIndexes
+            .Select(index => context.GetTarget(new MemberLive(index)).KnownManifest)
+            .OfType<AcceptedSpec>()
+            .Where(manifest => manifest.Spec != oldestManifest.Spec)
+            .DistinctBy(manifest => manifest.Spec)
+            .ToArray();
+        if (intermediateManifests.Length == 0)
+        {
+            return null;
+        }
+
+        var fitsInRecord = EtcdSpecSize.FitInSpareCapacity(intermediateManifests.Select(manifest => manifest.Spec));
+        return fitsInRecord ? [.. intermediateManifests] : null;
     }
 
-    private static bool IsOutdated(EtcdPlanningContext context, MemberLive member, EtcdTarget desired)
+    private static bool IsOutdated(EtcdPlanningContext context, MemberLive member, EtcdTarget desiredTarget)
     {
         if (member.StatefulSet is { Terminating: false })
         {
-            return OutdatedMember.NeedsRestart(desired, member, context.Hashes);
+            return OutdatedMember.NeedsRestart(desiredTarget, member, context.Hashes);
         }
 
         // Hibernation or a user deleted the StatefulSet, so only the cluster record shows which manifest the member ran.
         var runningTarget = RunsPreviousManifest(context, member.Index)
             ? context.Desired.CreateTarget(context.Record.Waiting!.Previous, context.Live)
             : context.Accepted;
-        return context.Hashes.Desired(runningTarget, member.Index) != context.Hashes.Desired(desired, member.Index);
+        return context.Hashes.Desired(runningTarget, member.Index) != context.Hashes.Desired(desiredTarget, member.Index);
     }
 
-    private static bool RunsPreviousManifest(EtcdPlanningContext context, int index) =>
-        context.Record.Waiting is { } waiting
-        && waiting.Indexes.Contains(index)
-        && context.FindMember(index) switch
+    private static bool RunsPreviousManifest(EtcdPlanningContext context, int index)
+    {
+        var waiting = context.Record.Waiting;
+        if (waiting is null || !waiting.Indexes.Contains(index))
+        {
+            return false;
+        }
+
+        return context.FindMember(index) switch
         {
             { StatefulSet.Terminating: false } member => context.IsOutdated(member),
+
             // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest the pod runs.
             { Pod.DesiredHash: { } podHash } => podHash != context.Hashes.Desired(context.Accepted, index),
             _ => true,
         };
+    }
 }

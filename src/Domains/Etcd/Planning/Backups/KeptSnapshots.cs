@@ -29,56 +29,72 @@ internal static class KeptSnapshots
         Func<EtcdRecord, EtcdRecord> updateRecord
     )
     {
-        const string Note = ". The members are not affected";
-        var pod = ToolPod.ForSnapshot(context);
-        var live = context.Live.Snapshot;
-        var claim = context.Names.SnapshotClaim;
-        if (pod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
+        var toolPod = ToolPod.ForSnapshot(context);
+        var livePod = context.Live.Snapshot;
+        var claimName = context.Names.SnapshotClaim;
+        if (toolPod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
-            return ForceDeleteStuckPod(live) ?? pod.DeleteAndWait() ?? new Progress($"PVC {claim} to be deleted");
+            return ForceDeleteStuckPod(livePod) ?? toolPod.DeleteAndWait() ?? new Progress($"PVC {claimName} to be deleted");
         }
 
-        if (live is null)
+        if (livePod is null)
         {
             return StartSnapshot(context, step);
         }
 
         if (HasLostClaim(context))
         {
-            return new Act(new EtcdStep.EndSnapshot(live.Uid));
+            return new Act(new EtcdStep.EndSnapshot(livePod.Uid));
         }
 
         // Retries of a backup that cannot start can occupy the pod indefinitely. The same cause would prevent this snapshot.
-        var isBackupStuck = pod.State == ToolPodState.CannotStart && RequestedSnapshotRules.OwnsPod(context);
-        if (live.File != step.File && !isBackupStuck)
+        var isBackupStuck = toolPod.State == ToolPodState.CannotStart && RequestedSnapshotRules.OwnsPod(context);
+        if (livePod.File != step.File && !isBackupStuck)
         {
-            return HandleOtherSnapshot(context, live);
+            return DecideForOtherSnapshot(context, livePod);
         }
 
-        if (pod.State == ToolPodState.Verified)
+        if (toolPod.State == ToolPodState.Verified)
         {
-            var record = updateRecord(WithNewSnapshot(context, live, step.Version));
-            return WriteRecord(context, record, $"{description} was saved as {record.Snapshot!.File} on PVC {claim}");
+            var record = updateRecord(WithNewSnapshot(context, livePod, step.Version));
+            return WriteRecord(context, record, $"{description} was saved as {record.Snapshot!.File} on PVC {claimName}");
         }
 
-        return pod.State switch
+        if (toolPod.State == ToolPodState.Running)
         {
-            ToolPodState.Running when live.WaitingReason is { } reason => new Progress($"{description}: {reason}"),
-            ToolPodState.Running => pod.WaitFor($"{description} to be saved and verified"),
-            _ when ReplaceClaim(context) is { } replacement => replacement,
-            ToolPodState.Failed => pod.CreateBlocker(
-                EtcdBlockers.SnapshotFailed,
-                $"take or verify {description}",
-                alternativeFix + SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable),
-                Note
-            ),
-            _ => pod.CreateBlocker(
-                EtcdBlockers.SnapshotCannotStart,
-                $"take {description}",
-                $"correct the manifest, {alternativeFix}{SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable)}",
-                Note
-            ),
-        };
+            return livePod.WaitingReason is { } reason
+                ? new Progress($"{description}: {reason}")
+                : toolPod.WaitFor($"{description} to be saved and verified");
+        }
+
+        return DecideAfterSnapshotFailure(context, toolPod, description, alternativeFix);
+    }
+
+    private static Decision<EtcdStep> DecideAfterSnapshotFailure(
+        EtcdPlanningContext context,
+        ToolPod pod,
+        string description,
+        string alternativeFix
+    )
+    {
+        if (ReplaceClaim(context) is { } replacement)
+        {
+            return replacement;
+        }
+
+        const string Note = ". The members are not affected";
+        var newClaimHint = SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable);
+        if (pod.State == ToolPodState.Failed)
+        {
+            return pod.CreateBlocker(EtcdBlockers.SnapshotFailed, $"take or verify {description}", alternativeFix + newClaimHint, Note);
+        }
+
+        return pod.CreateBlocker(
+            EtcdBlockers.SnapshotCannotStart,
+            $"take {description}",
+            $"correct the manifest, {alternativeFix}{newClaimHint}",
+            Note
+        );
     }
 
     /// <summary>
@@ -91,7 +107,7 @@ internal static class KeptSnapshots
     public static Act? ForceDeleteStuckPod(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    private static Decision<EtcdStep> HandleOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
+    private static Decision<EtcdStep> DecideForOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
         RequestedSnapshotRules.OwnsPod(context)
             ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
@@ -115,16 +131,17 @@ internal static class KeptSnapshots
     /// </summary>
     public static Decision<EtcdStep> StartSnapshot(EtcdPlanningContext context, EtcdStep.TakeSnapshot step)
     {
-        var earlier = context.Record.Earlier?.Files ?? [];
-        var record = context.Record with { Earlier = ExcludeFile(earlier, step.Location) };
-        return earlier.Any(snapshot => snapshot.File == step.Location)
+        var earlierSnapshots = context.Record.Earlier?.Files ?? [];
+        var record = context.Record with { Earlier = ExcludeFile(earlierSnapshots, step.Location) };
+        var overwritesSnapshot = earlierSnapshots.Any(snapshot => snapshot.File == step.Location);
+        return overwritesSnapshot
             ? WriteRecord(context, record, $"{step.Location} on PVC {context.Names.SnapshotClaim} will be overwritten")
             : new Act(step);
     }
 
     public static EtcdRecord WithNewSnapshot(EtcdPlanningContext context, SnapshotLive verifiedPod, EtcdVersion version)
     {
-        var newest = new KeptSnapshot(verifiedPod.Location ?? verifiedPod.File!, version)
+        var newSnapshot = new KeptSnapshot(verifiedPod.Location ?? verifiedPod.File!, version)
         {
             Purpose = verifiedPod is { Location: not null, File: { } file } ? Path.GetFileNameWithoutExtension(file) : null,
             Claim = context.Live.SnapshotClaim?.Uid,
@@ -134,8 +151,8 @@ internal static class KeptSnapshots
             Store = verifiedPod.Store,
             TestRestore = verifiedPod.Served,
         };
-        var before = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
-        return context.Record with { Snapshot = newest, Earlier = ExcludeFile(before, newest.File) };
+        var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
+        return context.Record with { Snapshot = newSnapshot, Earlier = ExcludeFile(existingSnapshots, newSnapshot.File) };
     }
 
     /// <summary>
@@ -160,10 +177,10 @@ internal static class KeptSnapshots
             : snapshots.FirstOrDefault(snapshot => snapshot.Object == source.File);
     }
 
-    private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> files, string excludedFile)
+    private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> snapshots, string excludedFile)
     {
-        KeptSnapshot[] remaining = [.. files.Where(snapshot => snapshot.File != excludedFile)];
-        return remaining.Length == 0 ? null : new([.. remaining]);
+        KeptSnapshot[] remainingSnapshots = [.. snapshots.Where(snapshot => snapshot.File != excludedFile)];
+        return remainingSnapshots.Length == 0 ? null : new([.. remainingSnapshots]);
     }
 
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
@@ -178,8 +195,13 @@ internal static class KeptSnapshots
     /// </summary>
     public static Remedy SuggestNewClaim(EtcdPlanningContext context, string? error, bool isVolumeUnreachable)
     {
-        var isVolumeSuspect = error is not null && (isVolumeUnreachable || IsVolumeError(error));
-        if (context.Live.SnapshotClaim is not { } claim || !isVolumeSuspect)
+        var claim = context.Live.SnapshotClaim;
+        if (claim is null || error is null)
+        {
+            return Remedy.None;
+        }
+
+        if (!isVolumeUnreachable && !IsVolumeError(error))
         {
             return Remedy.None;
         }

@@ -35,46 +35,62 @@ internal static class RequestedSnapshotRules
 
         if (!IsRequested(context))
         {
-            return DeleteFinishedPod(context) ?? ReplaceClaim(context);
+            return DecideFinishedPodDeletion(context) ?? DecideClaimReplacement(context);
         }
 
         var file = context.Live.RequestedSnapshot!;
         if (context.Accepted.Spec.Storage is not MemberStorage.Persistent)
         {
-            const string Ephemeral = "the cluster uses ephemeral storage, so it has no volume for snapshots";
-            return RecordResult(context, context.Record, file, Ephemeral);
+            const string EphemeralStorageError = "the cluster uses ephemeral storage, so it has no volume for snapshots";
+            return DecideResultWrite(context, context.Record, file, EphemeralStorageError);
         }
 
-        bool IsClaimLost() => context.Live.SnapshotClaim is { Terminating: true } || KeptSnapshots.HasLostClaim(context);
-        return context.Live.Snapshot switch
+        if (context.Live.Snapshot is { } pod)
         {
-            null when context.Live.RequestedSnapshotError is { } error => RecordResult(context, context.Record, file, error),
-            null => StartSnapshot(context, file),
-            { Terminating: true } pod => KeptSnapshots.ForceDeleteStuckPod(pod),
-            _ when IsClaimLost() => ToolPod.ForSnapshot(context).Delete(),
-            { } pod when pod.File != file => DeleteOtherSnapshotPod(context, pod),
-            var pod => HandleSnapshotPod(context, file, pod),
-        };
+            return DecideForExistingPod(context, file, pod);
+        }
+
+        return context.Live.RequestedSnapshotError is { } error
+            ? DecideResultWrite(context, context.Record, file, error)
+            : DecideSnapshotStart(context, file);
+    }
+
+    private static Decision<EtcdStep>? DecideForExistingPod(EtcdPlanningContext context, string requestedFile, SnapshotLive pod)
+    {
+        if (pod.Terminating)
+        {
+            return KeptSnapshots.ForceDeleteStuckPod(pod);
+        }
+
+        var isClaimLost = context.Live.SnapshotClaim is { Terminating: true } || KeptSnapshots.HasLostClaim(context);
+        if (isClaimLost)
+        {
+            return ToolPod.ForSnapshot(context).Delete();
+        }
+
+        return pod.File == requestedFile
+            ? DecideSnapshotOutcome(context, requestedFile, pod)
+            : DecideOtherSnapshotPodDeletion(context, pod);
     }
 
     /// <summary>
     /// Deletes the snapshot pod once the snapshot's result is recorded. The deletion does not wait for other work, because the pod runs an
     /// etcd process on a full copy of the data.
     /// </summary>
-    private static Act? DeleteFinishedPod(EtcdPlanningContext context) =>
+    private static Act? DecideFinishedPodDeletion(EtcdPlanningContext context) =>
         context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.ForSnapshot(context).Delete() : null;
 
     /// <summary>
     /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the PVC would not be
     /// replaced until the next backup also failed.
     /// </summary>
-    private static Act? ReplaceClaim(EtcdPlanningContext context) =>
+    private static Act? DecideClaimReplacement(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Error: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
             ? KeptSnapshots.ReplaceClaim(context)
             : null;
 
     /// <summary>Starts the snapshot. The preferred source is a healthy follower that is not about to restart.</summary>
-    private static Decision<EtcdStep>? StartSnapshot(EtcdPlanningContext context, string file)
+    private static Decision<EtcdStep>? DecideSnapshotStart(EtcdPlanningContext context, string file)
     {
         var member = context
             .Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index)
@@ -90,7 +106,7 @@ internal static class RequestedSnapshotRules
     /// Deletes the snapshot pod if it is working on a snapshot other than the requested one. If a version change needs that other snapshot,
     /// the pod is kept for as long as it can make progress.
     /// </summary>
-    private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod) =>
+    private static Decision<EtcdStep>? DecideOtherSnapshotPodDeletion(EtcdPlanningContext context, SnapshotLive pod) =>
         SnapshotRules.TakeRequiredSnapshot(context) switch
         {
             Act action => action,
@@ -98,7 +114,7 @@ internal static class RequestedSnapshotRules
             _ => new Act(new EtcdStep.EndSnapshot(pod.Uid)),
         };
 
-    private static Decision<EtcdStep>? HandleSnapshotPod(EtcdPlanningContext context, string file, SnapshotLive pod)
+    private static Decision<EtcdStep>? DecideSnapshotOutcome(EtcdPlanningContext context, string file, SnapshotLive pod)
     {
         if (pod.State == SnapshotState.Verified)
         {
@@ -107,8 +123,9 @@ internal static class RequestedSnapshotRules
             var version = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
 
             // This snapshot also serves a rescue. Otherwise, frequent backups could interrupt the rescue's own snapshot indefinitely.
-            var rescue = context.Record.Rescue is { } pending ? pending with { HasSnapshotEnded = true } : null;
-            return RecordResult(context, KeptSnapshots.WithNewSnapshot(context, pod, version) with { Rescue = rescue }, file, error: null);
+            var rescue = context.Record.Rescue is { } pendingRescue ? pendingRescue with { HasSnapshotEnded = true } : null;
+            var record = KeptSnapshots.WithNewSnapshot(context, pod, version) with { Rescue = rescue };
+            return DecideResultWrite(context, record, file, error: null);
         }
 
         // Deleting the pod would cancel the request for a new node.
@@ -119,35 +136,42 @@ internal static class RequestedSnapshotRules
 
         var toolPod = ToolPod.ForSnapshot(context);
         var error = toolPod.State == ToolPodState.CannotStart ? toolPod.Error?.TrimEnd('.') : toolPod.Error;
-        return error is null ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, error);
+        if (error is null)
+        {
+            return null;
+        }
+
+        return KeptSnapshots.ReplaceClaim(context) ?? DecideResultWrite(context, context.Record, file, error);
     }
 
-    private static ScheduledSnapshot DescribeFailedBackup(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
+    private static ScheduledSnapshot CreateFailedBackupResult(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
     {
-        var previous = context.Record.Scheduled;
-        var firstAttempt = previous?.FirstAttempt ?? previous?.AttemptedAt ?? startedAt;
-        return new(startedAt, previous?.LastSuccess, error)
+        var previousBackup = context.Record.Scheduled;
+        var firstAttempt = previousBackup?.FirstAttempt ?? previousBackup?.AttemptedAt ?? startedAt;
+        return new(startedAt, previousBackup?.LastSuccess, error)
         {
             WasVolumeUnreachable = ToolPod.ForSnapshot(context).IsVolumeUnreachable,
-            FirstAttempt = previous?.LastSuccess is null ? firstAttempt : null,
+            FirstAttempt = previousBackup?.LastSuccess is null ? firstAttempt : null,
         };
     }
 
-    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? error)
+    private static Decision<EtcdStep> DecideResultWrite(EtcdPlanningContext context, EtcdRecord record, string file, string? error)
     {
-        var savedMessage = $"snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}";
+        var newestFile = record.Snapshot?.File;
+        var savedMessage = $"snapshot {newestFile} was saved to PVC {context.Names.SnapshotClaim}";
         if (BackupSchedule.ParseStartTime(file) is { } startedAt)
         {
-            var scheduledRecord = record with
-            {
-                Scheduled = error is null ? new(startedAt, startedAt, null) : DescribeFailedBackup(context, startedAt, error),
-            };
-            var reason = error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}";
-            return WriteRecord(context, scheduledRecord, reason);
+            var backupResult = error is null
+                ? new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null)
+                : CreateFailedBackupResult(context, startedAt, error);
+            var backupReason = error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}";
+            return WriteRecord(context, record with { Scheduled = backupResult }, backupReason);
         }
 
-        var storedFile = error is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;
+        var isSavedUnderOtherName = error is null && newestFile != file;
+        var storedFile = isSavedUnderOtherName ? newestFile : null;
         var newRecord = record with { LastRequestResult = new(file, error) { Path = storedFile } };
-        return WriteRecord(context, newRecord, error is null ? $"on-demand {savedMessage}" : $"on-demand snapshot {file} failed: {error}");
+        var reason = error is null ? $"on-demand {savedMessage}" : $"on-demand snapshot {file} failed: {error}";
+        return WriteRecord(context, newRecord, reason);
     }
 }

@@ -22,15 +22,22 @@ internal static class SnapshotRules
             return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.ForSnapshot(context).Delete();
         }
 
-        var isObsolete = context.Intent is null && (!context.Voters.Any(context.IsOutdated) || IsVersionReverted(context));
+        if (context.Intent is not null)
+        {
+            return null;
+        }
+
+        var isObsolete = !context.Voters.Any(context.IsOutdated) || IsVersionReverted(context);
         return isObsolete ? WriteRecord(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed") : null;
     }
 
     public static EtcdRecord ClearSnapshotDue(EtcdRecord record) => record with { SnapshotDue = false };
 
-    private static bool IsVersionReverted(EtcdPlanningContext context) =>
-        context.Voters.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray() is { Length: > 0 } versions
-        && versions.Min() == context.Accepted.Spec.Version;
+    private static bool IsVersionReverted(EtcdPlanningContext context)
+    {
+        var runningVersions = context.Voters.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray();
+        return runningVersions.Length > 0 && runningVersions.Min() == context.Accepted.Spec.Version;
+    }
 
     public static Decision<EtcdStep>? TakeRequiredSnapshot(EtcdPlanningContext context)
     {
@@ -49,20 +56,28 @@ internal static class SnapshotRules
 
         var testsNewImage = spec.Version >= step.Version;
         step = step with { ServedBy = testsNewImage ? spec.Image : null };
+        var pod = context.Live.Snapshot;
+        var hasImageTestPod = testsNewImage && pod is { Terminating: false } && pod.File == file;
+        if (hasImageTestPod && DecideImageTestBlocker(context, spec, pod!) is { } blocker)
+        {
+            return blocker;
+        }
+
         var description = $"the snapshot required before switching to etcd {spec.Version}";
-        var blocker =
-            testsNewImage && context.Live.Snapshot is { Terminating: false } pod && pod.File == file
-                ? CheckImageTest(context, spec, pod)
-                : null;
-        return blocker ?? KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
+        return KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
     }
 
-    public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is MemberStorage.Persistent
-        && context.Record is { SnapshotDue: false, HasStarted: false }
-        && context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != context.Accepted.Spec.Version)
-            ? RetakeIfStale(context)
-            : null;
+    public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context)
+    {
+        var spec = context.Accepted.Spec;
+        if (spec.Storage is not MemberStorage.Persistent || context.Record.SnapshotDue || context.Record.HasStarted)
+        {
+            return null;
+        }
+
+        var doAllRunOtherVersion = context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != spec.Version);
+        return doAllRunOtherVersion ? RetakeIfStale(context) : null;
+    }
 
     /// <summary>
     /// Retakes a snapshot that became stale while the next step was waiting, for example for a maintenance window. A stale snapshot lacks
@@ -91,7 +106,7 @@ internal static class SnapshotRules
     /// Checks whether the requested image ran correctly on a copy of the data. This test reveals problems before any member is changed.
     /// Returns null if no problem was found.
     /// </summary>
-    private static Blocked? CheckImageTest(EtcdPlanningContext context, EtcdSpec spec, SnapshotLive pod)
+    private static Blocked? DecideImageTestBlocker(EtcdPlanningContext context, EtcdSpec spec, SnapshotLive pod)
     {
         var hasFailed = pod.State == SnapshotState.Failed || pod.CannotStart;
         if (pod.IsNotServed && hasFailed)

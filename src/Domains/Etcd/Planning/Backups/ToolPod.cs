@@ -16,7 +16,13 @@ internal enum ToolPodState
 }
 
 /// <summary>The life cycle of the snapshot pod or the restore pod. Such a pod runs once, and a retry requires deleting the pod.</summary>
-internal sealed class ToolPod(EtcdPlanningContext context, string kind, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
+internal sealed class ToolPod(
+    EtcdPlanningContext context,
+    string kind,
+    string name,
+    SnapshotLive? live,
+    Func<string, EtcdStep> createDeletionStep
+)
 {
     public static ToolPod ForSnapshot(EtcdPlanningContext context) =>
         new(context, "snapshot", context.Names.SnapshotPod, context.Live.Snapshot, uid => new EtcdStep.EndSnapshot(uid));
@@ -53,7 +59,7 @@ internal sealed class ToolPod(EtcdPlanningContext context, string kind, string n
         && !live.SchedulingCauses.HasFlag(SchedulingCauses.InsufficientResources);
 
     /// <summary>Deletes the pod. Returns null if the pod is absent or already terminating.</summary>
-    public Act? Delete() => live is { Terminating: false } ? new(delete(live.Uid)) : null;
+    public Act? Delete() => live is { Terminating: false } ? new(createDeletionStep(live.Uid)) : null;
 
     /// <summary>Deletes the pod and waits for it to terminate. Returns null once the pod is gone.</summary>
     public Decision<EtcdStep>? DeleteAndWait() => State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : Delete();
@@ -63,9 +69,9 @@ internal sealed class ToolPod(EtcdPlanningContext context, string kind, string n
         live switch
         {
             { WaitingReason: { } reason } => new($"{goal}: {reason}"),
-            { Running: (var container, var since) } => new(
+            { Running: (var container, var startedAt) } => new(
                 $"{goal} (for progress, see the log for container {container} in pod {name}, running since "
-                    + $"{RestoreRequest.FormatTime(since)})"
+                    + $"{RestoreRequest.FormatTime(startedAt)})"
             ),
             _ => new(goal),
         };

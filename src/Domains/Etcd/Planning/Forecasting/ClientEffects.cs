@@ -29,44 +29,40 @@ internal static class ClientEffects
             return steps;
         }
 
-        var annotated = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previous, desired)).ToArray();
-        if (annotated.Length > 0 && DescribeRefusedConnections(previous.Tls, desired.Tls) is { Length: > 0 } impact)
+        var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previous, desired)).ToArray();
+        if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previous.Tls, desired.Tls) is { Length: > 0 } impact)
         {
             // Members are updated one at a time, so the affected clients can still reach some members until the last step.
-            var lastIndex = Array.FindLastIndex(annotated, step => !step.Minor);
-            lastIndex = lastIndex < 0 ? annotated.Length - 1 : lastIndex;
-            annotated[lastIndex] = MarkDisruptive(annotated[lastIndex], impact);
+            var lastMajorIndex = Array.FindLastIndex(annotatedSteps, step => !step.Minor);
+            var lastIndex = lastMajorIndex >= 0 ? lastMajorIndex : annotatedSteps.Length - 1;
+            annotatedSteps[lastIndex] = MarkDisruptive(annotatedSteps[lastIndex], impact);
         }
 
-        return [.. annotated];
+        return [.. annotatedSteps];
     }
 
-    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previous, EtcdSpec desired) =>
-        action switch
-        {
-            EtcdStep.ApplyNetworkPolicy when previous.Clients != desired.Clients => AnnotatePolicyStep(
-                step,
-                previous.Clients,
-                desired.Clients
-            ),
-            EtcdStep.ApplyShared { ClientServiceType: not null } => AnnotateServiceStep(
-                step,
-                previous.ClientService ?? EtcdClientService.Default,
-                desired.ClientService ?? EtcdClientService.Default
-            ),
-            EtcdStep.ApplyRole
-            or EtcdStep.ApplyUser
-            or EtcdStep.RemoveUser
-            or EtcdStep.SwitchAuthentication { On: true } when step.ClientImpact.Length > 0 => step with
-            {
-                Risk = RiskClass.Outage,
-            },
-            _ => step,
-        };
-
-    private static PlannedStep AnnotatePolicyStep(PlannedStep step, string? previous, string? desired)
+    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previous, EtcdSpec desired)
     {
-        var refusedClients = AllowedClients.FindRefused(previous, desired);
+        if (action is EtcdStep.ApplyNetworkPolicy && previous.Clients != desired.Clients)
+        {
+            return AnnotatePolicyStep(step, previous.Clients, desired.Clients);
+        }
+
+        if (action is EtcdStep.ApplyShared { ClientServiceType: not null })
+        {
+            var previousService = previous.ClientService ?? EtcdClientService.Default;
+            var desiredService = desired.ClientService ?? EtcdClientService.Default;
+            return AnnotateServiceStep(step, previousService, desiredService);
+        }
+
+        var changesPermissions =
+            action is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.RemoveUser or EtcdStep.SwitchAuthentication { On: true };
+        return changesPermissions && step.ClientImpact.Length > 0 ? step with { Risk = RiskClass.Outage } : step;
+    }
+
+    private static PlannedStep AnnotatePolicyStep(PlannedStep step, string? previousPeers, string? desiredPeers)
+    {
+        var refusedClients = AllowedClients.FindRefused(previousPeers, desiredPeers);
         return refusedClients.IsEmpty
             ? step with
             {
@@ -108,20 +104,20 @@ internal static class ClientEffects
     /// <summary>Describes the connections that fail with the new TLS settings, whether the member or the client rejects them.</summary>
     private static string DescribeRefusedConnections(EtcdTls? previous, EtcdTls? desired)
     {
-        var before = previous?.Clients ?? TlsMode.Disabled;
-        var after = desired?.Clients ?? TlsMode.Disabled;
-        if (before != TlsMode.Required && after == TlsMode.Required)
+        var previousMode = previous?.Clients ?? TlsMode.Disabled;
+        var desiredMode = desired?.Clients ?? TlsMode.Disabled;
+        if (previousMode != TlsMode.Required && desiredMode == TlsMode.Required)
         {
             return "after this step, clients must use TLS and present a certificate";
         }
 
-        if (before != TlsMode.Disabled && after == TlsMode.Disabled)
+        if (previousMode != TlsMode.Disabled && desiredMode == TlsMode.Disabled)
         {
             return "after this step, clients can no longer connect with TLS";
         }
 
         var lostNames = ListCertificateNames(previous).Except(ListCertificateNames(desired)).ToArray();
-        var keepsTls = before != TlsMode.Disabled && after != TlsMode.Disabled;
+        var keepsTls = previousMode != TlsMode.Disabled && desiredMode != TlsMode.Disabled;
         return keepsTls && lostNames.Length > 0
             ? $"after this step, certificate verification fails for clients that connect to {string.Join(", ", lostNames)}"
             : "";

@@ -64,10 +64,10 @@ public static class EtcdForecast
             Warnings =
             [
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
-                .. ListOverwrittenSnapshots(start, forecast.Actions),
+                .. ListSnapshotOverwriteWarnings(start, forecast.Actions),
                 .. PodCheck.ListWarnings(start.PodCheck),
-                .. WarnAboutPlacement(start, forecast),
-                .. WarnAboutRunningOverlap(desired, start, forecast.End),
+                .. ListPlacementWarnings(start, forecast),
+                .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
@@ -76,23 +76,30 @@ public static class EtcdForecast
         return importAwaitsMerge ? ProposedImport.CompletePlan(plan, desired, desired.Spec.ImportFrom!.Endpoint) : plan;
     }
 
-    private static IEnumerable<string> WarnAboutRunningOverlap(EtcdDesired desired, EtcdLive start, EtcdLive end) =>
-        start.Certificates?.OverlapSigner is not null
-        && end.Certificates?.OverlapSigner is not null
-        && start.Record?.Accepted?.Spec.Tls != desired.Spec.Tls
-            ?
-            [
-                "an earlier CA change is still in its overlap period. The members switch to the newest CA when that period ends, "
-                    + "and a further rotation waits until then",
-            ]
-            : [];
+    private static IEnumerable<string> ListRunningOverlapWarnings(EtcdDesired desired, EtcdLive start, EtcdLive end)
+    {
+        var doesOverlapOutlastPlan = start.Certificates?.OverlapSigner is not null && end.Certificates?.OverlapSigner is not null;
+        if (doesOverlapOutlastPlan && start.Record?.Accepted?.Spec.Tls != desired.Spec.Tls)
+        {
+            yield return "an earlier CA change is still in its overlap period. The members switch to the newest CA when that period ends, "
+                + "and a further rotation waits until then";
+        }
+    }
 
-    private static IEnumerable<string> WarnAboutPlacement(EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast) =>
-        forecast.End.Voters.Count() >= 3
-        && MemberPlacement.FindCrowded([.. start.Voters]) is null
-        && MemberPlacement.FindCrowded([.. forecast.End.Voters]) is var (kind, name, _)
-            ? [$"after this change, the cluster loses quorum if {kind} {name} fails"]
-            : [];
+    private static IEnumerable<string> ListPlacementWarnings(EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
+    {
+        const int MinFaultTolerantSize = 3;
+        if (forecast.End.Voters.Count() < MinFaultTolerantSize)
+        {
+            yield break;
+        }
+
+        var wasWellSpread = MemberPlacement.FindCrowded([.. start.Voters]) is null;
+        if (wasWellSpread && MemberPlacement.FindCrowded([.. forecast.End.Voters]) is { } location)
+        {
+            yield return $"after this change, the cluster loses quorum if {location.Kind} {location.Name} fails";
+        }
+    }
 
     internal static EtcdLive SimulateStep(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
         HistoryChoice.MaskDiscarded(desired, model.ApplyTo(live, step));
@@ -101,8 +108,11 @@ public static class EtcdForecast
     /// Returns the cluster state after Kubernetes and etcd have made progress without the operator. Returns the input instance if no change
     /// is pending.
     /// </summary>
-    internal static EtcdLive SimulateProgress(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
-        model.Advance(live) is var nextState && ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscarded(desired, nextState);
+    internal static EtcdLive SimulateProgress(EtcdDesired desired, EtcdModel model, EtcdLive live)
+    {
+        var nextState = model.Advance(live);
+        return ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscarded(desired, nextState);
+    }
 
     /// <param name="initialAuth">The users and roles of the manifest that the operator had accepted when the plan began.</param>
     private static EtcdLive SimulateWait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? initialAuth)
@@ -115,20 +125,24 @@ public static class EtcdForecast
         }
 
         var nextState = SimulateProgress(desired, model, live);
+        var hasProgressed = !ReferenceEquals(nextState, live);
 
         // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
-        var isIdle = ReferenceEquals(nextState, live) || (nextState.Settled && !live.Settled);
-        var electedState = isIdle && live.Record?.Discarded is null ? model.RegainQuorum(live, initialAuth) : null;
-        if (electedState is not null && !IsRecoveryApproved())
+        var becomesSettled = nextState.Settled && !live.Settled;
+        var isIdle = !hasProgressed || becomesSettled;
+        var canElectLeader = isIdle && live.Record?.Discarded is null;
+        var electedState = canElectLeader ? model.RegainQuorum(live, initialAuth) : null;
+        if (electedState is not null && !IsRecoveryApproved(desired, live))
         {
             return electedState;
         }
 
-        return ReferenceEquals(nextState, live) ? SimulateGraceExpiry(desired, model.Hashes, live) : nextState;
-
-        // The approval names the unresponsive members, and declares them lost.
-        bool IsRecoveryApproved() => LostQuorumRules.StartApprovedRecovery(EtcdPlanner.CreateContext(desired, live)) is not null;
+        return hasProgressed ? nextState : SimulateGraceExpiry(desired, model.Hashes, live);
     }
+
+    /// <summary>The approval names the unresponsive members, and declares them lost.</summary>
+    private static bool IsRecoveryApproved(EtcdDesired desired, EtcdLive live) =>
+        LostQuorumRules.StartApprovedRecovery(EtcdPlanner.CreateContext(desired, live)) is not null;
 
     /// <summary>
     /// Simulates the expiry of the grace period for unresponsive members, so that the plan includes the repair of a member that cannot
@@ -145,56 +159,84 @@ public static class EtcdForecast
     /// Returns a warning for each manual snapshot that the change would overwrite. All snapshots share a few files that are reused in
     /// rotation.
     /// </summary>
-    private static IEnumerable<string> ListOverwrittenSnapshots(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
-        from snapshot in start.Record is { } record ? KeptSnapshot.ListAll(record) : []
-        where SnapshotRequest.IsManual(snapshot.Purpose) && snapshot.IsStoredOn(start.SnapshotClaim)
-        where actions.OfType<EtcdStep.TakeSnapshot>().Any(step => step.Location == snapshot.File && step.File != start.RequestedSnapshot)
-        select $"this change takes a snapshot that overwrites the manual snapshot {snapshot.File} ({snapshot.Purpose}) on PVC "
-            + $"{new EtcdNames(start.Cluster).SnapshotClaim}. If you still need the manual snapshot, copy it before you merge";
+    private static IEnumerable<string> ListSnapshotOverwriteWarnings(EtcdLive start, ImmutableArray<EtcdStep> actions)
+    {
+        if (start.Record is not { } record)
+        {
+            yield break;
+        }
+
+        var snapshotStepsOfChange = actions.OfType<EtcdStep.TakeSnapshot>().Where(step => step.File != start.RequestedSnapshot);
+        foreach (var snapshot in KeptSnapshot.ListAll(record))
+        {
+            var isStoredManualSnapshot = SnapshotRequest.IsManual(snapshot.Purpose) && snapshot.IsStoredOn(start.SnapshotClaim);
+            if (isStoredManualSnapshot && snapshotStepsOfChange.Any(step => step.Location == snapshot.File))
+            {
+                yield return $"this change takes a snapshot that overwrites the manual snapshot {snapshot.File} ({snapshot.Purpose}) "
+                    + $"on PVC {new EtcdNames(start.Cluster).SnapshotClaim}. "
+                    + "If you still need the manual snapshot, copy it before you merge";
+            }
+        }
+    }
 
     /// <summary>Lists the assumptions that are specific to this change. The manual lists those that apply to every plan.</summary>
-    private static ImmutableArray<string> ListAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
-    {
-        var actions = forecast.Actions;
-        var unresponsive = start
-            .Members.Where(member =>
-                member is { Entry: not null, Pod.DataLost: false }
-                && MemberHealth.IsUnresponsive(member)
-                && !MemberHealth.IsUnresponsiveForLong(member)
-            )
-            .Select(member => new EtcdNames(start.Cluster).GetMemberName(member.Index))
-            .ToArray();
-        return
+    private static ImmutableArray<string> ListAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast) =>
         [
-            .. AssumeIf(
-                step => step is EtcdStep.StartMember { Replaces: not null } && desired.Spec.Size >= 3,
-                "the node or zone of each replaced member has room for one more pod and volume. Otherwise, a new member waits for a "
-                    + "node, or a majority can end up on one node or in one zone"
-            ),
-            .. AssumeIf(
-                step => step is EtcdStep.RestoreSnapshot restore && FindSnapshot(restore.From)?.Bytes is null,
-                "the snapshot fits the quota. Its size is unknown until the restore pod has read it"
-            ),
-            .. AssumeIf(
-                step => step is EtcdStep.RemoveForeignMember,
-                "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
-                    + "managed the original cluster has been stopped",
-                "clients can reach the new members before the original members are removed"
-            ),
-            .. AssumeIf(
-                step => step is EtcdStep.ApplyUser { User.Password: not null },
-                "each password Secret exists and is valid (a plan does not read new Secrets). Otherwise, the operator does not set the "
-                    + "password, and does not enable authentication on a cluster that has data"
-            ),
+            .. ListStepAssumptions(desired, start, forecast),
             .. ListOverlapAssumptions(desired, start, forecast),
-            .. ListVersionAssumptions(start, actions),
-            .. unresponsive.Length > 0 ? new[] { $"{string.Join(", ", unresponsive)} will respond again within the grace period" } : [],
+            .. ListVersionAssumptions(start, forecast.Actions),
+            .. ListRecoveryAssumptions(start),
         ];
 
-        string[] AssumeIf(Func<EtcdStep, bool> isPlanned, params string[] assumptions) => actions.Any(isPlanned) ? assumptions : [];
-        KeptSnapshot? FindSnapshot(EtcdRestore source) =>
-            KeptSnapshots.Find(EtcdPlanner.CreateContext(desired, start with { Record = start.Record ?? forecast.End.Record }), source);
+    private static IEnumerable<string> ListStepAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
+    {
+        var actions = forecast.Actions;
+        if (desired.Spec.Size >= 3 && actions.Any(step => step is EtcdStep.StartMember { Replaces: not null }))
+        {
+            yield return "the node or zone of each replaced member has room for one more pod and volume. Otherwise, a new member waits "
+                + "for a node, or a majority can end up on one node or in one zone";
+        }
+
+        if (actions.OfType<EtcdStep.RestoreSnapshot>().Any(restore => !IsSnapshotSizeKnown(desired, start, forecast.End, restore.From)))
+        {
+            yield return "the snapshot fits the quota. Its size is unknown until the restore pod has read it";
+        }
+
+        if (actions.Any(step => step is EtcdStep.RemoveForeignMember))
+        {
+            yield return "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
+                + "managed the original cluster has been stopped";
+            yield return "clients can reach the new members before the original members are removed";
+        }
+
+        if (actions.Any(step => step is EtcdStep.ApplyUser { User.Password: not null }))
+        {
+            yield return "each password Secret exists and is valid (a plan does not read new Secrets). Otherwise, the operator does not "
+                + "set the password, and does not enable authentication on a cluster that has data";
+        }
     }
+
+    private static bool IsSnapshotSizeKnown(EtcdDesired desired, EtcdLive start, EtcdLive end, EtcdRestore source)
+    {
+        var liveWithRecord = start with { Record = start.Record ?? end.Record };
+        var context = EtcdPlanner.CreateContext(desired, liveWithRecord);
+        return KeptSnapshots.Find(context, source)?.Bytes is not null;
+    }
+
+    private static IEnumerable<string> ListRecoveryAssumptions(EtcdLive start)
+    {
+        var names = new EtcdNames(start.Cluster);
+        var unresponsiveNames = start.Members.Where(IsExpectedToRecover).Select(member => names.GetMemberName(member.Index)).ToArray();
+        if (unresponsiveNames.Length > 0)
+        {
+            yield return $"{string.Join(", ", unresponsiveNames)} will respond again within the grace period";
+        }
+    }
+
+    private static bool IsExpectedToRecover(MemberLive member) =>
+        member is { Entry: not null, Pod.DataLost: false }
+        && MemberHealth.IsUnresponsive(member)
+        && !MemberHealth.IsUnresponsiveForLong(member);
 
     private static IEnumerable<string> ListOverlapAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
     {
@@ -213,8 +255,8 @@ public static class EtcdForecast
     {
         var changesExternalSecret =
             desired.Spec.Tls is { } tls
-            && start.Record?.Accepted?.Spec.Tls is { } previous
-            && previous.ExternalSecret != tls.ExternalSecret
+            && start.Record?.Accepted?.Spec.Tls is { } previousTls
+            && previousTls.ExternalSecret != tls.ExternalSecret
             && start.Certificates?.Authority is not null;
         return changesExternalSecret
             || actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { Anew: true });
@@ -228,7 +270,10 @@ public static class EtcdForecast
             yield break;
         }
 
-        if (start.Record?.Snapshot is { Purpose: { } reason, File: var file } && reason.EndsWith($"-before-{to}", StringComparison.Ordinal))
+        if (
+            start.Record?.Snapshot is { Purpose: { } purpose, File: var file }
+            && purpose.EndsWith($"-before-{to}", StringComparison.Ordinal)
+        )
         {
             yield return $"you can roll back by restoring snapshot {file}, which was taken before the first restart";
         }

@@ -20,18 +20,22 @@ internal static class EtcdOutline
     public static ImmutableArray<string> Summarize(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
     {
         var lines = ImmutableArray.CreateBuilder<string>();
-        var majorSteps = steps.Zip(actions).Where(step => !step.First.Minor).ToArray();
-        for (var index = 0; index < majorSteps.Length; )
+        var majorSteps = steps
+            .Zip(actions, (planned, action) => new OutlineStep(planned, action))
+            .Where(step => !step.Planned.Minor)
+            .ToArray();
+        var groupStart = 0;
+        while (groupStart < majorSteps.Length)
         {
-            var kind = ClassifyStep(majorSteps, index);
-            var length = 1;
-            while (kind != StepKind.Other && index + length < majorSteps.Length && ClassifyStep(majorSteps, index + length) == kind)
+            var kind = ClassifyStep(majorSteps, groupStart);
+            var groupEnd = groupStart + 1;
+            while (kind != StepKind.Other && groupEnd < majorSteps.Length && ClassifyStep(majorSteps, groupEnd) == kind)
             {
-                length++;
+                groupEnd++;
             }
 
-            lines.Add(DescribeGroup(kind, majorSteps[index..(index + length)]));
-            index += length;
+            lines.Add(DescribeGroup(kind, majorSteps[groupStart..groupEnd]));
+            groupStart = groupEnd;
         }
 
         return lines.ToImmutable();
@@ -40,8 +44,8 @@ internal static class EtcdOutline
     /// <summary>
     /// Classifies a step for the summary. A leadership transfer only prepares for the next step, so the two steps are grouped together.
     /// </summary>
-    private static StepKind ClassifyStep((PlannedStep Planned, EtcdStep Step)[] steps, int index) =>
-        steps[index].Step switch
+    private static StepKind ClassifyStep(OutlineStep[] steps, int index) =>
+        steps[index].Action switch
         {
             EtcdStep.MoveLeader when index + 1 < steps.Length => ClassifyStep(steps, index + 1),
             EtcdStep.UpdateMember => StepKind.Restart,
@@ -52,29 +56,40 @@ internal static class EtcdOutline
             _ => StepKind.Other,
         };
 
-    private static bool IsReplacement((PlannedStep Planned, EtcdStep Step)[] steps) =>
-        steps.Count(step => step.Step is EtcdStep.AddLearner) == steps.Count(step => step.Step is EtcdStep.RemoveMember)
+    private static bool IsReplacement(OutlineStep[] steps) =>
+        steps.Count(step => step.Action is EtcdStep.AddLearner) == steps.Count(step => step.Action is EtcdStep.RemoveMember)
         && !steps.Any(step => step.Planned.Risk == RiskClass.Data);
 
-    private static string DescribeGroup(StepKind kind, (PlannedStep Planned, EtcdStep Step)[] steps)
+    private static string DescribeGroup(StepKind kind, OutlineStep[] steps)
     {
-        var restarts = steps.Count(step => step.Step is EtcdStep.UpdateMember);
-        var members = steps.Select(step => step.Step).OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
-        var additions = steps.Count(step => step.Step is EtcdStep.AddLearner);
-        var removals = steps.Count(step => step.Step is EtcdStep.RemoveMember);
-        var irreversibleSteps = steps.Select(step => step.Planned).Where(step => !step.Reversible);
-        var irreversibleNote = irreversibleSteps.FirstOrDefault() is { } first ? $". One step cannot be undone: {first.Sentence}" : "";
+        var restartedMemberCount = steps
+            .Select(step => step.Action)
+            .OfType<EtcdStep.UpdateMember>()
+            .DistinctBy(update => update.Index)
+            .Count();
+        var additionCount = steps.Count(step => step.Action is EtcdStep.AddLearner);
+        var removalCount = steps.Count(step => step.Action is EtcdStep.RemoveMember);
+        var volumeNote = steps.Any(step => step.Action is EtcdStep.DeleteClaim) ? " and delete their volumes" : "";
         return kind switch
         {
-            StepKind.Restart when members > 1 => $"restart {members} members one at a time"
-                + (restarts > members ? $" ({restarts} restarts)" : "")
-                + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
-                + irreversibleNote,
-            StepKind.Replace when additions > 1 && additions == removals => $"replace {additions} members one at a time, and keep all keys",
-            StepKind.Add when additions > 1 => $"add {additions} members one at a time, each as a learner until it has caught up",
-            StepKind.Remove when removals > 1 => $"remove {removals} members one at a time"
-                + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
+            StepKind.Restart when restartedMemberCount > 1 => DescribeRollingRestart(steps, restartedMemberCount),
+            StepKind.Replace when additionCount > 1 && additionCount == removalCount =>
+                $"replace {additionCount} members one at a time, and keep all keys",
+            StepKind.Add when additionCount > 1 => $"add {additionCount} members one at a time, each as a learner until it has caught up",
+            StepKind.Remove when removalCount > 1 => $"remove {removalCount} members one at a time{volumeNote}",
             _ => string.Join(", then ", steps.Select(step => step.Planned.Sentence)),
         };
     }
+
+    private static string DescribeRollingRestart(OutlineStep[] steps, int memberCount)
+    {
+        var restartCount = steps.Count(step => step.Action is EtcdStep.UpdateMember);
+        var restartNote = restartCount > memberCount ? $" ({restartCount} restarts)" : "";
+        var leaderNote = steps.Any(step => step.Action is EtcdStep.MoveLeader) ? ", ending with the leader" : "";
+        var irreversibleStep = steps.Select(step => step.Planned).FirstOrDefault(step => !step.Reversible);
+        var irreversibleNote = irreversibleStep is null ? "" : $". One step cannot be undone: {irreversibleStep.Sentence}";
+        return $"restart {memberCount} members one at a time{restartNote}{leaderNote}{irreversibleNote}";
+    }
+
+    private readonly record struct OutlineStep(PlannedStep Planned, EtcdStep Action);
 }

@@ -16,45 +16,54 @@ internal static class EtcdPlanSummary
         }
 
         var spec = desired.Spec;
-        var claim = new EtcdNames(start.Cluster).SnapshotClaim;
-        if (start.Record?.Accepted?.Spec is not { } previous)
+        var claimName = new EtcdNames(start.Cluster).SnapshotClaim;
+        if (start.Record?.Accepted?.Spec is not { } previousSpec)
         {
             var origin = spec switch
             {
                 { ImportFrom: { } import } => $", imported from the etcd cluster at {import.Endpoint}",
-                { Restore: { } source } => $", restored from {source.Describe(claim)}",
+                { Restore: { } source } => $", restored from {source.Describe(claimName)}",
                 _ => "",
             };
             return [$"new cluster of size {spec.Size}, etcd {spec.Version}{origin}"];
         }
 
-        var restore = actions.OfType<EtcdStep.RestoreSnapshot>().LastOrDefault()?.From ?? start.Record.Successor?.From;
-        return FindReplacingSeed(start, actions) is not null && restore is not null
-            ? [$"all data will be replaced with {restore.Describe(claim)}", .. DescribeSpecChanges(previous, spec)]
-            : DescribeSpecChanges(previous, spec);
+        var restoreSource = actions.OfType<EtcdStep.RestoreSnapshot>().LastOrDefault()?.From ?? start.Record.Successor?.From;
+        var specChanges = DescribeSpecChanges(previousSpec, spec);
+        if (restoreSource is null || FindReplacingSeed(start, actions) is null)
+        {
+            return specChanges;
+        }
+
+        return [$"all data will be replaced with {restoreSource.Describe(claimName)}", .. specChanges];
     }
 
     public static PlanSummary CountMembers(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
-        var added = actions.Count(step => step is EtcdStep.AddLearner or EtcdStep.StartSeed);
-        var restarted = actions.OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
+        var addedCount = actions.Count(step => step is EtcdStep.AddLearner or EtcdStep.StartSeed);
+        var restartedCount = actions.OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
         if (FindReplacingSeed(start, actions) is { } seed)
         {
             var oldCount = start.Members.Count(member => member.Index != seed.Index && MemberHealth.HasObjects(member));
-            return CountReplacements(added, removed: oldCount, replaceable: oldCount, restarted);
+            return CreateSummary(addedCount, removedCount: oldCount, replaceableCount: oldCount, restartedCount);
         }
 
         var isDeletion = actions.Any(step => step is EtcdStep.DeleteShared);
-        var deleted = isDeletion ? actions.Count(step => step is EtcdStep.DeleteMember) : 0;
-        var removed = deleted + actions.Count(step => step is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember);
-        return CountReplacements(added, removed, replaceable: actions.Count(step => step is EtcdStep.RemoveMember), restarted);
+        var deletedCount = isDeletion ? actions.Count(step => step is EtcdStep.DeleteMember) : 0;
+        var removedCount = deletedCount + actions.Count(step => step is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember);
+        return CreateSummary(
+            addedCount,
+            removedCount,
+            replaceableCount: actions.Count(step => step is EtcdStep.RemoveMember),
+            restartedCount
+        );
     }
 
-    /// <summary>Counts an addition and a removal as one replacement, for at most <paramref name="replaceable"/> members.</summary>
-    private static PlanSummary CountReplacements(int added, int removed, int replaceable, int restarted)
+    /// <summary>Counts an addition and a removal as one replacement, for at most <paramref name="replaceableCount"/> members.</summary>
+    private static PlanSummary CreateSummary(int addedCount, int removedCount, int replaceableCount, int restartedCount)
     {
-        var replaced = Math.Min(replaceable, added);
-        return new(added - replaced, removed - replaced, replaced, restarted);
+        var replacedCount = Math.Min(replaceableCount, addedCount);
+        return new(addedCount - replacedCount, removedCount - replacedCount, replacedCount, restartedCount);
     }
 
     /// <summary>Returns the step that starts restored data in place of an existing cluster, or null if the plan has no such step.</summary>
@@ -65,9 +74,7 @@ internal static class EtcdPlanSummary
         [
             .. DescribeChange("size", previous.Size, desired.Size),
             .. DescribeChange("version", previous.Version, desired.Version),
-            .. previous.ImageRepository == desired.ImageRepository && previous.ImageDetails != desired.ImageDetails
-                ? DescribeChange("image", previous.Image, desired.Image)
-                : DescribeChange("image.repository", previous.ImageRepository, desired.ImageRepository),
+            .. DescribeImageChange(previous, desired),
             .. MentionIf(!previous.Storage.Equals(desired.Storage), "storage changes"),
             .. MentionIf(!previous.Resources.Equals(desired.Resources), "resources change"),
             .. MentionIf(!previous.Options.Equals(desired.Options), "options change"),
@@ -81,6 +88,14 @@ internal static class EtcdPlanSummary
                 "the operator repairs any failed members and performs the rolling restart before resizing the cluster"
             ),
         ];
+
+    private static string[] DescribeImageChange(EtcdSpec previous, EtcdSpec desired)
+    {
+        var changesOnlyDetails = previous.ImageRepository == desired.ImageRepository && previous.ImageDetails != desired.ImageDetails;
+        return changesOnlyDetails
+            ? DescribeChange("image", previous.Image, desired.Image)
+            : DescribeChange("image.repository", previous.ImageRepository, desired.ImageRepository);
+    }
 
     private static string[] MentionIf(bool applies, string change) => applies ? [change] : [];
 

@@ -13,19 +13,20 @@ internal static class UnappliedManifest
     public static Forecast<EtcdLive, EtcdStep> CorrectVerdict(EtcdDesired desired, Forecast<EtcdLive, EtcdStep> forecast)
     {
         var isHibernating = forecast is { Stop: null, End.Record: { Hibernates: true, Deleted: null } };
-        var hasPendingChange = desired.IsFromGit && forecast.End.Record?.Accepted is { } accepted && accepted.Spec != desired.Spec;
-        var stoppedEarly = isHibernating || forecast.Verdict == PlanVerdict.ReportOnly;
-        if (!hasPendingChange || !stoppedEarly)
+        var hasPendingChange =
+            desired.IsFromGit && forecast.End.Record?.Accepted is { } acceptedManifest && acceptedManifest.Spec != desired.Spec;
+        var hasStoppedEarly = isHibernating || forecast.Verdict == PlanVerdict.ReportOnly;
+        if (!hasPendingChange || !hasStoppedEarly)
         {
             return forecast;
         }
 
-        var (verdict, stop) = VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
+        var (verdict, stopCause) = VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
         {
             { } refusal => (PlanVerdict.Refused, refusal.Cause),
             null when isHibernating => (PlanVerdict.Suspended, HibernationRules.ChangeDeferred),
             null => (PlanVerdict.Waits, forecast.Stop),
         };
-        return forecast with { Verdict = verdict, Stop = stop };
+        return forecast with { Verdict = verdict, Stop = stopCause };
     }
 }

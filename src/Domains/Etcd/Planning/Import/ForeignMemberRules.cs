@@ -18,7 +18,8 @@ internal static class ForeignMemberRules
     /// </summary>
     public static Decision<EtcdStep>? BlockIfUnreachable(EtcdPlanningContext context)
     {
-        if (context.Live.Membership is not null || context.Record.Import is not { } import)
+        var import = context.Record.Import;
+        if (import is null || context.Live.Membership is not null)
         {
             return null;
         }
@@ -32,27 +33,34 @@ internal static class ForeignMemberRules
             );
         }
 
-        var newMembers = context.Live.Members.Where(MemberHealth.IsUnresponsive).ToArray();
-        var originalMembers = context.ForeignVoters.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
-        var isPastGrace = newMembers.Any(MemberHealth.IsUnresponsiveForLong) || originalMembers.Any(member => member.IsUnresponsiveForLong);
-        string[] unresponsive =
+        return DecideWithoutMemberList(context, import);
+    }
+
+    private static Decision<EtcdStep> DecideWithoutMemberList(EtcdPlanningContext context, ImportedCluster import)
+    {
+        var unresponsiveNewMembers = context.Live.Members.Where(MemberHealth.IsUnresponsive).ToArray();
+        var unresponsiveOriginals = context.ForeignVoters.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
+        var isPastGrace =
+            unresponsiveNewMembers.Any(MemberHealth.IsUnresponsiveForLong)
+            || unresponsiveOriginals.Any(member => member.IsUnresponsiveForLong);
+        string[] unresponsiveNames =
         [
-            .. newMembers.Select(member => context.GetName(member.Index)),
-            .. originalMembers.Select(member => member.Member.Name),
+            .. unresponsiveNewMembers.Select(member => context.GetName(member.Index)),
+            .. unresponsiveOriginals.Select(member => member.Member.Name),
         ];
-        var isWithinGrace = unresponsive.Length > 0 && !isPastGrace;
+        var isWithinGrace = unresponsiveNames.Length > 0 && !isPastGrace;
         if (!context.Live.Settled || isWithinGrace)
         {
             return new Progress("a linearizable read of the member list");
         }
 
-        if (unresponsive.Length > 0)
+        if (unresponsiveNames.Length > 0)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
                 $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
-                    + $"{string.Join(", ", unresponsive)} did not respond within the grace "
-                    + $"period{MemberDiagnostics.DescribeCauses(newMembers)}",
+                    + $"{string.Join(", ", unresponsiveNames)} did not respond within the grace "
+                    + $"period{MemberDiagnostics.DescribeCauses(unresponsiveNewMembers)}",
                 "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
@@ -72,39 +80,43 @@ internal static class ForeignMemberRules
     /// </summary>
     public static Decision<EtcdStep>? RecordDepartures(EtcdPlanningContext context)
     {
-        if (context.Record.Import is not { } import || context.Live.Membership is null)
+        var import = context.Record.Import;
+        if (import is null || context.Live.Membership is null)
         {
             return null;
         }
 
-        var departed = import.Members.Where(member => !IsListed(context, member)).ToArray();
-        if (departed.Length == 0)
+        var departedMembers = import.Members.Where(member => !IsListed(context, member)).ToArray();
+        if (departedMembers.Length == 0)
         {
             return null;
         }
 
-        var (knownCount, confirmations) = DepartureRules.CountConfirmations(context);
-        var names = string.Join(", ", departed.Select(member => member.Name));
+        var (knownCount, confirmedCount) = DepartureRules.CountConfirmations(context);
+        var departedNames = string.Join(", ", departedMembers.Select(member => member.Name));
         var quorum = Quorum.GetMajority(knownCount);
-        var digest = context.Digests.HashImportWithout(context.Record.Incarnation, departed.Select(member => member.Id));
-        if (confirmations < quorum && !context.IsApproved(digest))
+        var digest = context.Digests.HashImportWithout(context.Record.Incarnation, departedMembers.Select(member => member.Id));
+        if (confirmedCount < quorum && !context.IsApproved(digest))
         {
             return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
-                    $"the etcd member list no longer includes {names}, but only {confirmations} of {knownCount} known members "
+                    $"the etcd member list no longer includes {departedNames}, but only {confirmedCount} of {knownCount} known members "
                         + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
-                    $"Recover the other members. If the removal of {names} was intentional, {DescribeApproval(context, digest)}"
+                    $"Recover the other members. If the removal of {departedNames} was intentional, {DescribeApproval(context, digest)}"
                 )
-                : new Progress($"a quorum of the known members to confirm the removal of {names}");
+                : new Progress($"a quorum of the known members to confirm the removal of {departedNames}");
         }
 
-        ForeignMember[] remaining = [.. import.Members.Except(departed)];
-        var record = context.Record with
+        ForeignMember[] remainingMembers = [.. import.Members.Except(departedMembers)];
+        if (remainingMembers.Length == 0)
         {
-            Import = remaining.Length == 0 ? null : import with { Members = [.. remaining], Leaving = null },
-        };
-        return WriteRecord(context, record, $"{names} left the cluster" + (remaining.Length == 0 ? ", and the import is complete" : ""));
+            var completedRecord = context.Record with { Import = null };
+            return WriteRecord(context, completedRecord, $"{departedNames} left the cluster, and the import is complete");
+        }
+
+        var remainingImport = import with { Members = [.. remainingMembers], Leaving = null };
+        return WriteRecord(context, context.Record with { Import = remainingImport }, $"{departedNames} left the cluster");
     }
 
     /// <summary>
@@ -113,7 +125,8 @@ internal static class ForeignMemberRules
     /// </summary>
     public static Decision<EtcdStep>? RemoveNextMember(EtcdPlanningContext context)
     {
-        if (context.Record.Import is not { } import || context.ForeignVoters.IsEmpty || context.Size == 0)
+        var import = context.Record.Import;
+        if (import is null || context.ForeignVoters.IsEmpty || context.Size == 0)
         {
             return null;
         }
@@ -132,9 +145,13 @@ internal static class ForeignMemberRules
         }
 
         var isLeader = nextMember.Id == context.ForeignLeader?.Id;
-        return isLeader && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } nextLeader
-            ? RunIfSafe(context, removal, new EtcdStep.TakeLeadership(nextMember.Member, nextMember.Url, nextLeader.Index, entry.Id))
-            : RunIfSafe(context, removal);
+        if (isLeader && context.ChooseNextLeader(context.Voters) is { Entry: { } leaderEntry } nextLeader)
+        {
+            var leaderMove = new EtcdStep.TakeLeadership(nextMember.Member, nextMember.Url, nextLeader.Index, leaderEntry.Id);
+            return RunIfSafe(context, removal, preparation: leaderMove);
+        }
+
+        return RunIfSafe(context, removal);
     }
 
     public static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>

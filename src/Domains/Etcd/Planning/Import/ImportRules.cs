@@ -34,18 +34,29 @@ internal static class ImportRules
             );
         }
 
-        var unresponsive = import.Members.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
-        if (unresponsive.Length > 0 || context.Live.Membership is null)
+        var unresponsiveMembers = import.Members.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
+        if (unresponsiveMembers.Length > 0 || context.Live.Membership is null)
         {
-            return AwaitSourceMembers(source, unresponsive);
+            return DecideSourceMemberWait(source, unresponsiveMembers);
         }
 
-        if (CheckSourceCluster(context, import, context.Live.Membership) is var (reason, remediation))
+        return DecideImportOfRespondingCluster(context, source, record, import, context.Live.Membership);
+    }
+
+    private static Decision<EtcdStep> DecideImportOfRespondingCluster(
+        EtcdPlanningContext context,
+        ExternalEtcd source,
+        EtcdRecord record,
+        ImportLive import,
+        MembershipLive membership
+    )
+    {
+        if (FindSourceClusterObstacle(context, import, membership) is { } obstacle)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnsuitable,
-                $"cannot import the cluster at {source.Endpoint}: {reason}",
-                $"{remediation}. Alternatively, copy the data into a new cluster (docs/etcd/migration.md)"
+                $"cannot import the cluster at {source.Endpoint}: {obstacle.Reason}",
+                $"{obstacle.Remediation}. Alternatively, copy the data into a new cluster (docs/etcd/migration.md)"
             );
         }
 
@@ -56,21 +67,21 @@ internal static class ImportRules
 
         var importRecord = record with
         {
-            ClusterId = context.Live.Membership.ClusterId,
+            ClusterId = membership.ClusterId,
             Intent = null,
             NextIndex = Math.Max(record.Intent!.Index, FindFreeIndex(context, import)),
             Import = new(source, [.. import.Members.Select(member => member.Member)]),
         };
-        var members = JoinNames(import.Members);
-        return new Act(new EtcdStep.WriteRecord(importRecord, $"importing cluster {importRecord.ClusterId:x} (members: {members})"));
+        var memberNames = JoinNames(import.Members);
+        return new Act(new EtcdStep.WriteRecord(importRecord, $"importing cluster {importRecord.ClusterId:x} (members: {memberNames})"));
     }
 
-    private static Decision<EtcdStep> AwaitSourceMembers(ExternalEtcd source, ForeignMemberLive[] unresponsive) =>
-        unresponsive.Any(member => member.IsUnresponsiveForLong)
+    private static Decision<EtcdStep> DecideSourceMemberWait(ExternalEtcd source, ForeignMemberLive[] unresponsiveMembers) =>
+        unresponsiveMembers.Any(member => member.IsUnresponsiveForLong)
             ? new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"cannot import the cluster at {source.Endpoint}: no response from {JoinNames(unresponsive)} at "
-                    + string.Join(", ", unresponsive.Select(member => member.Member.ClientUrls)),
+                $"cannot import the cluster at {source.Endpoint}: no response from {JoinNames(unresponsiveMembers)} at "
+                    + string.Join(", ", unresponsiveMembers.Select(member => member.Member.ClientUrls)),
                 "Make sure that every source member is running and advertises a client URL that the operator can reach "
                     + "(--advertise-client-urls)"
             )
@@ -83,64 +94,71 @@ internal static class ImportRules
     private static int FindFreeIndex(EtcdPlanningContext context, ImportLive import) =>
         import.Members.Select(member => context.Names.ParseMemberIndex(member.Member.Name) + 1 ?? 0).Max();
 
-    private static (string Reason, string Remediation)? CheckSourceCluster(
-        EtcdPlanningContext context,
-        ImportLive import,
-        MembershipLive membership
-    )
+    private static ImportObstacle? FindSourceClusterObstacle(EtcdPlanningContext context, ImportLive import, MembershipLive membership)
     {
-        var version = context.Desired.Spec.Version;
-        var quota = context.Accepted.ComputeQuota(context.Desired.Spec);
         if (import.Members.Any(member => member.Endpoint is EndpointLive.Closed || member.Status is { NeedsUser: true }))
         {
-            return (
+            return new(
                 "the source cluster has authentication enabled, and the operator has no etcd user",
                 "Run etcdctl auth disable as the root user of the source cluster"
             );
         }
 
-        if (membership.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joining)
+        return FindMembershipObstacle(context, membership) ?? FindMemberStatusObstacle(context, import);
+    }
+
+    private static ImportObstacle? FindMembershipObstacle(EtcdPlanningContext context, MembershipLive membership)
+    {
+        if (membership.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joiningEntry)
         {
-            return (
-                $"the member at {joining.PeerUrl} is still joining",
+            return new(
+                $"the member at {joiningEntry.PeerUrl} is still joining",
                 "Promote the member (etcdctl member promote) or remove it (etcdctl member remove)"
             );
         }
 
-        if (CheckIfManaged(context, membership) is { } problem)
+        if (FindManagedSourceObstacle(context, membership) is { } obstacle)
         {
-            return problem;
+            return obstacle;
         }
 
         if (membership.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } tlsEntry)
         {
-            return (
+            return new(
                 $"the source cluster uses peer TLS ({tlsEntry.PeerUrl}), so new members would need certificates from its CA",
                 "Switch the source members to plain-text peer URLs first (etcdctl member update, --listen-peer-urls)"
             );
         }
 
-        if (import.Members.FirstOrDefault(member => member.Status!.Version != version.ToString()) is { } mismatched)
+        return null;
+    }
+
+    private static ImportObstacle? FindMemberStatusObstacle(EtcdPlanningContext context, ImportLive import)
+    {
+        var version = context.Desired.Spec.Version;
+        if (import.Members.FirstOrDefault(member => member.Status!.Version != version.ToString()) is { } mismatchedMember)
         {
-            return (
-                $"{mismatched.Member.Name} runs etcd {mismatched.Status!.Version}, but spec.version is {version}",
+            return new(
+                $"{mismatchedMember.Member.Name} runs etcd {mismatchedMember.Status!.Version}, but spec.version is {version}",
                 "Set spec.version to the version that the source cluster runs"
             );
         }
 
-        var statuses = import.Members.Select(member => member.Status!);
-        var alarms = statuses.SelectMany(status => status.Alarms.Concat(status.OtherAlarms.Select(otherAlarm => otherAlarm.Name)));
-        if (alarms.FirstOrDefault() is { } alarm)
+        if (import.Members.SelectMany(member => ListAlarmNames(member.Status!)).FirstOrDefault() is { } alarm)
         {
-            return ($"the source cluster has an active {alarm} alarm", "Fix the cause of the alarm, then run etcdctl alarm disarm");
+            return new($"the source cluster has an active {alarm} alarm", "Fix the cause of the alarm, then run etcdctl alarm disarm");
         }
 
+        var quota = context.Accepted.ComputeQuota(context.Desired.Spec);
         var quotaBlocker = import
             .Members.Select(member => QuotaCheck.CheckSize(member.Member.Name, member.Status!.DbSizeBytes, quota))
             .OfType<Blocker>()
             .FirstOrDefault();
-        return quotaBlocker is null ? null : (quotaBlocker.Reason, quotaBlocker.Remediation);
+        return quotaBlocker is null ? null : new(quotaBlocker.Reason, quotaBlocker.Remediation);
     }
+
+    private static IEnumerable<string> ListAlarmNames(EndpointStatus status) =>
+        status.Alarms.Concat(status.OtherAlarms.Select(alarm => alarm.Name));
 
     /// <summary>
     /// Blocks an import that the manifest does not request. Otherwise anyone who can edit the cluster's record ConfigMap could take over an
@@ -156,24 +174,27 @@ internal static class ImportRules
         if (IsUnrequested(context.Desired, context.Record))
         {
             // Record the departure of original members even while the import is blocked. The import is complete when the last one has left.
-            return ForeignMemberRules.RecordDepartures(context) is Act action ? action : BlockUnrequestedImport(context, import.From);
+            return ForeignMemberRules.RecordDepartures(context) is Act action
+                ? action
+                : CreateUnrequestedImportBlocker(context, import.From);
         }
 
-        if (IsReverting(context) || context.Live.Membership is not { } membership)
+        var membership = context.Live.Membership;
+        if (membership is null || IsReverting(context))
         {
             return null;
         }
 
-        return CheckIfManaged(context, membership) is var (reason, remediation)
+        return FindManagedSourceObstacle(context, membership) is { } obstacle
             ? new Blocked(
                 EtcdBlockers.ImportUnsuitable,
-                $"cannot continue importing the cluster at {import.From.Endpoint}: {reason}",
-                remediation
+                $"cannot continue importing the cluster at {import.From.Endpoint}: {obstacle.Reason}",
+                obstacle.Remediation
             )
             : null;
     }
 
-    private static Blocked BlockUnrequestedImport(EtcdPlanningContext context, ExternalEtcd source)
+    private static Blocked CreateUnrequestedImportBlocker(EtcdPlanningContext context, ExternalEtcd source)
     {
         var cause = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not request it" : "the manifest in Git cannot be read";
         return new(
@@ -188,32 +209,46 @@ internal static class ImportRules
     public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) =>
         record.Import is { } import && !desired.RequestsImport(import);
 
-    private static (string Reason, string Remediation)? CheckIfManaged(EtcdPlanningContext context, MembershipLive membership)
+    private static ImportObstacle? FindManagedSourceObstacle(EtcdPlanningContext context, MembershipLive membership)
     {
         var peerClusters = membership.Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl));
-        return peerClusters.FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster) is { } managedCluster
-            ? (
-                $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that "
-                    + $"the import removes",
-                "To change the source cluster, edit that cluster's manifest instead"
-            )
-            : null;
+        var managedCluster = peerClusters.FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster);
+        if (managedCluster is null)
+        {
+            return null;
+        }
+
+        return new(
+            $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that "
+                + $"the import removes",
+            "To change the source cluster, edit that cluster's manifest instead"
+        );
     }
 
     /// <summary>
     /// Rejects a manifest that adds <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. A cluster
     /// that was created by an import may keep the field.
     /// </summary>
-    public static Refused? RejectExistingCluster(EtcdPlanningContext context) =>
-        context.Desired.Spec.ImportFrom is { } source
-        && context.Accepted.Spec.ImportFrom?.Endpoint != source.Endpoint
-        && context.Live.Record?.Import?.From.Endpoint != source.Endpoint
-            ? new(
-                EtcdBlockers.ImportIntoExisting,
-                $"cannot import {source.Endpoint} into an existing cluster that has its own data. No changes from this commit are applied",
-                "Remove spec.importFrom, or move it to the manifest of a new cluster with a different metadata.name"
-            )
-            : null;
+    public static Refused? RejectExistingCluster(EtcdPlanningContext context)
+    {
+        if (context.Desired.Spec.ImportFrom is not { } source)
+        {
+            return null;
+        }
+
+        var isOriginOfCluster =
+            context.Accepted.Spec.ImportFrom?.Endpoint == source.Endpoint || context.Live.Record?.Import?.From.Endpoint == source.Endpoint;
+        if (isOriginOfCluster)
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.ImportIntoExisting,
+            $"cannot import {source.Endpoint} into an existing cluster that has its own data. No changes from this commit are applied",
+            "Remove spec.importFrom, or move it to the manifest of a new cluster with a different metadata.name"
+        );
+    }
 
     /// <summary>
     /// Returns true if the import must be reverted because a user added a tombstone annotation before the import finished. The operator's
@@ -228,18 +263,18 @@ internal static class ImportRules
     /// </summary>
     /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
     public static Decision<EtcdStep>? RevertImport(EtcdPlanningContext context) =>
-        RecordImportDirection(context, isReverting: true, "reverting the import because a tombstone was added")
-        ?? CancelPendingJoin(context);
+        DecideImportDirectionWrite(context, isReverting: true, "reverting the import because a tombstone was added")
+        ?? DecideJoinCancellation(context);
 
-    private static Decision<EtcdStep>? CancelPendingJoin(EtcdPlanningContext context) =>
+    private static Decision<EtcdStep>? DecideJoinCancellation(EtcdPlanningContext context) =>
         context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var index }, CanCancelIntent: true }
             ? ClearIntent(context, $"{context.GetName(index)} will not join: the import is being reverted")
             : null;
 
     public static Decision<EtcdStep>? ResumeImport(EtcdPlanningContext context) =>
-        RecordImportDirection(context, isReverting: false, "resuming the import because the tombstone was removed");
+        DecideImportDirectionWrite(context, isReverting: false, "resuming the import because the tombstone was removed");
 
-    private static Decision<EtcdStep>? RecordImportDirection(EtcdPlanningContext context, bool isReverting, string reason) =>
+    private static Decision<EtcdStep>? DecideImportDirectionWrite(EtcdPlanningContext context, bool isReverting, string reason) =>
         context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsCanceled != isReverting
             ? WriteRecord(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
             : null;
@@ -263,4 +298,6 @@ internal static class ImportRules
 
     private static string JoinNames(IEnumerable<ForeignMemberLive> members) =>
         string.Join(", ", members.Select(member => member.Member.Name));
+
+    private sealed record ImportObstacle(string Reason, string Remediation);
 }

@@ -31,7 +31,7 @@ internal static class ProposedImport
                     ImpactLevel = ImpactLevel.Conditional,
                 },
             ],
-            Summary = new(desired.Spec.Size, 0, 0, 0),
+            Summary = new(Add: desired.Spec.Size, Remove: 0, Replace: 0, Restart: 0),
             Verdict = PlanVerdict.Changes,
             Stop = null,
             Warnings =

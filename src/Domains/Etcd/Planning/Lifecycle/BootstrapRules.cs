@@ -53,23 +53,30 @@ internal static class BootstrapRules
         EtcdPlanningContext context,
         AcceptedSpec accepted,
         string incarnation,
-        EtcdIntent.Bootstrap seed,
+        EtcdIntent.Bootstrap bootstrap,
         RetainedVolumes? formerVolumes
-    ) =>
-        new()
+    )
+    {
+        var oldRecord = context.Live.Record;
+        var hasSnapshotClaim = context.Live.SnapshotClaim is not null;
+        var isNewestSnapshotAvailable = hasSnapshotClaim || oldRecord?.Snapshot?.Object is not null;
+        var reservedIndexCount = bootstrap.IsRestored ? context.Record.NextIndex : 0;
+        var fitsQuota = bootstrap.From is { } source ? QuotaCheck.HasFittedQuota(context, source) : accepted.Spec.ImportFrom is null;
+        return new()
         {
             OwnerId = context.Desired.Owner.Value,
             Incarnation = incarnation,
-            NextIndex = Math.Max(seed.Index + 1, seed.IsRestored ? context.Record.NextIndex : 0),
+            NextIndex = Math.Max(bootstrap.Index + 1, reservedIndexCount),
             Accepted = accepted,
-            FitsQuota = seed.From is { } source ? QuotaCheck.HasFittedQuota(context, source) : accepted.Spec.ImportFrom is null,
-            Intent = seed,
+            FitsQuota = fitsQuota,
+            Intent = bootstrap,
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
-            Snapshot = context.Live is { SnapshotClaim: null, Record.Snapshot.Object: null } ? null : context.Live.Record?.Snapshot,
-            Earlier = context.Live.SnapshotClaim is null ? null : context.Live.Record?.Earlier,
-            Scheduled = context.Live.Record?.Scheduled,
+            Snapshot = isNewestSnapshotAvailable ? oldRecord?.Snapshot : null,
+            Earlier = hasSnapshotClaim ? oldRecord?.Earlier : null,
+            Scheduled = oldRecord?.Scheduled,
             Former = formerVolumes,
         };
+    }
 
     public static Decision<EtcdStep>? ContinueBootstrap(EtcdPlanningContext context)
     {
@@ -100,12 +107,12 @@ internal static class BootstrapRules
     {
         var seed = GetSeed(context, bootstrap);
         var seedUpdate = MayHaveStarted(seed, bootstrap)
-            ? RestartUnreachableOutdatedSeed(context, seed)
-            : DeleteOutdatedSeed(context, seed, bootstrap);
+            ? DecideUnreachableSeedRestart(context, seed)
+            : DecideOutdatedSeedDeletion(context, seed, bootstrap);
         return seedUpdate
-            ?? RestoreSeed(context, seed, bootstrap)
+            ?? DecideSeedRestore(context, seed, bootstrap)
             ?? ToolPod.ForRestore(context).DeleteAndWait()
-            ?? AdvanceSeedStartup(context, seed, bootstrap);
+            ?? DecideSeedStartup(context, seed, bootstrap);
     }
 
     /// <summary>A newer manifest might fix a blocked bootstrap, so also report why that manifest is rejected.</summary>
@@ -114,11 +121,16 @@ internal static class BootstrapRules
             ? new Refused(rejection with { Reason = $"{blocked.Cause.Reason}. The latest manifest was rejected: {rejection.Reason}" })
             : decision;
 
-    private static Decision<EtcdStep>? RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    private static Decision<EtcdStep>? DecideSeedRestore(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
+        if (bootstrap is not { From: { } source, IsRestored: false })
+        {
+            return null;
+        }
+
         // Never restore over a running member. A stale cluster record may show a pending restore although the member serves clients.
-        bool MayHoldData() => seed.Claim is not null && MayHaveStarted(seed, bootstrap);
-        if (bootstrap is not { From: { } source, IsRestored: false } || MayHoldData())
+        var mayHoldData = seed.Claim is not null && MayHaveStarted(seed, bootstrap);
+        if (mayHoldData)
         {
             return null;
         }
@@ -131,33 +143,38 @@ internal static class BootstrapRules
 
         var alternativeFix = bootstrap.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore";
         var reason = $"{source.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.GetClaimName(seed.Index)}";
-        var onRestored = WriteIntent(context, bootstrap with { IsRestored = true }, reason);
-        return RestoreRules.RestoreSnapshot(context, seed.Index, context.Record.Incarnation, source, alternativeFix, onRestored);
+        var decisionOnceRestored = WriteIntent(context, bootstrap with { IsRestored = true }, reason);
+        return RestoreRules.RestoreSnapshot(context, seed.Index, context.Record.Incarnation, source, alternativeFix, decisionOnceRestored);
     }
 
     /// <summary>A cluster that replaces an existing cluster keeps its approved snapshot, even if the manifest no longer names it.</summary>
     private static bool IsRestoreWithdrawn(EtcdIntent.Bootstrap bootstrap, EtcdSpec spec) => !bootstrap.IsSuccessor && spec.Restore is null;
 
-    private static Decision<EtcdStep> AdvanceSeedStartup(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
-        seed switch
+    private static Decision<EtcdStep> DecideSeedStartup(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    {
+        if (seed.StatefulSet is { Terminating: true })
         {
-            { StatefulSet.Terminating: true } => AwaitRecreation(context, seed),
-            { StatefulSet: null, Claim: null or { Terminating: true } } when bootstrap.IsRestored => WriteIntent(
-                context,
-                bootstrap with
-                {
-                    IsRestored = false,
-                },
-                $"{context.GetName(seed.Index)}'s volume was deleted, so the snapshot will be restored again"
-            ),
-            { StatefulSet: null } or { Boot: null } => new Act(
-                new EtcdStep.StartSeed(seed.Index) { IsRestored = bootstrap.From is not null }
-            ),
-            { Pod: not { IsAwaitingNode: true } } when MemberHealth.IsUnresponsiveForLong(seed) => BlockSeed(context, seed, bootstrap),
-            _ => FinishBootstrap(context, seed, bootstrap),
-        };
+            return AwaitRecreation(context, seed);
+        }
 
-    private static Blocked BlockSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
+        var isVolumeGone = seed is { StatefulSet: null, Claim: null or { Terminating: true } };
+        if (isVolumeGone && bootstrap.IsRestored)
+        {
+            var reason = $"{context.GetName(seed.Index)}'s volume was deleted, so the snapshot will be restored again";
+            return WriteIntent(context, bootstrap with { IsRestored = false }, reason);
+        }
+
+        if (seed.StatefulSet is null || seed.Boot is null)
+        {
+            return new Act(new EtcdStep.StartSeed(seed.Index) { IsRestored = bootstrap.From is not null });
+        }
+
+        var isAwaitingNode = seed.Pod is { IsAwaitingNode: true };
+        var hasFailedToStart = !isAwaitingNode && MemberHealth.IsUnresponsiveForLong(seed);
+        return hasFailedToStart ? CreateSeedBlocker(context, seed, bootstrap) : DecideBootstrapCompletion(context, seed, bootstrap);
+    }
+
+    private static Blocked CreateSeedBlocker(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
         new(
             EtcdBlockers.SeedDoesNotStart,
             $"{context.GetName(seed.Index)} did not respond within the grace period{MemberDiagnostics.DescribeCauses([seed])}",
@@ -168,7 +185,11 @@ internal static class BootstrapRules
                     + "you commit a corrected manifest"
         );
 
-    private static Decision<EtcdStep> FinishBootstrap(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    private static Decision<EtcdStep> DecideBootstrapCompletion(
+        EtcdPlanningContext context,
+        MemberLive seed,
+        EtcdIntent.Bootstrap bootstrap
+    )
     {
         var hasOneMember = context.Live.Membership is { Entries.Length: 1 };
         if (MemberHealth.GetStatus(seed) is { LinearizableRead: true, ClusterId: not 0 } status && hasOneMember)
@@ -194,7 +215,8 @@ internal static class BootstrapRules
     {
         var isRunning = !MemberHealth.IsUnresponsive(seed) || seed.Pod is { Ready: true };
         var hasFormedCluster = seed.Boot is { Sealed: true } && bootstrap.From is null;
-        return !NeedsNewRestore(seed, bootstrap) && (bootstrap.HasRun || isRunning || hasFormedCluster);
+        var showsSignsOfStart = bootstrap.HasRun || isRunning || hasFormedCluster;
+        return showsSignsOfStart && !NeedsNewRestore(seed, bootstrap);
     }
 
     /// <summary>
@@ -211,63 +233,91 @@ internal static class BootstrapRules
     /// </summary>
     public static Decision<EtcdStep>? AcceptDuringBootstrap(EtcdPlanningContext context)
     {
+        if (context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap })
+        {
+            return null;
+        }
+
         var hasNewSpec = context.Desired.IsFromGit && context.Record.Accepted?.Spec != context.Desired.Spec;
-        if (context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap } || !hasNewSpec || IsRejected())
+        if (!hasNewSpec || IsManifestRejected(context, bootstrap))
         {
             return null;
         }
 
         var seed = GetSeed(context, bootstrap);
-        var manifest = $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)}";
-        if (MayHaveStarted(seed, bootstrap))
+        var manifestName = $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)}";
+        if (!MayHaveStarted(seed, bootstrap))
         {
-            var acceptable = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableSpec(context) : null;
-            if (acceptable is null || acceptable.Spec == context.Accepted.Spec)
-            {
-                return null;
-            }
-
-            var record = context.Record with { Accepted = acceptable, Intent = bootstrap with { EmptyClaim = null, HasRun = true } };
-            return WriteRecord(context, record, $"{manifest} was accepted, although the first member is still unreachable");
+            return WriteRecord(
+                context,
+                WithNewestManifest(context, seed, bootstrap),
+                $"{manifestName} will be used to bootstrap the cluster"
+            );
         }
 
-        return WriteRecord(context, WithNewestManifest(context, seed, bootstrap), $"{manifest} will be used to bootstrap the cluster");
+        var acceptableManifest = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableSpec(context) : null;
+        if (acceptableManifest is null || acceptableManifest.Spec == context.Accepted.Spec)
+        {
+            return null;
+        }
 
-        bool IsRejected() =>
-            ImportRules.RejectExistingCluster(context) is not null
-            || (bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is not null);
+        var record = context.Record with { Accepted = acceptableManifest, Intent = bootstrap with { EmptyClaim = null, HasRun = true } };
+        return WriteRecord(context, record, $"{manifestName} was accepted, although the first member is still unreachable");
+    }
+
+    private static bool IsManifestRejected(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap)
+    {
+        if (ImportRules.RejectExistingCluster(context) is not null)
+        {
+            return true;
+        }
+
+        return bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is not null;
     }
 
     private static EtcdRecord WithNewestManifest(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
-        // Continue with the current snapshot unless spec.restore names a new one. The current snapshot does not necessarily come from
-        // spec.restore.
-        bool IsCurrentOrNew(EtcdRestore restore) =>
-            restore.IsSameDataAs(bootstrap.From) || !restore.IsSameDataAs(context.Record.Accepted?.Spec.Restore);
-        var source = context.Desired.Spec.Restore is { } requested && IsCurrentOrNew(requested) ? requested : bootstrap.From;
+        var source = ChooseRestoreSource(context, bootstrap);
+        var isSameSource = source is not null && source.IsSameDataAs(bootstrap.From);
         var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
-        var isOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
+        var isSeedOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
+        var isVolumeCompatible = !isSeedOutdated || CanReuseRestoredVolume(context);
         var keepsRestoredData =
-            bootstrap.IsRestored
-            && !IsRestoreWithdrawn(bootstrap, context.Desired.Spec)
-            && source?.IsSameDataAs(bootstrap.From) == true
-            && (!isOutdated || CanReuseRestoredVolume(context));
+            bootstrap.IsRestored && !IsRestoreWithdrawn(bootstrap, context.Desired.Spec) && isSameSource && isVolumeCompatible;
 
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
         var runsOnRestoredData = bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null };
-        var mustRecreate = !keepsRestoredData && (isOutdated || runsOnRestoredData);
+        var isVolumeAffected = isSeedOutdated || runsOnRestoredData;
+        var mustRecreateVolume = isVolumeAffected && !keepsRestoredData;
+        var changesSource = source is not null && !isSameSource;
         return context.Record with
         {
             Accepted = context.Desired.Source,
-            FitsQuota = context.Record.FitsQuota && (source is null || source.IsSameDataAs(bootstrap.From)),
+            FitsQuota = context.Record.FitsQuota && !changesSource,
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
             Intent = bootstrap with
             {
-                EmptyClaim = mustRecreate ? seed.Claim?.Uid : bootstrap.EmptyClaim,
+                EmptyClaim = mustRecreateVolume ? seed.Claim?.Uid : bootstrap.EmptyClaim,
                 From = source,
                 IsRestored = keepsRestoredData,
             },
         };
+    }
+
+    /// <summary>
+    /// Continues with the current snapshot unless <c>spec.restore</c> names a new one. The current snapshot does not necessarily come from
+    /// <c>spec.restore</c>.
+    /// </summary>
+    private static EtcdRestore? ChooseRestoreSource(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap)
+    {
+        if (context.Desired.Spec.Restore is not { } requestedSource)
+        {
+            return bootstrap.From;
+        }
+
+        var isCurrentSource = requestedSource.IsSameDataAs(bootstrap.From);
+        var isNewSource = !requestedSource.IsSameDataAs(context.Record.Accepted?.Spec.Restore);
+        return isCurrentSource || isNewSource ? requestedSource : bootstrap.From;
     }
 
     /// <summary>
@@ -276,9 +326,11 @@ internal static class BootstrapRules
     /// </summary>
     private static bool CanReuseRestoredVolume(EtcdPlanningContext context)
     {
-        var previous = context.Accepted.Spec;
-        var desired = context.Desired.Spec;
-        return previous.Storage == desired.Storage && previous.Tls == desired.Tls && previous.Version == desired.Version;
+        var previousSpec = context.Accepted.Spec;
+        var desiredSpec = context.Desired.Spec;
+        return previousSpec.Storage == desiredSpec.Storage
+            && previousSpec.Tls == desiredSpec.Tls
+            && previousSpec.Version == desiredSpec.Version;
     }
 
     /// <summary>
@@ -308,7 +360,7 @@ internal static class BootstrapRules
     private static bool IsUnsealedAndUnresponsive(MemberLive seed) =>
         MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
 
-    private static Decision<EtcdStep>? RestartUnreachableOutdatedSeed(EtcdPlanningContext context, MemberLive seed) =>
+    private static Decision<EtcdStep>? DecideUnreachableSeedRestart(EtcdPlanningContext context, MemberLive seed) =>
         IsUnsealedAndUnresponsive(seed) && context.IsOutdated(seed)
             ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
             : null;
@@ -317,10 +369,15 @@ internal static class BootstrapRules
     /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume
     /// may have prevented the member from starting. Returns null if no deletion is needed.
     /// </summary>
-    private static Decision<EtcdStep>? DeleteOutdatedSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    private static Decision<EtcdStep>? DecideOutdatedSeedDeletion(
+        EtcdPlanningContext context,
+        MemberLive seed,
+        EtcdIntent.Bootstrap bootstrap
+    )
     {
         var hasEmptyClaim = seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == bootstrap.EmptyClaim;
-        var precedesRestore = (seed.StatefulSet is not null || seed.Boot is not null) && bootstrap is { From: not null, IsRestored: false };
+        var hasObjects = seed.StatefulSet is not null || seed.Boot is not null;
+        var precedesRestore = hasObjects && bootstrap is { From: not null, IsRestored: false };
         return context.IsOutdated(seed) || hasEmptyClaim || precedesRestore
             ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == bootstrap.EmptyClaim, "must be recreated")
             : null;

@@ -23,27 +23,28 @@ internal static class DeletionRules
             return context.Record.Deleted switch
             {
                 null => ImportRules.ResumeImport(context),
-                { IsRecreated: true } => RecreateCluster(context),
-                _ => UndoDeletion(context),
+                { IsRecreated: true } => DecideClusterRecreation(context),
+                _ => DecideDeletionUndo(context),
             };
         }
 
         if (tombstone != context.Record.Incarnation)
         {
+            var volumeEffect = context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes";
             return new Blocked(
                 EtcdBlockers.TombstoneOfAnotherUid,
                 $"cannot delete the cluster: the annotation {ClusterManifest.TombstoneAnnotation} is {ShortenForDisplay(tombstone)}, "
                     + $"but the cluster's UID is {context.Record.Incarnation}",
-                $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
+                $"To delete this cluster {volumeEffect}, set "
                     + $"{new BlockerFix.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
                     + $"To keep the cluster, remove the annotation"
             );
         }
 
-        return DeleteCluster(context);
+        return DecideClusterDeletion(context);
     }
 
-    private static Decision<EtcdStep>? DeleteCluster(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? DecideClusterDeletion(EtcdPlanningContext context)
     {
         var members = ListExistingMembers(context);
         var haveAllMembersLeft = context is { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null };
@@ -62,44 +63,40 @@ internal static class DeletionRules
             return null;
         }
 
-        var volumes = context.Desired.Spec.DeleteVolumes ? members.Where(member => member.Claim is not null).ToArray() : [];
-        var isRecorded =
+        var volumeOwners = context.Desired.Spec.DeleteVolumes ? members.Where(member => member.Claim is not null).ToArray() : [];
+        var isDeletionRecorded =
             context.Record.Deleted is { } deletion
-            && volumes.All(member => deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)));
-        if (!isRecorded)
+            && volumeOwners.All(member => deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)));
+        if (!isDeletionRecorded)
         {
-            return RecordDeletion(context, members, volumes);
+            return DecideDeletionRecording(context, members, volumeOwners);
         }
 
-        return DeleteAllObjects(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
+        return DecideNextObjectDeletion(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
     }
 
-    private static Decision<EtcdStep> RecordDeletion(EtcdPlanningContext context, MemberLive[] members, MemberLive[] volumes)
+    private static Decision<EtcdStep> DecideDeletionRecording(EtcdPlanningContext context, MemberLive[] members, MemberLive[] volumeOwners)
     {
-        string[] runningNames =
-        [
-            .. members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index)),
-        ];
-        return WriteRecord(
-            context,
-            context.Record with
-            {
-                Intent = context.Record.Deleted is null
-                    ? BootstrapRules.GetUnfinishedBootstrap(context)
-                    : context.Intent as EtcdIntent.Bootstrap,
-                Import = null,
-                Deleted = new(
-                    [.. MergeNames(context.Record.Deleted?.Members, runningNames)],
-                    [.. MergeNames(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.GetClaimName(member.Index)))]
-                ),
-            },
-            $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
-                + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept"),
-            context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping
-        );
+        var earlierDeletion = context.Record.Deleted;
+        var runningNames = members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index));
+        var claimNames = volumeOwners.Select(member => context.Names.GetClaimName(member.Index));
+        var unfinishedBootstrap = earlierDeletion is null
+            ? BootstrapRules.GetUnfinishedBootstrap(context)
+            : context.Intent as EtcdIntent.Bootstrap;
+        var record = context.Record with
+        {
+            Intent = unfinishedBootstrap,
+            Import = null,
+            Deleted = new([.. MergeNames(earlierDeletion?.Members, runningNames)], [.. MergeNames(earlierDeletion?.Volumes, claimNames)]),
+        };
+
+        var scope = volumeOwners.Length > 0 ? "and its volumes for deletion" : "for deletion. The volumes will be kept";
+        var reason = $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster {scope}";
+        var purpose = context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping;
+        return WriteRecord(context, record, reason, purpose);
     }
 
-    private static Decision<EtcdStep> RecreateCluster(EtcdPlanningContext context)
+    private static Decision<EtcdStep> DecideClusterRecreation(EtcdPlanningContext context)
     {
         if (!context.Desired.IsFromGit)
         {
@@ -111,31 +108,32 @@ internal static class DeletionRules
             return WriteRecord(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
         }
 
-        return DeleteAllObjects(context, ListExistingMembers(context), withVolumes: true)
+        return DecideNextObjectDeletion(context, ListExistingMembers(context), withVolumes: true)
             ?? BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster lost its data");
     }
 
     private static MemberLive[] ListExistingMembers(EtcdPlanningContext context)
     {
-        var volumes = context.Live.RetainedVolumes.Concat(context.Desired.Tombstone is null ? [] : context.Live.FormerVolumes);
+        var formerVolumes = context.Desired.Tombstone is null ? [] : context.Live.FormerVolumes;
+        var volumes = context.Live.RetainedVolumes.Concat(formerVolumes);
         var volumeOwners = volumes.Select(volume => new MemberLive(volume.Index) { Claim = volume.Claim });
         return [.. context.Live.Members.Where(MemberHealth.HasObjects).Concat(volumeOwners).OrderByDescending(member => member.Index)];
     }
 
-    private static Decision<EtcdStep>? DeleteAllObjects(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
+    private static Decision<EtcdStep>? DecideNextObjectDeletion(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
         if (context.Live.Shared is { ClientServiceHash: not null } or { DisruptionBudgetHash: not null })
         {
             return new Act(new EtcdStep.DeleteShared(Peers: false));
         }
 
-        var decision =
+        var memberDeletion =
             ToolPod.ForSnapshot(context).Delete()
             ?? ToolPod.ForRestore(context).DeleteAndWait()
             ?? ObjectRules.DeleteObjects(context, members, withVolumes);
-        return decision is null && context.Live.Shared.PeerServiceHash is not null
+        return memberDeletion is null && context.Live.Shared.PeerServiceHash is not null
             ? new Act(new EtcdStep.DeleteShared(Peers: true))
-            : decision;
+            : memberDeletion;
     }
 
     /// <summary>
@@ -143,7 +141,7 @@ internal static class DeletionRules
     /// restarts with its data. Otherwise a new cluster is created. A new cluster is also created if the original bootstrap never completed
     /// and cannot be resumed from the cluster record.
     /// </summary>
-    private static Decision<EtcdStep> UndoDeletion(EtcdPlanningContext context)
+    private static Decision<EtcdStep> DecideDeletionUndo(EtcdPlanningContext context)
     {
         var wasNeverBootstrapped = context.Record is { ClusterId: null, Intent: null, Former: null };
         if (!context.Live.Members.Any(MemberHealth.HasObjects) || wasNeverBootstrapped)
@@ -161,8 +159,8 @@ internal static class DeletionRules
             ?? WriteRecord(context, record, "the tombstone annotation was removed, so the cluster will restart from its existing volumes");
     }
 
-    private static IEnumerable<string> MergeNames(IEnumerable<string>? before, IEnumerable<string> added) =>
-        (before ?? []).Union(added).Order(StringComparer.Ordinal);
+    private static IEnumerable<string> MergeNames(IEnumerable<string>? recordedNames, IEnumerable<string> addedNames) =>
+        (recordedNames ?? []).Union(addedNames).Order(StringComparer.Ordinal);
 
     private static string ShortenForDisplay(string text)
     {
@@ -171,6 +169,7 @@ internal static class DeletionRules
             return "empty";
         }
 
-        return text.Length <= 40 ? text : text[..40] + "…";
+        const int MaxLength = 40;
+        return text.Length <= MaxLength ? text : text[..MaxLength] + "…";
     }
 }

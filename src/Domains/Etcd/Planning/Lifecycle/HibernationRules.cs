@@ -20,30 +20,41 @@ internal static class HibernationRules
     {
         if (!context.Record.Hibernates)
         {
-            return context.Desired.Spec.Hibernate && CanHibernate(context) ? StartHibernation(context) : null;
+            return context.Desired.Spec.Hibernate && CanHibernate(context) ? DecideHibernationStart(context) : null;
         }
 
         if (!context.Desired.Spec.Hibernate)
         {
-            return EndHibernation(context);
+            return DecideWakeUp(context);
         }
 
         const string Reason = "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data";
         return context.Live.Members.Any(VolumeHealth.IsEndangered)
             ? WriteRecord(context, context.Record with { Hibernates = false }, Reason)
-            : StopMembers(context);
+            : DecideMemberShutdown(context);
     }
 
-    private static Decision<EtcdStep> StopMembers(EtcdPlanningContext context) =>
-        ToolPod.ForSnapshot(context).Delete()
-        ?? ObjectRules.DeleteObjects(context, context.Live.Members.OrderByDescending(member => member.Index), withClaims: false)
-        ?? (Decision<EtcdStep>?)VersionChangeRules.FindRefusal(context)
-        ?? (CountIntactVolumes(context) < context.Size ? BlockMissingVolumes(context) : new Converged());
+    private static Decision<EtcdStep> DecideMemberShutdown(EtcdPlanningContext context)
+    {
+        var members = context.Live.Members.OrderByDescending(member => member.Index);
+        var deletion = ToolPod.ForSnapshot(context).Delete() ?? ObjectRules.DeleteObjects(context, members, withClaims: false);
+        if (deletion is not null)
+        {
+            return deletion;
+        }
+
+        if (VersionChangeRules.FindRefusal(context) is { } refusal)
+        {
+            return refusal;
+        }
+
+        return CountIntactVolumes(context) < context.Size ? CreateMissingVolumesBlocker(context) : new Converged();
+    }
 
     public static int CountIntactVolumes(EtcdPlanningContext context) =>
         context.Live.Members.Count(member => VolumeHealth.FindProblem(member.Claim) is null);
 
-    private static Blocked BlockMissingVolumes(EtcdPlanningContext context) =>
+    private static Blocked CreateMissingVolumesBlocker(EtcdPlanningContext context) =>
         new(
             EtcdBlockers.VolumesMissing,
             $"only {CountIntactVolumes(context)} of the {context.Size} PVCs of the hibernating cluster are intact",
@@ -72,7 +83,7 @@ internal static class HibernationRules
         && !context.Voters.Any(context.IsOutdated);
 
     /// <summary>Ends hibernation, unless a field of the manifest is rejected. A rejected manifest is ignored completely.</summary>
-    private static Decision<EtcdStep> EndHibernation(EtcdPlanningContext context)
+    private static Decision<EtcdStep> DecideWakeUp(EtcdPlanningContext context)
     {
         if (VersionChangeRules.FindRefusal(context) is { } refusal)
         {
@@ -97,7 +108,7 @@ internal static class HibernationRules
     /// Takes a snapshot and then starts hibernation. The snapshot is needed because the loss of a volume is not detected while the members
     /// are stopped.
     /// </summary>
-    private static Decision<EtcdStep>? StartHibernation(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? DecideHibernationStart(EtcdPlanningContext context)
     {
         var purpose = $"{PlanText.ShortenCommit(context.Desired.Source.Commit)}-before-hibernation";
         var hasSnapshot =
@@ -114,14 +125,17 @@ internal static class HibernationRules
         }
 
         var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
-        return KeptSnapshots.CreateSnapshotStep(context, $"{purpose}.db", member) is { } step
-            ? KeptSnapshots.TakeAndRecord(
-                context,
-                step,
-                "the pre-hibernation snapshot",
-                "or revert spec.hibernate",
-                SnapshotRules.ClearSnapshotDue
-            )
-            : null;
+        if (KeptSnapshots.CreateSnapshotStep(context, $"{purpose}.db", member) is not { } step)
+        {
+            return null;
+        }
+
+        return KeptSnapshots.TakeAndRecord(
+            context,
+            step,
+            description: "the pre-hibernation snapshot",
+            alternativeFix: "or revert spec.hibernate",
+            SnapshotRules.ClearSnapshotDue
+        );
     }
 }

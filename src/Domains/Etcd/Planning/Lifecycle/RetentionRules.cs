@@ -14,14 +14,17 @@ internal static class RetentionRules
 
     public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int index) => ReplaceRetainedVolume(record, index);
 
-    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int index, params MemberVolume[] retained)
+    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int index, params MemberVolume[] replacements)
     {
-        MemberVolume[] volumes = [.. (record.Retained?.Members ?? []).Where(volume => volume.Index != index), .. retained];
+        var retainedVolumes = record.Retained?.Members ?? [];
+        MemberVolume[] volumes = [.. retainedVolumes.Where(volume => volume.Index != index), .. replacements];
         return record with { Retained = volumes.Length == 0 ? null : new([.. volumes]) };
     }
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
-        context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.BelongsTo(member));
+        context.Record.Retained is { } retainedVolumes
+        && member.Claim is not null
+        && retainedVolumes.Members.Any(volume => volume.BelongsTo(member));
 
     /// <summary>
     /// Deletes the retained volumes. This rule is reached only if all voters are healthy and the cluster has the desired size.

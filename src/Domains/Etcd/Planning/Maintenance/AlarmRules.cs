@@ -25,10 +25,14 @@ internal static class AlarmRules
 
     public static Act? DisarmOrphanedAlarm(EtcdPlanningContext context)
     {
-        bool HasLeft(ulong memberId) => context.Live.Membership is { } membership && membership.Entries.All(entry => entry.Id != memberId);
-        var orphanedAlarms = context.Live.Alarms.Where(alarm => alarm != MemberAlarm.CorruptSomewhere && HasLeft(alarm.MemberId));
-        return orphanedAlarms.FirstOrDefault() is { } orphanedAlarm ? new(new EtcdStep.DisarmAlarm(orphanedAlarm, null)) : null;
+        var orphanedAlarm = context.Live.Alarms.FirstOrDefault(alarm =>
+            alarm != MemberAlarm.CorruptSomewhere && HasMemberLeft(context, alarm.MemberId)
+        );
+        return orphanedAlarm is null ? null : new Act(new EtcdStep.DisarmAlarm(orphanedAlarm, Index: null));
     }
+
+    private static bool HasMemberLeft(EtcdPlanningContext context, ulong memberId) =>
+        context.Live.Membership is { } membership && membership.Entries.All(entry => entry.Id != memberId);
 
     /// <summary>
     /// Replaces a corrupt member, using the same procedure as for a member that has lost its data. The other members must form a quorum and
@@ -36,7 +40,7 @@ internal static class AlarmRules
     /// </summary>
     public static Decision<EtcdStep>? ReplaceCorruptMember(EtcdPlanningContext context)
     {
-        var corrupt = context.Voters.Where(IsCorrupt).ToArray();
+        var corruptMembers = context.Voters.Where(IsCorrupt).ToArray();
         if (context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt } || DescribeCorruptMember(context) is null)
         {
             return null;
@@ -44,110 +48,119 @@ internal static class AlarmRules
 
         if (!context.ForeignVoters.IsEmpty)
         {
-            return RequireManualRepair(context, corrupt, "The operator cannot compare the members' data during an import");
+            return CreateManualRepairBlocker(context, corruptMembers, "The operator cannot compare the members' data during an import");
         }
 
-        var intactVoters = context.Voters.Except(corrupt).ToArray();
+        var intactVoters = context.Voters.Except(corruptMembers).ToArray();
         var quorum = Quorum.GetMajority(context.Voters.Length);
-        var areTooFewIntact = corrupt.Length > 1 || (corrupt.Length == 1 && intactVoters.Length < quorum);
+        var isQuorumMissingWithoutMember = corruptMembers.Length == 1 && intactVoters.Length < quorum;
+        var areTooFewIntact = corruptMembers.Length > 1 || isQuorumMissingWithoutMember;
         if (areTooFewIntact)
         {
-            return RequireManualRepair(
+            return CreateManualRepairBlocker(
                 context,
-                corrupt,
+                corruptMembers,
                 "The operator cannot determine which data is correct, because too few members are intact"
             );
         }
 
-        if (AwaitHashes(context, intactVoters) is { } wait)
+        if (DecideHashWait(context, intactVoters) is { } wait)
         {
             return wait;
         }
 
-        return corrupt is [var corruptMember]
-            ? ReplaceIfOthersAgree(context, corruptMember, intactVoters, quorum)
-            : HandleUnattributedCorruption(context, intactVoters, quorum);
+        return corruptMembers is [var corruptMember]
+            ? DecideReplacementIfOthersAgree(context, corruptMember, intactVoters, quorum)
+            : DecideForUnattributedCorruption(context, intactVoters, quorum);
     }
 
-    private static Decision<EtcdStep>? ReplaceIfOthersAgree(
+    private static Decision<EtcdStep>? DecideReplacementIfOthersAgree(
         EtcdPlanningContext context,
-        MemberLive corrupt,
+        MemberLive corruptMember,
         MemberLive[] intactVoters,
         int quorum
     )
     {
         var hashGroups = intactVoters
-            .Where(HasReportedHash(context))
+            .Where(member => HasReportedHash(context, member))
             .GroupBy(member => context.Live.Hashes!.ByIndex[member.Index])
             .ToArray();
         if (hashGroups.Length > 1)
         {
-            return RequireManualRepair(context, [corrupt], "The other members' data hashes also differ from each other");
+            return CreateManualRepairBlocker(context, [corruptMember], "The other members' data hashes also differ from each other");
         }
 
         var quorumAgrees = hashGroups.Length == 1 && hashGroups[0].Count() >= quorum;
-        return quorumAgrees
-            ? RepairRules.ReplaceMember(
-                context,
-                corrupt,
-                RemovalReason.Corrupt,
-                "has corrupt data (the other members have matching data hashes)"
-            )
-            : BlockRefusedHash(context, intactVoters, [corrupt])
-                ?? RequireManualRepair(context, [corrupt], "Too few members responded to show which data is correct");
+        if (quorumAgrees)
+        {
+            const string Cause = "has corrupt data (the other members have matching data hashes)";
+            return RepairRules.ReplaceMember(context, corruptMember, RemovalReason.Corrupt, Cause);
+        }
+
+        return DecideRefusedHashBlocker(context, intactVoters, [corruptMember])
+            ?? CreateManualRepairBlocker(context, [corruptMember], "Too few members responded to show which data is correct");
     }
 
     /// <summary>
     /// Handles a corruption alarm that does not name a member. A member counts as corrupt if its data hash differs from the hash that a
     /// majority of the voters report. The alarm is disarmed once all remaining members report the same hash.
     /// </summary>
-    private static Decision<EtcdStep>? HandleUnattributedCorruption(EtcdPlanningContext context, MemberLive[] voters, int quorum)
+    private static Decision<EtcdStep>? DecideForUnattributedCorruption(EtcdPlanningContext context, MemberLive[] voters, int quorum)
     {
-        var responding = voters.Where(HasReportedHash(context)).ToArray();
-        var majority = responding.GroupBy(member => context.Live.Hashes!.ByIndex[member.Index]).MaxBy(group => group.Count());
-        if (majority is null || majority.Count() < quorum)
+        var votersWithHash = voters.Where(member => HasReportedHash(context, member)).ToArray();
+        var largestGroup = votersWithHash.GroupBy(member => context.Live.Hashes!.ByIndex[member.Index]).MaxBy(group => group.Count());
+        if (largestGroup is null || largestGroup.Count() < quorum)
         {
-            return BlockRefusedHash(context, voters, []) ?? RequireManualRepair(context, [], "Too few members report matching data hashes");
+            return DecideRefusedHashBlocker(context, voters, corruptMembers: [])
+                ?? CreateManualRepairBlocker(context, corruptMembers: [], "Too few members report matching data hashes");
         }
 
-        return responding.Except(majority).FirstOrDefault() is { } outlier
-            ? RepairRules.ReplaceMember(context, outlier, RemovalReason.Corrupt, "has different data from the majority of members")
-            : BlockRefusedHash(context, voters, [])
-                ?? (Decision<EtcdStep>)new Act(new EtcdStep.DisarmAlarm(MemberAlarm.CorruptSomewhere, null));
+        if (votersWithHash.Except(largestGroup).FirstOrDefault() is { } outlier)
+        {
+            return RepairRules.ReplaceMember(context, outlier, RemovalReason.Corrupt, "has different data from the majority of members");
+        }
+
+        if (DecideRefusedHashBlocker(context, voters, corruptMembers: []) is { } blocker)
+        {
+            return blocker;
+        }
+
+        return new Act(new EtcdStep.DisarmAlarm(MemberAlarm.CorruptSomewhere, Index: null));
     }
 
     /// <summary>
     /// Waits for the given voters to report their data hashes. Voters that have been unresponsive beyond the grace period are skipped.
     /// Waiting for them could take forever, because they cannot be replaced while the corruption alarm is active.
     /// </summary>
-    private static Progress? AwaitHashes(EtcdPlanningContext context, MemberLive[] voters)
+    private static Progress? DecideHashWait(EtcdPlanningContext context, MemberLive[] voters)
     {
         if (context.Live.Hashes is not { } hashes)
         {
             return new("all voting members to report their data hashes");
         }
 
-        var unresponsive = voters
-            .Where(member =>
-                !hashes.ByIndex.ContainsKey(member.Index)
-                && !hashes.Refusals.ContainsKey(member.Index)
-                && !MemberHealth.IsUnresponsiveBeyondGrace(member)
-            )
+        var awaitedVoters = voters
+            .Where(member => !hashes.ByIndex.ContainsKey(member.Index) && !hashes.Refusals.ContainsKey(member.Index))
+            .Where(member => !MemberHealth.IsUnresponsiveBeyondGrace(member))
             .ToArray();
-        return unresponsive.Length == 0 ? null : new($"{context.JoinNames(unresponsive)} to report a data hash");
+        return awaitedVoters.Length == 0 ? null : new($"{context.JoinNames(awaitedVoters)} to report a data hash");
     }
 
-    private static Blocked? BlockRefusedHash(EtcdPlanningContext context, MemberLive[] voters, MemberLive[] corrupt) =>
-        voters.FirstOrDefault(member => context.Live.Hashes!.Refusals.ContainsKey(member.Index)) is { Index: var index }
-            ? RequireManualRepair(
-                context,
-                corrupt,
-                $"The operator cannot read {context.GetName(index)}'s data hash: {context.Live.Hashes!.Refusals[index]}"
-            )
-            : null;
+    private static Blocked? DecideRefusedHashBlocker(EtcdPlanningContext context, MemberLive[] voters, MemberLive[] corruptMembers)
+    {
+        var errorsByIndex = context.Live.Hashes!.Refusals;
+        var refusingVoter = voters.FirstOrDefault(member => errorsByIndex.ContainsKey(member.Index));
+        if (refusingVoter is null)
+        {
+            return null;
+        }
 
-    private static Func<MemberLive, bool> HasReportedHash(EtcdPlanningContext context) =>
-        member => context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
+        var reason = $"The operator cannot read {context.GetName(refusingVoter.Index)}'s data hash: {errorsByIndex[refusingVoter.Index]}";
+        return CreateManualRepairBlocker(context, corruptMembers, reason);
+    }
+
+    private static bool HasReportedHash(EtcdPlanningContext context, MemberLive member) =>
+        context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
 
     /// <summary>
     /// Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk. etcd usually raises the alarm only for the member
@@ -155,7 +168,8 @@ internal static class AlarmRules
     /// </summary>
     public static Act? DisarmNoSpaceAlarm(EtcdPlanningContext context)
     {
-        if (context.Voters.Any(member => IsFull(member) && !HasSpace(context, member)) || MaintenanceRules.CanReclaimSpace(context))
+        var isAnyVoterStillFull = context.Voters.Any(member => IsFull(member) && !HasSpace(context, member));
+        if (isAnyVoterStillFull || MaintenanceRules.CanReclaimSpace(context))
         {
             return null;
         }
@@ -178,12 +192,13 @@ internal static class AlarmRules
             return null;
         }
 
+        var keyNote = context.Live.LargestKeyPrefixes is { } keySummary ? $". Of the stored keys, {keySummary}" : "";
         return new(
             EtcdBlockers.NoSpace,
             $"etcd is rejecting writes because the database on {context.JoinNames(fullVoters)} has reached the "
-                + $"{GetQuota(context) >> 20}Mi quota. "
+                + $"{ToMebibytes(GetEffectiveQuota(context))}Mi quota. "
                 + "Compaction and defragmentation cannot free enough space"
-                + (context.Live.LargestKeyPrefixes is { } keySummary ? $". Of the stored keys, {keySummary}" : ""),
+                + keyNote,
             "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
                 + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm. "
                 + "If you have run etcdctl compaction yourself, also run etcdctl defrag --cluster"
@@ -196,70 +211,83 @@ internal static class AlarmRules
     /// </summary>
     public static Refused? RejectQuotaReduction(EtcdPlanningContext context)
     {
-        var quota = context.Accepted.ComputeQuota(context.Desired.Spec);
-        if (quota >= GetQuota(context))
+        var newQuota = context.Accepted.ComputeQuota(context.Desired.Spec);
+        var currentQuota = GetEffectiveQuota(context);
+        if (newQuota >= currentQuota)
         {
             return null;
         }
 
-        var largest = context.Live.Members.MaxBy(member => MemberHealth.GetStatus(member)?.DbSizeBytes);
-        var blocker =
-            largest is not null && MemberHealth.GetStatus(largest) is { } status
-                ? QuotaCheck.CheckSize(context.GetName(largest.Index), status.DbSizeBytes, quota, MaxUsageToDisarm)
-                : null;
+        var largestMember = context.Live.Members.MaxBy(member => MemberHealth.GetStatus(member)?.DbSizeBytes);
+        var status = largestMember is null ? null : MemberHealth.GetStatus(largestMember);
+        if (status is null)
+        {
+            return null;
+        }
+
+        var blocker = QuotaCheck.CheckSize(context.GetName(largestMember!.Index), status.DbSizeBytes, newQuota, MaxUsageToDisarm);
         if (blocker is null)
         {
             return null;
         }
 
+        var usableBytes = (long)(newQuota * MaxUsageToDisarm);
         return new(
             blocker.Kind,
-            $"cannot reduce the quota from {GetQuota(context) >> 20}Mi: {blocker.Reason}. No changes from this commit are applied",
-            $"Set options.quotaBackendBytes back to {GetQuota(context) >> 20}Mi. Alternatively, delete keys, then run etcdctl compaction "
+            $"cannot reduce the quota from {ToMebibytes(currentQuota)}Mi: {blocker.Reason}. No changes from this commit are applied",
+            $"Set options.quotaBackendBytes back to {ToMebibytes(currentQuota)}Mi. Alternatively, delete keys, then run etcdctl compaction "
                 + "and etcdctl defrag --cluster. The operator resumes automatically when each member stores less than "
-                + $"{(long)(quota * MaxUsageToDisarm) >> 20}Mi"
+                + $"{ToMebibytes(usableBytes)}Mi"
         );
     }
+
+    private static long ToMebibytes(long bytes) => bytes >> 20;
 
     public static bool IsCorrupt(MemberLive member) => HasAlarm(member, MemberAlarm.Corrupt);
 
     /// <summary>Names the corrupt voter for a message. Returns null if no corruption alarm concerns a voter.</summary>
-    public static string? DescribeCorruptMember(EtcdPlanningContext context) =>
-        context.Voters.FirstOrDefault(IsCorrupt) switch
+    public static string? DescribeCorruptMember(EtcdPlanningContext context)
+    {
+        if (context.Voters.FirstOrDefault(IsCorrupt) is { } corruptVoter)
         {
-            { Index: var index } => $"the corrupt member {context.GetName(index)}",
-            null => IsUnknownMemberCorrupt(context) ? "a corrupt member" : null,
-        };
+            return $"the corrupt member {context.GetName(corruptVoter.Index)}";
+        }
+
+        return IsUnknownMemberCorrupt(context) ? "a corrupt member" : null;
+    }
 
     public static bool IsUnknownMemberCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
 
     public static bool IsFull(MemberLive member) => HasAlarm(member, MemberAlarm.NoSpace);
 
     public static bool HasSpace(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.GetStatus(member) is { } status && status.DbSizeBytes < GetQuota(context) * MaxUsageToDisarm;
+        MemberHealth.GetStatus(member) is { } status && status.DbSizeBytes < GetEffectiveQuota(context) * MaxUsageToDisarm;
 
     /// <summary>Returns whether defragmentation would leave the member's database well below the quota.</summary>
     public static bool WouldHaveSpace(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.GetStatus(member) is { } status && context.Live.GetBytesInUse(status) < GetQuota(context) * MaxUsageToDefragment;
+        MemberHealth.GetStatus(member) is { } status
+        && context.Live.GetBytesInUse(status) < GetEffectiveQuota(context) * MaxUsageToDefragment;
 
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
-    private static long GetQuota(EtcdPlanningContext context)
+    private static long GetEffectiveQuota(EtcdPlanningContext context)
     {
         var quota = context.Accepted.Quota;
-        var previous = context.PreviousSpec;
-        var runningSpecs = context.Voters.Select(voter => context.GetTarget(voter).RunningSpec ?? previous).DefaultIfEmpty(previous);
+        var previousSpec = context.PreviousSpec;
+        var runningSpecs = context
+            .Voters.Select(voter => context.GetTarget(voter).RunningSpec ?? previousSpec)
+            .DefaultIfEmpty(previousSpec);
         return context.Record.Waiting is null ? quota : Math.Min(quota, runningSpecs.Min(context.Accepted.ComputeQuota));
     }
 
     private static bool HasAlarm(MemberLive member, string alarm) => MemberHealth.GetStatus(member)?.Alarms.Contains(alarm) == true;
 
-    /// <param name="corrupt">The corrupt members. Empty if etcd does not name them.</param>
-    private static Blocked RequireManualRepair(EtcdPlanningContext context, MemberLive[] corrupt, string reason)
+    /// <param name="corruptMembers">The corrupt members. Empty if etcd does not name them.</param>
+    private static Blocked CreateManualRepairBlocker(EtcdPlanningContext context, MemberLive[] corruptMembers, string reason)
     {
         var finding =
-            corrupt.Length == 0
+            corruptMembers.Length == 0
                 ? "inconsistent data between members"
-                : $"that the data on {context.JoinNames(corrupt)} differs from the other members";
+                : $"that the data on {context.JoinNames(corruptMembers)} differs from the other members";
 
         // Advise against deleting pods or PVCs. A member without them would still count toward the quorum size, and the alarm prevents the
         // operator from replacing that member.

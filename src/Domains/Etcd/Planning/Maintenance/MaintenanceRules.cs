@@ -39,8 +39,8 @@ internal static class MaintenanceRules
             return new Progress("the snapshot to finish before starting defragmentation");
         }
 
-        return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } target
-            ? RunIfSafe(context, new EtcdStep.Defragment(target.Index))
+        return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } voter
+            ? RunIfSafe(context, new EtcdStep.Defragment(voter.Index))
             : null;
     }
 
@@ -59,9 +59,8 @@ internal static class MaintenanceRules
     public static Blocked? BlockFailedDefragmentation(EtcdPlanningContext context)
     {
         var failedVoters = context
-            .Voters.Where(member =>
-                member.DefragmentationError is not null && AlarmRules.IsFull(member) && AlarmRules.WouldHaveSpace(context, member)
-            )
+            .Voters.Where(member => member.DefragmentationError is not null)
+            .Where(member => AlarmRules.IsFull(member) && AlarmRules.WouldHaveSpace(context, member))
             .ToArray();
         if (failedVoters.Length == 0)
         {
@@ -84,37 +83,41 @@ internal static class MaintenanceRules
     /// </summary>
     public static Decision<EtcdStep>? AdvanceScheduledMaintenance(EtcdPlanningContext context)
     {
-        bool IsUnresponsive(int memberIndex) => context.FindMember(memberIndex) is { } member && MemberHealth.IsUnresponsive(member);
-        if (context.Record.Defragmenting is { } index && !IsUnresponsive(index))
+        if (context.Record.Defragmenting is { } index && !IsMemberUnresponsive(context, index))
         {
             var reason = $"defragmentation of {context.GetName(index)} has ended";
             return WriteRecord(context, context.Record with { Defragmenting = null }, reason);
         }
 
-        if (context.Live.MaintenanceDue is not { } dueAt || context.Intent is not null || IsSnapshotRunning(context))
+        var dueAt = context.Live.MaintenanceDue;
+        if (dueAt is null || context.Intent is not null || IsSnapshotRunning(context))
         {
             return null;
         }
 
-        if (ChooseNextVoter(context, member => IsFragmented(member) && !WasAttempted(context, member)) is not { } target)
+        var nextVoter = ChooseNextVoter(context, member => IsFragmented(member) && !WasDefragmentationAttempted(context, member));
+        if (nextVoter is null)
         {
             var record = context.Record with { LastMaintenance = dueAt, Defragmented = null };
             return WriteRecord(context, record, "no more members need defragmentation in this maintenance run");
         }
 
-        return MoveLeaderOrDefragment(context, target);
+        return DecideLeaderMoveOrDefragmentation(context, nextVoter);
     }
 
-    private static Decision<EtcdStep> MoveLeaderOrDefragment(EtcdPlanningContext context, MemberLive target)
+    private static bool IsMemberUnresponsive(EtcdPlanningContext context, int index) =>
+        context.FindMember(index) is { } member && MemberHealth.IsUnresponsive(member);
+
+    private static Decision<EtcdStep> DecideLeaderMoveOrDefragmentation(EtcdPlanningContext context, MemberLive voter)
     {
-        var otherHealthyVoters = context.Voters.Where(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member));
-        if (target.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader)
+        var otherHealthyVoters = context.Voters.Where(member => member.Index != voter.Index && MemberHealth.IsHealthyVoter(member));
+        if (voter.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader)
         {
-            var moveLeader = new EtcdStep.MoveLeader(target.Index, target.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id);
+            var moveLeader = new EtcdStep.MoveLeader(voter.Index, voter.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id);
             return RunIfSafe(context, moveLeader with { IsMaintenance = true });
         }
 
-        return RunIfSafe(context, new EtcdStep.Defragment(target.Index));
+        return RunIfSafe(context, new EtcdStep.Defragment(voter.Index));
     }
 
     /// <summary>
@@ -127,7 +130,7 @@ internal static class MaintenanceRules
     private static MemberLive? ChooseNextVoter(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
         context
             .Voters.Where(isDue)
-            .OrderBy(member => WasAttempted(context, member))
+            .OrderBy(member => WasDefragmentationAttempted(context, member))
             .ThenBy(member => member.Index == context.Leader?.Index)
             .FirstOrDefault();
 
@@ -135,7 +138,7 @@ internal static class MaintenanceRules
     /// Returns whether defragmentation of the member has been attempted. An attempt can fail if the volume has no space for a second copy
     /// of the data.
     /// </summary>
-    private static bool WasAttempted(EtcdPlanningContext context, MemberLive member) =>
+    private static bool WasDefragmentationAttempted(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Defragmented?.Indexes.Contains(member.Index) == true;
 
     private static bool IsFragmented(MemberLive member) =>

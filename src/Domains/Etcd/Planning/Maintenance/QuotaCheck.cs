@@ -7,24 +7,37 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class QuotaCheck
 {
     /// <param name="source">The member or snapshot that has the data.</param>
-    public static Blocker? CheckSize(string source, long bytes, long quota, double usableShare = 1) =>
-        bytes < quota * usableShare
-            ? null
-            : new(
-                EtcdBlockers.QuotaTooSmall,
-                $"{source} stores {bytes >> 20}Mi, but the new quota is {quota >> 20}Mi, so etcd would reject writes",
-                $"Set options.quotaBackendBytes to at least {EtcdVolumeSizing.Format(bytes + (bytes / 4))}, "
-                    + "and raise storage.size if necessary"
-            );
+    public static Blocker? CheckSize(string source, long bytes, long quota, double usableShare = 1)
+    {
+        if (bytes < quota * usableShare)
+        {
+            return null;
+        }
+
+        var storedMebibytes = bytes >> 20;
+        var quotaMebibytes = quota >> 20;
+        var bytesWithHeadroom = bytes + (bytes / 4);
+        return new(
+            EtcdBlockers.QuotaTooSmall,
+            $"{source} stores {storedMebibytes}Mi, but the new quota is {quotaMebibytes}Mi, so etcd would reject writes",
+            $"Set options.quotaBackendBytes to at least {EtcdVolumeSizing.Format(bytesWithHeadroom)}, "
+                + "and raise storage.size if necessary"
+        );
+    }
 
     /// <summary>
     /// Returns null if the snapshot fits, or if its size is still unknown. The restore pod reports the size in that case.
     /// </summary>
     public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null)
     {
-        var knownBytes = measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes;
-        long GetQuota() => EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source));
-        return knownBytes is { } bytes ? CheckSize(source.Describe(context.Names.SnapshotClaim), bytes, GetQuota()) : null;
+        var snapshotBytes = measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes;
+        if (snapshotBytes is null)
+        {
+            return null;
+        }
+
+        var quota = EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source));
+        return CheckSize(source.Describe(context.Names.SnapshotClaim), snapshotBytes.Value, quota);
     }
 
     /// <summary>

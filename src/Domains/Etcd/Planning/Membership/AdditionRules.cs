@@ -21,34 +21,34 @@ internal static class AdditionRules
 
         var member = context.FindMember(index) ?? new MemberLive(index);
         var joinedRecord = context.Record with { Intent = null, FailedJoins = 0, Reconnects = 0, Voters = context.Voters.Length };
-        const string Dropped = "was dropped from the etcd member list by another client while joining";
+        const string DroppedCause = "was dropped from the etcd member list by another client while joining";
         return member.Entry switch
         {
-            null when MemberHealth.HasObjects(member) => AbortJoin(context, member, Dropped, RemovalReason.Departed),
+            null when MemberHealth.HasObjects(member) => DecideJoinAbort(context, member, DroppedCause, RemovalReason.Departed),
             null => RunIfSafe(context, new EtcdStep.AddLearner(index)),
             { IsLearner: false } => WriteRecord(context, joinedRecord, $"{context.GetName(index)} is now a voting member"),
-            var entry => AdvanceLearner(context, member, entry),
+            var entry => DecideLearnerProgress(context, member, entry),
         };
     }
 
-    private static Decision<EtcdStep> AdvanceLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    private static Decision<EtcdStep> DecideLearnerProgress(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
     {
         if (MemberHealth.IsWiped(learner))
         {
-            return AbortJoin(context, learner, "lost its data while joining", RemovalReason.Wiped);
+            return DecideJoinAbort(context, learner, "lost its data while joining", RemovalReason.Wiped);
         }
 
         if (AlarmRules.DescribeCorruptMember(context) is { } corruptMember)
         {
-            return AbortJoin(context, learner, $"could replicate data from {corruptMember}");
+            return DecideJoinAbort(context, learner, $"could replicate data from {corruptMember}");
         }
 
         if (MemberHealth.IsUnresponsiveBeyondGrace(learner))
         {
-            return AbortJoin(context, learner, $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}");
+            return DecideJoinAbort(context, learner, $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}");
         }
 
-        if (StartLearner(context, learner, entry) is { } startDecision)
+        if (DecideLearnerStart(context, learner, entry) is { } startDecision)
         {
             return startDecision;
         }
@@ -58,7 +58,7 @@ internal static class AdditionRules
             : new Progress($"{context.GetName(learner.Index)} to catch up with the leader");
     }
 
-    private static Decision<EtcdStep>? StartLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    private static Decision<EtcdStep>? DecideLearnerStart(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
     {
         if (learner.StatefulSet is { Terminating: true })
         {
@@ -68,19 +68,25 @@ internal static class AdditionRules
         var lacksObjects = learner.StatefulSet is null || learner.Boot is null;
         if (!entry.Started && lacksObjects)
         {
-            var replaced = context.Voters.Length >= RescueRules.GetTargetSize(context) ? MemberPlacement.ChooseReplaced(context) : null;
-            return new Act(new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? []) { Replaces = replaced?.Index });
+            var isReplacement = context.Voters.Length >= RescueRules.GetTargetSize(context);
+            var replacedMember = isReplacement ? MemberPlacement.ChooseReplaced(context) : null;
+            var memberList = context.Live.Membership?.Entries ?? [];
+            return new Act(new EtcdStep.StartMember(learner.Index, memberList) { Replaces = replacedMember?.Index });
         }
 
-        if (IsBootUnseen(context, learner) && !MustAbortJoin(context, learner))
+        return DecideWhileLearnerStarts(context, learner, entry);
+    }
+
+    private static Decision<EtcdStep>? DecideWhileLearnerStarts(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    {
+        if (IsBootConfigUnseenByKubelet(context, learner) && !MustAbortJoin(context, learner))
         {
             return new Progress($"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}");
         }
 
-        bool CanAwaitNode() => learner.Pod is { IsAwaitingNode: true } && !MustAbortJoin(context, learner);
-        if (MemberHealth.GetNotRunningReason(learner) is { } reason && !CanAwaitNode())
+        if (MemberHealth.GetNotRunningReason(learner) is { } reason && !CanAwaitNode(context, learner))
         {
-            return HandleUnstartableLearner(context, learner, reason);
+            return DecideForUnstartableLearner(context, learner, reason);
         }
 
         return MemberHealth.IsUp(learner) && entry.Started
@@ -88,11 +94,14 @@ internal static class AdditionRules
             : new Progress($"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}");
     }
 
+    private static bool CanAwaitNode(EtcdPlanningContext context, MemberLive learner) =>
+        learner.Pod is { IsAwaitingNode: true } && !MustAbortJoin(context, learner);
+
     /// <summary>
     /// Returns whether the kubelet reports that the learner's boot ConfigMap is missing, although the ConfigMap exists. The kubelet retries
     /// within seconds.
     /// </summary>
-    private static bool IsBootUnseen(EtcdPlanningContext context, MemberLive learner) =>
+    private static bool IsBootConfigUnseenByKubelet(EtcdPlanningContext context, MemberLive learner) =>
         learner is { Boot: not null, Pod: { NodeNotReadyReason: null, MissingConfigMap: { } missingName } }
         && missingName == context.Names.GetBootName(learner.Index);
 
@@ -101,15 +110,17 @@ internal static class AdditionRules
     /// other members cannot be replaced while the learner exists. The operator therefore removes the learner if the manifest has changed or
     /// an urgent repair is needed.
     /// </summary>
-    private static Decision<EtcdStep> HandleUnstartableLearner(EtcdPlanningContext context, MemberLive learner, string reason)
+    private static Decision<EtcdStep> DecideForUnstartableLearner(EtcdPlanningContext context, MemberLive learner, string reason)
     {
         if (MustAbortJoin(context, learner))
         {
-            return AbortJoin(context, learner, $"cannot start and is blocking other changes: {reason}");
+            return DecideJoinAbort(context, learner, $"cannot start and is blocking other changes: {reason}");
         }
 
+        var isNodeProblem = MemberHealth.GetNodeNotReadyReason(learner) is not null;
+        var rule = isNodeProblem ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart;
         return new Blocked(
-            MemberHealth.GetNodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
+            rule,
             $"cannot start new member {context.GetName(learner.Index)}: {reason}",
             $"Check the events for {MemberDiagnostics.GetEventSource(context, learner)} and fix the reported problem "
                 + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
@@ -120,7 +131,7 @@ internal static class AdditionRules
     private static bool MustAbortJoin(EtcdPlanningContext context, MemberLive learner) =>
         context.Voters.Any(member => MemberHealth.IsWiped(member) || MemberHealth.IsUnresponsiveForLong(member))
         || UsesOutdatedManifest(context, learner)
-        || IsSurplus(context)
+        || IsLearnerSurplus(context)
         || IsNewerManifestWaiting(context)
         || RollingRestartRules.IsDueBeforeGrowth(context)
         // The operator cannot defragment members while a learner exists.
@@ -135,7 +146,7 @@ internal static class AdditionRules
         && learner.StatefulSet?.DesiredHash != context.Hashes.Desired(context.GetTarget(learner).OnCreation, learner.Index);
 
     /// <summary>Returns true if the learner is no longer needed: the cluster has enough voters, and none needs a successor.</summary>
-    private static bool IsSurplus(EtcdPlanningContext context) =>
+    private static bool IsLearnerSurplus(EtcdPlanningContext context) =>
         context.Record.Rescue is null
             ? context.Voters.Length >= context.Size && !context.Voters.Any(context.IsOutdated)
             : RescueRules.IsRemovalDue(context);
@@ -143,16 +154,16 @@ internal static class AdditionRules
     /// <summary>Returns true if only the ongoing member addition prevents the operator from accepting the newest manifest.</summary>
     private static bool IsNewerManifestWaiting(EtcdPlanningContext context)
     {
-        var withoutAddition = context with { Live = context.Live with { Record = context.Record with { Intent = null } } };
-        return AcceptanceRules.AcceptDesired(withoutAddition) is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
-            && accepted == context.Desired.Source;
+        var contextWithoutAddition = context with { Live = context.Live with { Record = context.Record with { Intent = null } } };
+        var decision = AcceptanceRules.AcceptDesired(contextWithoutAddition);
+        return decision is Act { Step: EtcdStep.WriteRecord write } && write.Record.Accepted == context.Desired.Source;
     }
 
     // etcd promotes a learner only if the learner has 90% of the leader's log. A premature request is harmless, but etcd rejects it.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
         MemberHealth.GetStatus(learner)?.RaftIndex >= context.LeaderStatus?.RaftIndex / 10.0 * 9;
 
-    private static Decision<EtcdStep> AbortJoin(
+    private static Decision<EtcdStep> DecideJoinAbort(
         EtcdPlanningContext context,
         MemberLive learner,
         string cause,

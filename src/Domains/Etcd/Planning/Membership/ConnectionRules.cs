@@ -14,37 +14,39 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ConnectionRules
 {
-    private const int MaxListed = 5;
+    private const int MaxListedConnections = 5;
 
     public static Decision<EtcdStep>? ReconnectVoters(EtcdPlanningContext context)
     {
         var isAdditionPending = context.Intent is EtcdIntent.Add && context.CanCancelIntent;
-        if (!isAdditionPending || context.Live.MissingConnections is not { Pairs: var pairs } missing)
+        var outage = context.Live.MissingConnections;
+        if (!isAdditionPending || outage is null)
         {
             return null;
         }
 
         // A voter that is connected to all peers can accept the new member.
-        var hasFullyConnectedVoter = context.Voters.Any(voter => pairs.All(pair => pair.Index != voter.Index));
+        var missingConnections = outage.Pairs;
+        var disconnectedIndexes = missingConnections.Select(connection => connection.Index);
+        var hasFullyConnectedVoter = context.Voters.Any(voter => !disconnectedIndexes.Contains(voter.Index));
         if (hasFullyConnectedVoter)
         {
             return null;
         }
 
-        if (!missing.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
+        var disconnects = DescribeDisconnects(context, missingConnections);
+        if (!outage.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
         {
-            return new Progress(
-                $"the voting members to reconnect so that a new member can be added: {DescribeDisconnects(context, pairs)}"
-            );
+            return new Progress($"the voting members to reconnect so that a new member can be added: {disconnects}");
         }
 
-        return FindRestartObstacle(context) is { } reason
+        return FindRestartObstacle(context) is { } obstacle
             ? new Blocked(
                 EtcdBlockers.VotersDisconnected,
-                $"cannot add a member: {DescribeDisconnects(context, pairs)}. {reason}",
-                GetRemediation(context, pairs)
+                $"cannot add a member: {disconnects}. {obstacle}",
+                GetRemediation(context, missingConnections)
             )
-            : RestartFollower(context, pairs);
+            : DecideFollowerRestart(context, missingConnections);
     }
 
     private static string? FindRestartObstacle(EtcdPlanningContext context)
@@ -72,41 +74,56 @@ internal static class ConnectionRules
     private static bool LosesDataOnRestart(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is MemberStorage.Ephemeral || RescueRules.IsInProgress(context);
 
-    private static string GetRemediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
+    private static string GetRemediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> missingConnections) =>
         $"Allow the members to reach each other on port {EtcdNames.PeerPort} (check network policies, routes and pod DNS names). "
         + "The operator then resumes automatically"
-        + (LosesDataOnRestart(context) ? "" : SuggestRestart(context, pairs));
+        + (LosesDataOnRestart(context) ? "" : SuggestRestart(context, missingConnections));
 
-    private static string SuggestRestart(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
-        $". If the network is working, delete pod {context.Names.GetPodName(RankFollowers(context, pairs)[0].Index)}. "
-        + "The member restarts with its data and reconnects"
-        + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "");
+    private static string SuggestRestart(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> missingConnections)
+    {
+        var follower = RankFollowersByMissingConnections(context, missingConnections)[0];
+        var outageNote = context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "";
+        return $". If the network is working, delete pod {context.Names.GetPodName(follower.Index)}. "
+            + $"The member restarts with its data and reconnects{outageNote}";
+    }
 
     /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>
-    private static MemberLive[] RankFollowers(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
-        [
-            .. context
-                .Voters.Where(voter => voter.Index != context.Leader?.Index)
-                .OrderByDescending(voter => pairs.Count(pair => pair.Index == voter.Index || pair.To == voter.Index))
-                .ThenBy(voter => voter.Index),
-        ];
+    private static MemberLive[] RankFollowersByMissingConnections(
+        EtcdPlanningContext context,
+        IReadOnlyCollection<MissingConnection> missingConnections
+    )
+    {
+        var followers = context.Voters.Where(voter => voter.Index != context.Leader?.Index);
+        return [.. followers.OrderByDescending(voter => CountConnectionsOf(voter, missingConnections)).ThenBy(voter => voter.Index)];
+    }
+
+    private static int CountConnectionsOf(MemberLive voter, IReadOnlyCollection<MissingConnection> connections) =>
+        connections.Count(connection => connection.Index == voter.Index || connection.To == voter.Index);
 
     /// <summary>Restarts a follower. Each attempt picks a different follower.</summary>
-    private static Decision<EtcdStep> RestartFollower(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs)
+    private static Decision<EtcdStep> DecideFollowerRestart(
+        EtcdPlanningContext context,
+        IReadOnlyCollection<MissingConnection> missingConnections
+    )
     {
-        var followers = RankFollowers(context, pairs);
+        var followers = RankFollowersByMissingConnections(context, missingConnections);
         var follower = followers[context.Record.Reconnects % followers.Length];
         var intent = new EtcdIntent.Update(follower.Index, MemberHealth.GetVersion(follower)) { Pod = follower.Pod?.Uid };
         var record = context.Record with { Intent = intent, Reconnects = context.Record.Reconnects + 1 };
         var reason =
-            $"{context.GetName(follower.Index)} will be restarted to restore peer connections: {DescribeDisconnects(context, pairs)}";
+            $"{context.GetName(follower.Index)} will be restarted to restore peer connections: "
+            + DescribeDisconnects(context, missingConnections);
         var announcement = new EtcdStep.WriteRecord(record, reason) { Purpose = RecordPurpose.PlannedDisruption };
         return RunIfSafe(context, RollingRestartRules.CreateUpdateStep(context, follower), announcement);
     }
 
-    private static string DescribeDisconnects(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
-        string.Join(
-            ", ",
-            pairs.Take(MaxListed).Select(pair => $"{context.GetName(pair.Index)} has no connection to {context.GetName(pair.To)}")
-        ) + (pairs.Count > MaxListed ? $" (and {pairs.Count - MaxListed} more)" : "");
+    private static string DescribeDisconnects(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> missingConnections)
+    {
+        var descriptions = missingConnections
+            .Take(MaxListedConnections)
+            .Select(connection => $"{context.GetName(connection.Index)} has no connection to {context.GetName(connection.To)}");
+        var omittedCount = missingConnections.Count - MaxListedConnections;
+        var omittedNote = omittedCount > 0 ? $" (and {omittedCount} more)" : "";
+        return string.Join(", ", descriptions) + omittedNote;
+    }
 }

@@ -21,46 +21,57 @@ internal static class DepartureRules
     public static Decision<EtcdStep>? CheckDepartures(EtcdPlanningContext context) =>
         context
             .Live.Members.Where(member => IsUnlisted(context, member))
-            .Select(member => CheckDeparture(context, member))
+            .Select(member => DecideForUnconfirmedDeparture(context, member))
             .FirstOrDefault(decision => decision is not null);
 
     private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.IsUnlisted(member) && !context.IsDiscarded(member);
 
-    public static Decision<EtcdStep>? CleanUpDepartedMember(EtcdPlanningContext context) =>
-        context.Intent is null && context.Live.Members.FirstOrDefault(member => IsUnlisted(context, member)) is { } departed
-            ? WriteIntent(
-                context,
-                new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
-                $"{context.GetName(departed.Index)} is no longer in the etcd member list, so its remaining resources will be deleted"
-            )
-            : null;
+    public static Decision<EtcdStep>? CleanUpDepartedMember(EtcdPlanningContext context)
+    {
+        if (context.Intent is not null)
+        {
+            return null;
+        }
+
+        var departedMember = context.Live.Members.FirstOrDefault(member => IsUnlisted(context, member));
+        if (departedMember is null)
+        {
+            return null;
+        }
+
+        var reason =
+            $"{context.GetName(departedMember.Index)} is no longer in the etcd member list, so its remaining resources will be deleted";
+        return WriteIntent(context, new EtcdIntent.Remove(departedMember.Index, MemberId: 0, RemovalReason.Departed), reason);
+    }
 
     /// <returns>A decision to wait, to block or to discard diverged data. Null if the member's removal is confirmed.</returns>
-    private static Decision<EtcdStep>? CheckDeparture(EtcdPlanningContext context, MemberLive departed)
+    private static Decision<EtcdStep>? DecideForUnconfirmedDeparture(EtcdPlanningContext context, MemberLive departedMember)
     {
         // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
-        if (departed is { Claim: null, Pod: null, StatefulSet: null })
+        if (departedMember is { Claim: null, Pod: null, StatefulSet: null })
         {
             return null;
         }
 
         // A member that the operator is removing does not count toward the quorum, or a cluster could never shrink from two members to one.
         var isAnnounced =
-            context.IsLeaving(departed) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
-        var (knownCount, confirmations) = CountConfirmations(context, excludedIndex: isAnnounced ? departed.Index : null);
+            context.IsLeaving(departedMember)
+            && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
+        int? excludedIndex = isAnnounced ? departedMember.Index : null;
+        var (knownCount, confirmedCount) = CountConfirmations(context, excludedIndex);
         var quorum = Quorum.GetMajority(knownCount);
-        var isApproved = context.IsApproved(ComputeDigest(context, departed)) && !IsLogBehindRecord(context);
-        var isConfirmed = confirmations >= quorum && (isAnnounced || MemberHealth.IsUnresponsive(departed));
+        var isApproved = context.IsApproved(ComputeDigest(context, departedMember)) && !IsLogBehindRecord(context);
+        var isDeparturePlausible = isAnnounced || MemberHealth.IsUnresponsive(departedMember);
+        var isConfirmed = confirmedCount >= quorum && isDeparturePlausible;
         if (isApproved || isConfirmed)
         {
             return null;
         }
 
-        var name = context.GetName(departed.Index);
+        var name = context.GetName(departedMember.Index);
         var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
-        bool IsStarting(MemberLive member) => !context.IsDiscarded(member) && MemberHealth.GetState(member) == MemberState.Starting;
-        if (!context.Live.Settled || context.Voters.Any(IsStarting))
+        if (!context.Live.Settled || IsAnyVoterStarting(context))
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
@@ -70,10 +81,10 @@ internal static class DepartureRules
             return HistoryRules.RecordChoice(context, unresponsiveSide);
         }
 
-        var suggestions = new[] { SuggestApprovingRemoval(context, departed), SuggestKeepingOtherSide(context, unresponsiveSide) };
+        var suggestions = new[] { SuggestApprovingRemoval(context, departedMember), SuggestKeepingOtherSide(context, unresponsiveSide) };
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
-            $"{name} is no longer in the etcd member list, but only {confirmations} of {knownCount} known members confirmed the removal "
+            $"{name} is no longer in the etcd member list, but only {confirmedCount} of {knownCount} known members confirmed the removal "
                 + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
                 + "so the operator does not delete that member's resources"
                 + DescribeLag(context),
@@ -81,23 +92,26 @@ internal static class DepartureRules
         );
     }
 
+    private static bool IsAnyVoterStarting(EtcdPlanningContext context) =>
+        context.Voters.Any(voter => !context.IsDiscarded(voter) && MemberHealth.GetState(voter) == MemberState.Starting);
+
     /// <summary>
     /// Counts the known members and the members that confirm the etcd member list. An original member of an imported cluster counts as
     /// known even if it is missing from that list, unless the operator removed the member.
     /// </summary>
-    public static (int Known, int Confirming) CountConfirmations(EtcdPlanningContext context, int? excludedIndex = null)
+    public static ConfirmationCounts CountConfirmations(EtcdPlanningContext context, int? excludedIndex = null)
     {
         var members = context.Live.Members.Where(member => member.Index != excludedIndex && !context.IsDiscarded(member)).ToArray();
-        var confirmations = members.Count(member =>
-            MemberHealth.IsHealthyVoter(member) && context.Live.OtherLists.All(other => other.Index != member.Index)
-        );
+        var dissentingIndexes = context.Live.OtherLists.Select(report => report.Index);
+        var confirmedCount = members.Count(member => MemberHealth.IsHealthyVoter(member) && !dissentingIndexes.Contains(member.Index));
         if (context.Record.Import is not { } import)
         {
-            return (members.Length, confirmations);
+            return new(members.Length, confirmedCount);
         }
 
         var foreignCount = import.Members.Count(member => member.Id != import.Leaving || ForeignMemberRules.IsListed(context, member));
-        return (members.Length + foreignCount, confirmations + context.ForeignVoters.Count(member => member.IsHealthy));
+        var foreignConfirmationCount = context.ForeignVoters.Count(member => member.IsHealthy);
+        return new(members.Length + foreignCount, confirmedCount + foreignConfirmationCount);
     }
 
     /// <summary>
@@ -105,7 +119,9 @@ internal static class DepartureRules
     /// wrong, and any member that the list omits still belongs to the cluster.
     /// </summary>
     private static bool IsLogBehindRecord(EtcdPlanningContext context) =>
-        context.Record.LastLogPosition is { } recorded && GetHighestPosition(context) is { } highest && highest.IsBehind(recorded);
+        context.Record.LastLogPosition is { } recordedPosition
+        && GetHighestPosition(context) is { } highestPosition
+        && highestPosition.IsBehind(recordedPosition);
 
     private static LogPosition? GetHighestPosition(EtcdPlanningContext context) =>
         context
@@ -122,15 +138,15 @@ internal static class DepartureRules
                 + $"{context.Record.LastLogPosition!.Index}, so their data is outdated or has diverged"
             : "";
 
-    private static Remedy? SuggestApprovingRemoval(EtcdPlanningContext context, MemberLive departed)
+    private static Remedy? SuggestApprovingRemoval(EtcdPlanningContext context, MemberLive departedMember)
     {
         if (IsLogBehindRecord(context))
         {
             return null;
         }
 
-        var name = context.GetName(departed.Index);
-        return $"If {name} was removed intentionally, {DescribeApproval(context, ComputeDigest(context, departed), name)}. "
+        var name = context.GetName(departedMember.Index);
+        return $"If {name} was removed intentionally, {DescribeApproval(context, ComputeDigest(context, departedMember), name)}. "
             + $"This approves deleting the member's remaining resources, including its volume";
     }
 
@@ -147,6 +163,8 @@ internal static class DepartureRules
             + $"{context.JoinNames(unresponsiveSide.Followers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
     }
 
-    private static string ComputeDigest(EtcdPlanningContext context, MemberLive departed) =>
-        context.Digests.HashUnlistedMemberDeletion(context.Record.Incarnation, departed);
+    private static string ComputeDigest(EtcdPlanningContext context, MemberLive departedMember) =>
+        context.Digests.HashUnlistedMemberDeletion(context.Record.Incarnation, departedMember);
+
+    internal readonly record struct ConfirmationCounts(int KnownCount, int ConfirmingCount);
 }

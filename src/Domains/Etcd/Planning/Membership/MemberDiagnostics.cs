@@ -9,11 +9,12 @@ internal static class MemberDiagnostics
 {
     public const string OomKilled = "OOMKilled: raise spec.resources.limits.memory";
 
-    public static string DescribeCauses(IReadOnlyList<MemberLive> members) =>
-        JoinInParentheses([
-            .. members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(3),
-            .. GetLastLogMessage(members),
-        ]);
+    public static string DescribeCauses(IReadOnlyList<MemberLive> members)
+    {
+        const int MaxReasons = 3;
+        var reasons = members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(MaxReasons);
+        return JoinInParentheses([.. reasons, .. ListLastLogMessage(members)]);
+    }
 
     public static string FormatStartProblemSuffix(MemberLive member) => DescribeStartProblem(member) is { } problem ? $": {problem}" : "";
 
@@ -52,17 +53,19 @@ internal static class MemberDiagnostics
     public static string GetEventSource(EtcdPlanningContext context, MemberLive member) =>
         member.Pod is null ? $"StatefulSet {context.GetName(member.Index)}" : $"pod {context.Names.GetPodName(member.Index)}";
 
-    public static string FormatLastLogMessage(IEnumerable<MemberLive> members) => JoinInParentheses([.. GetLastLogMessage(members)]);
+    public static string FormatLastLogMessage(IEnumerable<MemberLive> members) => JoinInParentheses([.. ListLastLogMessage(members)]);
 
     /// <summary>A process that the kernel killed logs no reason, so its last log line would be misleading.</summary>
-    private static IEnumerable<string> GetLastLogMessage(IEnumerable<MemberLive> members) =>
-        members.Any(member => member.Pod is { Problem: not null, WasOomKilled: true })
-            ? [OomKilled]
-            : members
-                .Select(member => FindFatalLine(member.Pod?.TerminationMessage))
-                .OfType<string>()
-                .Take(1)
-                .Select(line => $"etcd logged: {line}");
+    private static string[] ListLastLogMessage(IEnumerable<MemberLive> members)
+    {
+        if (members.Any(member => member.Pod is { Problem: not null, WasOomKilled: true }))
+        {
+            return [OomKilled];
+        }
+
+        var fatalLine = members.Select(member => FindFatalLine(member.Pod?.TerminationMessage)).OfType<string>().FirstOrDefault();
+        return fatalLine is null ? [] : [$"etcd logged: {fatalLine}"];
+    }
 
     private static string JoinInParentheses(string[] details) => details.Length == 0 ? "" : $" ({string.Join("; ", details)})";
 
@@ -70,9 +73,13 @@ internal static class MemberDiagnostics
     /// Returns whether etcd exited because its data is from a newer minor release. Matches the messages of etcd 3.6 and of earlier
     /// releases.
     /// </summary>
-    private static bool IsNewerDataError(string log) =>
-        log.Contains("is not supported", StringComparison.Ordinal) && log.Contains("discovery failed", StringComparison.Ordinal)
-        || log.Contains("invalid downgrade; server version is lower", StringComparison.Ordinal);
+    private static bool IsNewerDataError(string log)
+    {
+        var isUnsupportedVersion =
+            log.Contains("is not supported", StringComparison.Ordinal) && log.Contains("discovery failed", StringComparison.Ordinal);
+        var isInvalidDowngrade = log.Contains("invalid downgrade; server version is lower", StringComparison.Ordinal);
+        return isUnsupportedVersion || isInvalidDowngrade;
+    }
 
     /// <summary>
     /// Returns the log line that explains why etcd exited, usually a fatal or panic line. The line is truncated, because container output
@@ -91,8 +98,13 @@ internal static class MemberDiagnostics
             ?? lines.LastOrDefault(candidate => IsFatal(candidate) || candidate.Contains("panic", StringComparison.Ordinal))
             ?? lines.LastOrDefault();
 
-        line = line is null ? null : ExtractMessage(line);
-        return line is { Length: > MaxLength } ? line[..MaxLength] + "…" : line;
+        if (line is null)
+        {
+            return null;
+        }
+
+        var message = ExtractMessage(line);
+        return message.Length > MaxLength ? message[..MaxLength] + "…" : message;
     }
 
     /// <summary>Returns whether the etcd log line is fatal. Supports both the JSON and console log formats.</summary>
@@ -105,15 +117,21 @@ internal static class MemberDiagnostics
     /// </summary>
     private static string ExtractMessage(string line)
     {
-        if (line.Split('\t') is [_, _, _, var message, .. var fields])
+        const int MessageColumn = 3;
+        var consoleColumns = line.Split('\t');
+        if (consoleColumns.Length > MessageColumn)
         {
-            return fields is [var json] ? AppendError(message, TryParseJson(json)) : message;
+            var message = consoleColumns[MessageColumn];
+            var trailingColumns = consoleColumns[(MessageColumn + 1)..];
+            return trailingColumns is [var jsonFields] ? AppendError(message, TryParseJson(jsonFields)) : message;
         }
 
-        return TryParseJson(line) is { } entry && entry["msg"] is { } text ? AppendError(text.ToString(), entry) : line;
-
-        static string AppendError(string summary, JsonObject? details) => details?["error"] is { } error ? $"{summary}: {error}" : summary;
+        var jsonEntry = TryParseJson(line);
+        return jsonEntry?["msg"] is { } jsonMessage ? AppendError(jsonMessage.ToString(), jsonEntry) : line;
     }
+
+    private static string AppendError(string message, JsonObject? logFields) =>
+        logFields?["error"] is { } error ? $"{message}: {error}" : message;
 
     private static JsonObject? TryParseJson(string json)
     {

@@ -6,15 +6,25 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class MemberPlacement
 {
     /// <summary>Chooses the candidate in the most crowded zone and node. Among equals, the first candidate leaves.</summary>
-    public static MemberLive? ChooseDeparting(EtcdPlanningContext context, IEnumerable<MemberLive> candidates)
-    {
-        return candidates.MaxBy(candidate =>
-            (CountNeighbors(candidate, member => member.Location.Zone), CountNeighbors(candidate, member => member.Location.Node))
-        );
+    public static MemberLive? ChooseDeparting(EtcdPlanningContext context, IEnumerable<MemberLive> candidates) =>
+        candidates
+            .OrderByDescending(candidate => CountNeighbors(context, candidate, GetZone))
+            .ThenByDescending(candidate => CountNeighbors(context, candidate, GetNode))
+            .FirstOrDefault();
 
-        int CountNeighbors(MemberLive member, Func<MemberLive, string?> locate) =>
-            locate(member) is { } location ? context.Voters.Count(voter => voter.Index != member.Index && locate(voter) == location) : 0;
+    private static int CountNeighbors(EtcdPlanningContext context, MemberLive member, Func<MemberLive, string?> getLocation)
+    {
+        if (getLocation(member) is not { } location)
+        {
+            return 0;
+        }
+
+        return context.Voters.Count(voter => voter.Index != member.Index && getLocation(voter) == location);
     }
+
+    private static string? GetZone(MemberLive member) => member.Location.Zone;
+
+    private static string? GetNode(MemberLive member) => member.Location.Node;
 
     /// <summary>Chooses the next member that needs a successor, or null if none does. Among equals, the leader is last.</summary>
     public static MemberLive? ChooseReplaced(EtcdPlanningContext context, IEnumerable<MemberLive>? candidates = null)
@@ -26,14 +36,27 @@ internal static class MemberPlacement
     }
 
     /// <summary>Returns a node or zone whose failure would end the quorum, or null if none is known.</summary>
-    public static (string Kind, string Name, MemberLive[] Members)? FindCrowded(ImmutableArray<MemberLive> voters)
-    {
-        return FindCrowdedBy("node", member => member.Location.Node) ?? FindCrowdedBy("zone", member => member.Location.Zone);
+    public static CrowdedLocation? FindCrowded(ImmutableArray<MemberLive> voters) =>
+        FindCrowdedLocationOfKind(voters, "node", GetNode) ?? FindCrowdedLocationOfKind(voters, "zone", GetZone);
 
-        (string, string, MemberLive[])? FindCrowdedBy(string kind, Func<MemberLive, string?> locate) =>
-            voters.GroupBy(locate).FirstOrDefault(group => group.Key is not null && LosesQuorumWithout(group.Count())) is { } crowded
-                ? (kind, crowded.Key!, [.. crowded])
-                : null;
-        bool LosesQuorumWithout(int count) => voters.Length - count < Quorum.GetMajority(voters.Length);
+    private static CrowdedLocation? FindCrowdedLocationOfKind(
+        ImmutableArray<MemberLive> voters,
+        string kind,
+        Func<MemberLive, string?> getLocation
+    )
+    {
+        foreach (var votersAtLocation in voters.GroupBy(getLocation))
+        {
+            var survivorCount = voters.Length - votersAtLocation.Count();
+            if (votersAtLocation.Key is { } locationName && survivorCount < Quorum.GetMajority(voters.Length))
+            {
+                return new(kind, locationName, [.. votersAtLocation]);
+            }
+        }
+
+        return null;
     }
+
+    /// <param name="Kind">Either "node" or "zone".</param>
+    internal readonly record struct CrowdedLocation(string Kind, string Name, MemberLive[] Members);
 }

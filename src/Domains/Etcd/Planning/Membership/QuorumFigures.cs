@@ -19,12 +19,18 @@ internal static class QuorumFigures
         ];
     }
 
-    private static (int Voters, int Healthy, int Quorum, int Tolerates) CountVoters(EtcdLive live)
+    private static VoterCounts CountVoters(EtcdLive live)
     {
-        var voters = live.Voters.Count() + live.ForeignVoters.Length;
-        var healthy = live.Members.Count(MemberHealth.IsHealthyVoter) + live.ForeignVoters.Count(member => member.IsHealthy);
-        return voters == 0
-            ? default
-            : (voters, healthy, Quorum.GetMajority(voters), Math.Max(0, Quorum.GetFaultTolerance(voters, healthy)));
+        var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
+        if (voterCount == 0)
+        {
+            return default;
+        }
+
+        var healthyCount = live.Members.Count(MemberHealth.IsHealthyVoter) + live.ForeignVoters.Count(member => member.IsHealthy);
+        var toleratedFailureCount = Math.Max(0, Quorum.GetFaultTolerance(voterCount, healthyCount));
+        return new(voterCount, healthyCount, Quorum.GetMajority(voterCount), toleratedFailureCount);
     }
+
+    private readonly record struct VoterCounts(int Voters, int Healthy, int Quorum, int Tolerates);
 }

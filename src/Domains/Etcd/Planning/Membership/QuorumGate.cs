@@ -29,33 +29,40 @@ internal static class QuorumGateChecks
 
     private static GateCheck CheckClusterId(EtcdPlanningContext context)
     {
-        var ids = context
+        var clusterIds = context
             .Statuses.Select(status => status.ClusterId)
             .Append(context.Live.Membership?.ClusterId ?? 0)
             .Where(id => id != 0)
             .Distinct()
             .ToArray();
-        var hasOnlyExpectedId = ids.Length == 1 && (context.Record.ClusterId is not { } recordedId || recordedId == ids[0]);
+        var hasOnlyExpectedId = clusterIds is [var reportedId] && reportedId == (context.Record.ClusterId ?? reportedId);
         return hasOnlyExpectedId
-            ? Pass(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {ids[0]:x}")
-            : Block(EtcdBlockers.OneClusterId, "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => $"{id:x}")));
+            ? Pass(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {clusterIds[0]:x}")
+            : Block(
+                EtcdBlockers.OneClusterId,
+                "cluster ID mismatch: members report " + string.Join(", ", clusterIds.Select(id => $"{id:x}"))
+            );
     }
 
     private static GateCheck CheckLeader(EtcdPlanningContext context)
     {
-        var name = context.Leader is { } leader ? context.GetName(leader.Index) : context.ForeignLeader?.Member.Name;
-        return name is not null
-            ? Pass(EtcdBlockers.OneLeader, $"all responding members report {name} as the leader")
+        var leaderName = context.Leader is { } leader ? context.GetName(leader.Index) : context.ForeignLeader?.Member.Name;
+        return leaderName is not null
+            ? Pass(EtcdBlockers.OneLeader, $"all responding members report {leaderName} as the leader")
             : Wait(EtcdBlockers.OneLeader, "the responding members do not agree on a leader");
     }
 
     private static GateCheck CheckLearners(EtcdPlanningContext context, IGatedStep step)
     {
         // A user may have added a second learner. Promotion must still be allowed, or the two learners would block each other.
-        var learners = step.Effect == GatedEffect.Promotes ? [] : context.Learners.Where(member => member.Index != step.Subject).ToArray();
-        return learners.Length == 0
+        var otherLearners =
+            step.Effect == GatedEffect.Promotes ? [] : context.Learners.Where(member => member.Index != step.Subject).ToArray();
+        return otherLearners.Length == 0
             ? Pass(EtcdBlockers.NoOtherLearner, "no other member is a learner")
-            : Block(EtcdBlockers.NoOtherLearner, $"{context.JoinNames(learners)} is still a learner, and etcd allows only one at a time");
+            : Block(
+                EtcdBlockers.NoOtherLearner,
+                $"{context.JoinNames(otherLearners)} is still a learner, and etcd allows only one at a time"
+            );
     }
 
     private static GateCheck CheckAlarms(EtcdPlanningContext context, IGatedStep step)
@@ -65,43 +72,43 @@ internal static class QuorumGateChecks
         // during a corruption alarm.
         var isRemoval = step.Effect is GatedEffect.Removes or GatedEffect.RemovesForeign;
         var startsMember = step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts;
-        var corrupt = context
-            .Voters.Concat(context.Learners)
-            .Where(member => step.Effect != GatedEffect.Removes && member.Index != step.Subject && AlarmRules.IsCorrupt(member));
-        var corruptForeign = context.ForeignVoters.Where(member =>
-            !isRemoval && member.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true
-        );
-        var mayCopyCorruption = startsMember && AlarmRules.IsUnknownMemberCorrupt(context);
-        string[] alarms =
-        [
-            .. corrupt.Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}"),
-            .. corruptForeign.Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}"),
-            .. mayCopyCorruption ? [$"{MemberAlarm.Corrupt} on an unidentified member"] : Array.Empty<string>(),
-        ];
-        return alarms.Length == 0
+        List<string> alarms = [];
+        if (step.Effect != GatedEffect.Removes)
+        {
+            var otherMembers = context.Voters.Concat(context.Learners).Where(member => member.Index != step.Subject);
+            var corruptMembers = otherMembers.Where(AlarmRules.IsCorrupt);
+            alarms.AddRange(corruptMembers.Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}"));
+        }
+
+        if (!isRemoval)
+        {
+            var corruptForeignVoters = context.ForeignVoters.Where(member =>
+                member.Status is { } status && status.Alarms.Contains(MemberAlarm.Corrupt)
+            );
+            alarms.AddRange(corruptForeignVoters.Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}"));
+        }
+
+        if (startsMember && AlarmRules.IsUnknownMemberCorrupt(context))
+        {
+            alarms.Add($"{MemberAlarm.Corrupt} on an unidentified member");
+        }
+
+        return alarms.Count == 0
             ? Pass(EtcdBlockers.NoAlarm, "no corruption alarm blocks this step")
             : Block(EtcdBlockers.NoAlarm, $"etcd has active alarms: {string.Join(", ", alarms)}");
     }
 
     private static GateCheck CheckVotersRespond(EtcdPlanningContext context, IGatedStep step)
     {
-        // Before 3.5.30, 3.6.11 and 3.7, etcd rejects a new member while any member is down, so the failed member must be removed first.
-        // While a member is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted
-        // or removed.
-        var unhealthy = context.UnhealthyVoters;
-        var foreign = context.ForeignVoters.Where(member => !member.IsHealthy).ToArray();
-        var isAnotherVoterDown = unhealthy.Any(member => member.Index != step.Subject) || foreign.Length > 0;
-        var isSubjectHealthy = context.Voters.Any(member => member.Index == step.Subject && MemberHealth.IsHealthyVoter(member));
-        var verb = step.Effect switch
-        {
-            GatedEffect.AddsLearner => "added",
-            GatedEffect.Restarts when isAnotherVoterDown => "restarted",
-            GatedEffect.Removes when isSubjectHealthy => "removed",
-            GatedEffect.RemovesForeign when foreign.All(member => member.Id != step.ForeignSubject) => "removed",
-            _ => null,
-        };
-        string[] names = [.. unhealthy.Select(member => context.GetName(member.Index)), .. foreign.Select(member => member.Member.Name)];
-        if (verb is null || names.Length == 0)
+        var unhealthyVoters = context.UnhealthyVoters;
+        var unhealthyForeignVoters = context.ForeignVoters.Where(member => !member.IsHealthy).ToArray();
+        string[] unhealthyNames =
+        [
+            .. unhealthyVoters.Select(member => context.GetName(member.Index)),
+            .. unhealthyForeignVoters.Select(member => member.Member.Name),
+        ];
+        var restriction = FindRestrictionWhileVotersAreDown(context, step, unhealthyVoters, unhealthyForeignVoters);
+        if (restriction is null || unhealthyNames.Length == 0)
         {
             return Pass(
                 EtcdBlockers.VotersRespond,
@@ -109,47 +116,77 @@ internal static class QuorumGateChecks
             );
         }
 
-        var isTransient = !unhealthy.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(member => member.IsUnresponsiveForLong);
-        var cause = $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} unresponsive";
-        var message = $"no {(verb == "added" ? "new" : "healthy")} member can be {verb} while {cause}";
+        var isTransient =
+            !unhealthyVoters.Any(MemberHealth.IsUnresponsiveForLong) && !unhealthyForeignVoters.Any(member => member.IsUnresponsiveForLong);
+        var verb = unhealthyNames.Length == 1 ? "is" : "are";
+        var message = $"{restriction} while {string.Join(", ", unhealthyNames)} {verb} unresponsive";
         return new(EtcdBlockers.VotersRespond, Ok: false, isTransient, message);
+    }
+
+    private static string? FindRestrictionWhileVotersAreDown(
+        EtcdPlanningContext context,
+        IGatedStep step,
+        MemberLive[] unhealthyVoters,
+        ForeignMemberLive[] unhealthyForeignVoters
+    )
+    {
+        // Before 3.5.30, 3.6.11 and 3.7, etcd rejects a new member while any member is down, so the failed member must be removed first.
+        // While a member is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted
+        // or removed.
+        var isAnotherVoterDown = unhealthyVoters.Any(member => member.Index != step.Subject) || unhealthyForeignVoters.Length > 0;
+        var isSubjectHealthy = context.Voters.Any(member => member.Index == step.Subject && MemberHealth.IsHealthyVoter(member));
+        var isForeignSubjectDown = unhealthyForeignVoters.Any(member => member.Id == step.ForeignSubject);
+        return step.Effect switch
+        {
+            GatedEffect.AddsLearner => "no new member can be added",
+            GatedEffect.Restarts when isAnotherVoterDown => "no healthy member can be restarted",
+            GatedEffect.Removes when isSubjectHealthy => "no healthy member can be removed",
+            GatedEffect.RemovesForeign when !isForeignSubjectDown => "no healthy member can be removed",
+            _ => null,
+        };
     }
 
     private static GateCheck CheckQuorumAfterStep(EtcdPlanningContext context, IGatedStep step)
     {
-        var (voters, healthy) = CountVotersAfter(context, step);
-        var message =
-            $"this step leaves {healthy} of {Plural.Format(voters, "voting member")} healthy, and quorum requires "
-            + $"{Quorum.GetMajority(voters)}";
-        if (step.Effect == GatedEffect.Restarts && voters <= 2)
+        var (voterCount, healthyCount) = CountVotersAfter(context, step);
+        var quorum = Quorum.GetMajority(voterCount);
+        var votingMembers = Plural.Format(voterCount, "voting member");
+        var message = $"this step leaves {healthyCount} of {votingMembers} healthy, and quorum requires {quorum}";
+        if (step.Effect == GatedEffect.Restarts && voterCount <= 2)
         {
             return Pass(
                 EtcdBlockers.QuorumAfter,
-                $"{message}. With only {Plural.Format(voters, "voting member")}, every restart causes an outage, as shown in the plan"
+                $"{message}. With only {votingMembers}, every restart causes an outage, as shown in the plan"
             );
         }
 
-        var isPersistent =
-            context.UnhealthyVoters.All(member => MemberHealth.IsUnresponsiveForLong(member) || MemberHealth.IsWiped(member))
-            && context.ForeignVoters.All(member => member.IsHealthy || member.IsUnresponsiveForLong);
-        return voters > 0 && healthy >= Quorum.GetMajority(voters)
-            ? Pass(EtcdBlockers.QuorumAfter, message)
-            : new(EtcdBlockers.QuorumAfter, Ok: false, IsTransient: !isPersistent, message);
+        if (voterCount > 0 && healthyCount >= quorum)
+        {
+            return Pass(EtcdBlockers.QuorumAfter, message);
+        }
+
+        var mayOwnVoterRecover = context.UnhealthyVoters.Any(member =>
+            !MemberHealth.IsUnresponsiveForLong(member) && !MemberHealth.IsWiped(member)
+        );
+        var mayForeignVoterRecover = context.ForeignVoters.Any(member => !member.IsHealthy && !member.IsUnresponsiveForLong);
+        return new(EtcdBlockers.QuorumAfter, Ok: false, IsTransient: mayOwnVoterRecover || mayForeignVoterRecover, message);
     }
 
-    private static (int Voters, int Healthy) CountVotersAfter(EtcdPlanningContext context, IGatedStep step)
+    private static VoterCounts CountVotersAfter(EtcdPlanningContext context, IGatedStep step)
     {
-        var remaining =
+        var remainingVoters =
             step.Effect == GatedEffect.Removes ? context.Voters.RemoveAll(member => member.Index == step.Subject) : context.Voters;
-        var promoted = step.Effect == GatedEffect.Promotes ? context.Learners.Where(member => member.Index == step.Subject).ToArray() : [];
+        var promotedLearners =
+            step.Effect == GatedEffect.Promotes ? context.Learners.Where(member => member.Index == step.Subject).ToArray() : [];
         var restartedIndex = step.Effect == GatedEffect.Restarts ? step.Subject : null;
-        var foreign = context.ForeignVoters.RemoveAll(member => member.Id == step.ForeignSubject);
-        return (
-            remaining.Length + promoted.Length + foreign.Length,
-            remaining.Count(member => member.Index != restartedIndex && MemberHealth.IsHealthyVoter(member))
-                + promoted.Count(MemberHealth.IsUp)
-                + foreign.Count(member => member.IsHealthy)
-        );
+        var remainingForeignVoters = context.ForeignVoters.RemoveAll(member => member.Id == step.ForeignSubject);
+
+        var voterCount = remainingVoters.Length + promotedLearners.Length + remainingForeignVoters.Length;
+        var healthyCount =
+            remainingVoters.Count(member => member.Index != restartedIndex && MemberHealth.IsHealthyVoter(member))
+            + promotedLearners.Count(MemberHealth.IsUp)
+            + remainingForeignVoters.Count(member => member.IsHealthy);
+        return new(voterCount, healthyCount);
     }
 
     private static GateCheck CheckStability(EtcdPlanningContext context, IGatedStep step)
@@ -176,19 +213,33 @@ internal static class QuorumGateChecks
     /// the first restart, because a bad pod template causes a crash within seconds. For later restarts, the cluster has to be observed as
     /// healthy only once. etcd requires a period of stability only for membership changes.
     /// </summary>
-    private static bool CanSkipStabilization(EtcdPlanningContext context, IGatedStep step) =>
-        step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader
-        && context.ForeignVoters.IsEmpty
-        && context.Voters.Any(context.IsOutdated)
-        && context.Voters.Count(member => !context.IsOutdated(member)) >= 2
-        && context.Voters.All(member =>
-            MemberHealth.IsHealthyVoter(member) && !MemberHealth.IsUnready(member) && context.IsCaughtUp(member)
-        )
-        && context.Voters.Select(member => MemberHealth.GetStatus(member)!.RaftTerm).Distinct().Count() == 1;
+    private static bool CanSkipStabilization(EtcdPlanningContext context, IGatedStep step)
+    {
+        var isRolloutStep = step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader;
+        if (!isRolloutStep || !context.ForeignVoters.IsEmpty || !context.Voters.Any(context.IsOutdated))
+        {
+            return false;
+        }
 
-    private static GateCheck Pass(BlockerRule rule, string message) => new(rule, true, true, message);
+        const int MinUpdatedVoters = 2;
+        var updatedCount = context.Voters.Count(voter => !context.IsOutdated(voter));
+        if (updatedCount < MinUpdatedVoters || !context.Voters.All(voter => IsReadyAndCaughtUp(context, voter)))
+        {
+            return false;
+        }
 
-    private static GateCheck Wait(BlockerRule rule, string message) => new(rule, false, true, message);
+        var raftTerms = context.Voters.Select(voter => MemberHealth.GetStatus(voter)!.RaftTerm);
+        return raftTerms.Distinct().Count() == 1;
+    }
 
-    private static GateCheck Block(BlockerRule rule, string message) => new(rule, false, false, message);
+    private static bool IsReadyAndCaughtUp(EtcdPlanningContext context, MemberLive voter) =>
+        MemberHealth.IsHealthyVoter(voter) && !MemberHealth.IsUnready(voter) && context.IsCaughtUp(voter);
+
+    private static GateCheck Pass(BlockerRule rule, string message) => new(rule, Ok: true, IsTransient: true, message);
+
+    private static GateCheck Wait(BlockerRule rule, string message) => new(rule, Ok: false, IsTransient: true, message);
+
+    private static GateCheck Block(BlockerRule rule, string message) => new(rule, Ok: false, IsTransient: false, message);
+
+    private readonly record struct VoterCounts(int Total, int Healthy);
 }

@@ -23,7 +23,7 @@ internal static class RemovalRules
         if (member.Entry is { } entry)
         {
             return entry.Id == removal.MemberId
-                ? RemoveFromEtcd(context, member, removal)
+                ? DecideRemovalFromEtcd(context, member, removal)
                 : new Blocked(
                     EtcdBlockers.MemberAddedByHand,
                     $"{context.GetName(removal.Index)} was manually added back with a new member ID while the operator was removing it",
@@ -31,66 +31,80 @@ internal static class RemovalRules
                 );
         }
 
-        var withClaim = !RetentionRules.IsRetained(context, member);
-        var voters = removal.Reason switch
+        var shouldDeleteClaim = !RetentionRules.IsRetained(context, member);
+        var voterCount = removal.Reason switch
         {
             RemovalReason.Shrink => context.Voters.Length,
             RemovalReason.Endangered => RescueRules.GetTargetSize(context),
             _ => context.Record.Voters,
         };
-        var record = context.Record with { Intent = null, Voters = voters };
-        return ObjectRules.DeleteObjects(context, member, withClaim, "belongs to a member that was removed from etcd")
+        var record = context.Record with { Intent = null, Voters = voterCount };
+        return ObjectRules.DeleteObjects(context, member, shouldDeleteClaim, "belongs to a member that was removed from etcd")
             ?? WriteRecord(context, record, $"{context.GetName(member.Index)} has been removed");
     }
 
-    private static Decision<EtcdStep> RemoveFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
+    private static Decision<EtcdStep> DecideRemovalFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
         // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
-        return RecheckRemoval(context, member, removal.Reason)
-            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), PrepareRemoval(context, member, removal));
+        return DecideRemovalHold(context, member, removal.Reason)
+            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), FindPreparationStep(context, member, removal));
     }
 
-    private static Decision<EtcdStep>? RecheckRemoval(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
+    private static Decision<EtcdStep>? DecideRemovalHold(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
     {
-        return reason switch
+        var isRepair = reason is RemovalReason.Lost or RemovalReason.Wiped;
+        if (isRepair && member.Entry is { IsLearner: false })
         {
-            RemovalReason.Lost or RemovalReason.Wiped when member.Entry is { IsLearner: false } => RecheckVoter(context, member),
-            RemovalReason.Lost when CanResumeJoin() => WriteIntent(
-                context,
-                new EtcdIntent.Add(member.Index),
-                $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster"
-            ),
-            RemovalReason.Discarded when !context.IsDiscarded(member) => Cancel("the approval to discard it was withdrawn"),
-            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => Cancel("its corruption alarm was disarmed"),
-            RemovalReason.Endangered when !IsRescueDue() => Cancel("its volume or the membership has changed"),
+            return DecideVoterReplacementHold(context, member);
+        }
+
+        if (reason == RemovalReason.Lost && CanResumeJoin(context, member))
+        {
+            var message = $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster";
+            return WriteIntent(context, new EtcdIntent.Add(member.Index), message);
+        }
+
+        return FindCancelCause(context, member, reason) is { } cause ? DecideRemovalCancellation(context, member, cause) : null;
+    }
+
+    private static string? FindCancelCause(EtcdPlanningContext context, MemberLive member, RemovalReason reason) =>
+        reason switch
+        {
+            RemovalReason.Discarded when !context.IsDiscarded(member) => "the approval to discard it was withdrawn",
+            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => "its corruption alarm was disarmed",
+            RemovalReason.Endangered when !IsRescueDue(context, member) => "its volume or the membership has changed",
+
             // A user may have removed another member in the meantime. This removal would then make the cluster too small.
-            RemovalReason.Shrink when context.Voters.Length <= context.Size => Cancel(
-                $"the cluster would otherwise be smaller than spec.size ({context.Size})"
-            ),
+            RemovalReason.Shrink when context.Voters.Length <= context.Size =>
+                $"the cluster would otherwise be smaller than spec.size ({context.Size})",
             _ => null,
         };
 
-        bool CanResumeJoin() => !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null;
-        bool IsRescueDue() => VolumeHealth.IsEndangered(member) && RescueRules.IsRemovalDue(context);
-        Decision<EtcdStep> Cancel(string cause) => CancelRemoval(context, member, cause);
-    }
+    private static bool CanResumeJoin(EtcdPlanningContext context, MemberLive member) =>
+        !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null;
+
+    private static bool IsRescueDue(EtcdPlanningContext context, MemberLive member) =>
+        VolumeHealth.IsEndangered(member) && RescueRules.IsRemovalDue(context);
 
     /// <summary>Takes the member out of the client Service and transfers leadership. Returns null once both are done.</summary>
-    private static EtcdStep? PrepareRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
+    private static EtcdStep? FindPreparationStep(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
         if (member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true })
         {
             return new EtcdStep.RemoveFromClientService(member.Index);
         }
 
-        var isLeader = context.Leader?.Index == member.Index;
+        if (context.Leader?.Index != member.Index)
+        {
+            return null;
+        }
         var otherVoters = context.Voters.Where(voter => voter.Index != member.Index);
-        if (isLeader && context.ChooseNextLeader(otherVoters) is { Entry: { } entry } successor)
+        if (context.ChooseNextLeader(otherVoters) is { Entry: { } entry } successor)
         {
             return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, entry.Id);
         }
 
-        return isLeader && context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } nextLeader
+        return context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } nextLeader
             ? new EtcdStep.HandBackLeadership(member.Index, removal.MemberId, nextLeader.Member)
             : null;
     }
@@ -102,11 +116,11 @@ internal static class RemovalRules
     /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must
     /// again be unresponsive for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
-    private static Decision<EtcdStep>? RecheckVoter(EtcdPlanningContext context, MemberLive member)
+    private static Decision<EtcdStep>? DecideVoterReplacementHold(EtcdPlanningContext context, MemberLive member)
     {
         if (MemberHealth.GetState(member) == MemberState.Responding)
         {
-            return KeepVoter("it is responding again");
+            return DecideRemovalCancellation(context, member, "it is responding again");
         }
 
         if (MemberHealth.IsWiped(member))
@@ -116,27 +130,29 @@ internal static class RemovalRules
 
         if (MemberHealth.IsReadyButUnreachable(member))
         {
-            return KeepVoter("its pod is ready again, although the operator cannot reach it");
+            return DecideRemovalCancellation(context, member, "its pod is ready again, although the operator cannot reach it");
         }
 
-        if (UnrunnableMemberRules.IsReplacementApproved(context, member))
-        {
-            return null;
-        }
+        return UnrunnableMemberRules.IsReplacementApproved(context, member) ? null : DecideUnapprovedReplacementHold(context, member);
+    }
 
+    private static Decision<EtcdStep>? DecideUnapprovedReplacementHold(EtcdPlanningContext context, MemberLive member)
+    {
         if (MemberHealth.IsUnrunnable(member))
         {
-            return KeepVoter($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})");
+            return DecideRemovalCancellation(
+                context,
+                member,
+                $"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"
+            );
         }
 
         return MemberHealth.IsUnresponsiveBeyondGrace(member)
             ? null
             : new Progress($"{context.GetName(member.Index)} to respond or for the grace period to expire");
-
-        Decision<EtcdStep> KeepVoter(string reason) => CancelRemoval(context, member, reason);
     }
 
-    private static Decision<EtcdStep> CancelRemoval(EtcdPlanningContext context, MemberLive member, string reason)
+    private static Decision<EtcdStep> DecideRemovalCancellation(EtcdPlanningContext context, MemberLive member, string reason)
     {
         var record = RetentionRules.WithoutRetainedVolume(context.Record, member.Index) with { Intent = null };
         return WriteRecord(context, record, $"keeping {context.GetName(member.Index)} because {reason}");

@@ -12,18 +12,21 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<EtcdStep>? AdoptLearner(EtcdPlanningContext context) =>
-        context.CanCancelIntent && context.Learners.FirstOrDefault(member => context.Intent?.Index != member.Index) is { } learner
-            ? WriteIntent(
-                context,
-                new EtcdIntent.Add(learner.Index),
-                $"etcd lists {context.GetName(learner.Index)} as a learner, so the operator will finish adding this member"
-            )
-            : null;
+    public static Decision<EtcdStep>? AdoptLearner(EtcdPlanningContext context)
+    {
+        var untrackedLearner = context.Learners.FirstOrDefault(learner => learner.Index != context.Intent?.Index);
+        if (untrackedLearner is null || !context.CanCancelIntent)
+        {
+            return null;
+        }
+
+        var reason = $"etcd lists {context.GetName(untrackedLearner.Index)} as a learner, so the operator will finish adding this member";
+        return WriteIntent(context, new EtcdIntent.Add(untrackedLearner.Index), reason);
+    }
 
     public static Decision<EtcdStep>? ReplaceWiped(EtcdPlanningContext context) =>
-        context.Voters.FirstOrDefault(MemberHealth.IsWiped) is { } wiped
-            ? ReplaceMember(context, wiped, RemovalReason.Wiped, "has lost its data")
+        context.Voters.FirstOrDefault(MemberHealth.IsWiped) is { } wipedVoter
+            ? ReplaceMember(context, wipedVoter, RemovalReason.Wiped, "has lost its data")
             : null;
 
     // The operator replaces an unresponsive member automatically only if all other members respond. Several unresponsive members suggest a
@@ -32,29 +35,39 @@ internal static class RepairRules
     // the operator. If Kubernetes cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
     public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
     {
-        if (context.UnrunnableVoters is [_, ..] unrunnable)
+        var unrunnableVoters = context.UnrunnableVoters;
+        if (unrunnableVoters.Length > 0)
         {
-            if (unrunnable.FirstOrDefault(member => UnrunnableMemberRules.IsReplacementApproved(context, member)) is not { } approved)
-            {
-                return null;
-            }
-
-            var cause = UnrunnableMemberRules.LacksNode(approved) ? "has permanently lost its node" : "is permanently unable to start";
-            return ReplaceMember(context, approved, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
+            return DecideApprovedReplacement(context, unrunnableVoters);
         }
 
-        return context.UnhealthyVoters is [var lostVoter] && context.ForeignVoters.All(member => member.IsHealthy) && IsLost(lostVoter)
-            ? ReplaceMember(
-                context,
-                lostVoter,
-                RemovalReason.Lost,
-                $"did not respond within the grace period{MemberDiagnostics.DescribeCauses([lostVoter])}"
-            )
-            : null;
+        if (context.UnhealthyVoters is not [var voter])
+        {
+            return null;
+        }
 
-        bool IsLost(MemberLive voter) =>
-            MemberHealth.IsDown(voter) && MemberHealth.IsUnresponsiveBeyondGrace(voter) && !IsRestarting(voter);
-        bool IsRestarting(MemberLive voter) => context.Intent is EtcdIntent.Update update && update.Index == voter.Index;
+        var areOtherVotersHealthy = context.ForeignVoters.All(member => member.IsHealthy);
+        var isRestarting = context.Intent is EtcdIntent.Update update && update.Index == voter.Index;
+        var isLost = MemberHealth.IsDown(voter) && MemberHealth.IsUnresponsiveBeyondGrace(voter) && !isRestarting;
+        if (!areOtherVotersHealthy || !isLost)
+        {
+            return null;
+        }
+
+        var cause = $"did not respond within the grace period{MemberDiagnostics.DescribeCauses([voter])}";
+        return ReplaceMember(context, voter, RemovalReason.Lost, cause);
+    }
+
+    private static Decision<EtcdStep>? DecideApprovedReplacement(EtcdPlanningContext context, MemberLive[] unrunnableVoters)
+    {
+        var approvedVoter = unrunnableVoters.FirstOrDefault(member => UnrunnableMemberRules.IsReplacementApproved(context, member));
+        if (approvedVoter is null)
+        {
+            return null;
+        }
+
+        var cause = UnrunnableMemberRules.LacksNode(approvedVoter) ? "has permanently lost its node" : "is permanently unable to start";
+        return ReplaceMember(context, approvedVoter, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
     }
 
     /// <summary>Starts a replacement. For a member that Kubernetes cannot run, the caller must have checked the approval.</summary>
@@ -67,7 +80,9 @@ internal static class RepairRules
             {
                 Reason: not (RemovalReason.Shrink or RemovalReason.Endangered or RemovalReason.Departed)
             };
-        if (isReplacing || context.IsLeaving(member) || !context.CanCancelIntent || member.Entry is not { } entry)
+        var isOtherChangeInProgress = isReplacing || context.IsLeaving(member) || !context.CanCancelIntent;
+        var entry = member.Entry;
+        if (isOtherChangeInProgress || entry is null)
         {
             return null;
         }
@@ -83,8 +98,8 @@ internal static class RepairRules
 
     public static Decision<EtcdStep>? AwaitHealthyVoters(EtcdPlanningContext context)
     {
-        var unhealthy = context.UnhealthyVoters;
-        if (unhealthy.Length == 0)
+        var unhealthyVoters = context.UnhealthyVoters;
+        if (unhealthyVoters.Length == 0)
         {
             return null;
         }
@@ -94,34 +109,37 @@ internal static class RepairRules
             return blocker;
         }
 
-        if (unhealthy.Length > 1 && unhealthy.Any(MemberHealth.IsUnresponsiveForLong))
+        if (unhealthyVoters.Length > 1 && unhealthyVoters.Any(MemberHealth.IsUnresponsiveForLong))
         {
             return new Blocked(
                 EtcdBlockers.SeveralMembersUnresponsive,
-                $"{context.JoinNames(unhealthy)} are unresponsive at the same time, which suggests a node or network outage",
+                $"{context.JoinNames(unhealthyVoters)} are unresponsive at the same time, which suggests a node or network outage",
                 "Recover the members. The operator replaces a member only while all other members respond"
             );
         }
 
-        return MemberHealth.GetState(unhealthy[0]) == MemberState.Unreachable
-            ? BlockUnreachable(context, unhealthy)
-            : new Progress($"{context.JoinNames(unhealthy)} to respond again");
+        return MemberHealth.GetState(unhealthyVoters[0]) == MemberState.Unreachable
+            ? BlockUnreachable(context, unhealthyVoters)
+            : new Progress($"{context.JoinNames(unhealthyVoters)} to respond again");
     }
 
-    public static Decision<EtcdStep>.Blocked BlockUnreachable(EtcdPlanningContext context, MemberLive[] members) =>
-        new(
+    public static Decision<EtcdStep>.Blocked BlockUnreachable(EtcdPlanningContext context, MemberLive[] members)
+    {
+        var podNoun = members.Length == 1 ? "pod" : "pods";
+        var podList = string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"));
+        return new(
             EtcdBlockers.MemberOutOfReach,
-            $"cannot reach {context.JoinNames(members)}, although the kubelet reports the "
-                + $"{(members.Length == 1 ? "pod" : "pods")} as ready. "
+            $"cannot reach {context.JoinNames(members)}, although the kubelet reports the {podNoun} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 on "
-                + $"{string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"))} "
-                + "(check network policies and routes). "
-                + SuggestRestart(context, members)
+            $"Allow the operator to reach port 2379 on {podList} (check network policies and routes). " + SuggestRestart(context, members)
         );
+    }
 
-    private static string SuggestRestart(EtcdPlanningContext context, MemberLive[] members) =>
-        HasOtherCopies(context) || members.All(member => member.Claim is not null && !VolumeHealth.IsEndangered(member))
+    private static string SuggestRestart(EtcdPlanningContext context, MemberLive[] members)
+    {
+        var areVolumesIntact = members.All(member => member.Claim is not null && !VolumeHealth.IsEndangered(member));
+        return areVolumesIntact || HasOtherCopies(context)
             ? "If a member has actually failed, delete its pod"
             : "Keep the pods, because they may have the only copy of the data";
+    }
 }

@@ -20,29 +20,35 @@ internal static class RescueRules
     /// <summary>Records the rescue and takes its snapshot. This rule changes no member and never waits, so it runs early.</summary>
     public static Decision<EtcdStep>? PrepareRescue(EtcdPlanningContext context)
     {
-        var endangered = context.Voters.Where(VolumeHealth.IsEndangered).ToArray();
+        var endangeredVoters = context.Voters.Where(VolumeHealth.IsEndangered).ToArray();
         if (context.Record.Rescue is not { } rescue)
         {
-            var voters = Math.Max(context.Voters.Length, Math.Min(context.Record.Voters, context.Size));
-            return endangered is [var first, ..]
-                ? RecordRescue(new(voters, $"volume-rescue-{first.Index}.db"), $"{context.JoinNames(endangered)} must move to new PVCs")
-                : null;
+            return endangeredVoters.Length == 0 ? null : DecideRescueStart(context, endangeredVoters);
         }
 
-        var isComplete = endangered.Length == 0 && context.Voters.Length >= Math.Min(GetTargetSize(context), context.Size);
+        var isComplete = endangeredVoters.Length == 0 && context.Voters.Length >= Math.Min(GetTargetSize(context), context.Size);
         if (isComplete && context is { Intent: null, Live.Membership: not null })
         {
-            return RecordRescue(null, "all members have intact PVCs again");
+            return WriteRecord(context, context.Record with { Rescue = null }, "all members have intact PVCs again");
         }
 
         // With fewer than three voters, removing a member first would leave only one copy of the data.
         var mustRemoveFirst = !rescue.RemovesFirst && GetTargetSize(context) >= 3 && context.Learners.Any(IsBlockedByAntiAffinity);
-        return mustRemoveFirst
-            ? RecordRescue(rescue with { RemovesFirst = true }, "no node can run an extra member, so each old member is removed first")
-            : AdvanceSnapshot(context, rescue) as Act;
+        if (mustRemoveFirst)
+        {
+            var record = context.Record with { Rescue = rescue with { RemovesFirst = true } };
+            return WriteRecord(context, record, "no node can run an extra member, so each old member is removed first");
+        }
 
-        Decision<EtcdStep> RecordRescue(VolumeRescue? newRescue, string reason) =>
-            WriteRecord(context, context.Record with { Rescue = newRescue }, reason);
+        return DecideRescueSnapshot(context, rescue) as Act;
+    }
+
+    private static Decision<EtcdStep> DecideRescueStart(EtcdPlanningContext context, MemberLive[] endangeredVoters)
+    {
+        var targetVoterCount = Math.Max(context.Voters.Length, Math.Min(context.Record.Voters, context.Size));
+        var rescue = new VolumeRescue(targetVoterCount, $"volume-rescue-{endangeredVoters[0].Index}.db");
+        var record = context.Record with { Rescue = rescue };
+        return WriteRecord(context, record, $"{context.JoinNames(endangeredVoters)} must move to new PVCs");
     }
 
     public static Decision<EtcdStep>? ReplaceEndangered(EtcdPlanningContext context)
@@ -52,9 +58,9 @@ internal static class RescueRules
             return null;
         }
 
-        if (AdvanceSnapshot(context, rescue) is { } snapshot)
+        if (DecideRescueSnapshot(context, rescue) is { } snapshotDecision)
         {
-            return snapshot;
+            return snapshotDecision;
         }
 
         // The PodDisruptionBudget allows no eviction during a rescue, so a restart that has not stopped its member could never finish.
@@ -70,18 +76,23 @@ internal static class RescueRules
             return VolumeRules.ExpandVolume(context) ?? wait;
         }
 
-        var departing = MemberPlacement.ChooseReplaced(context);
-        if (departing is null || !IsRemovalDue(context))
+        return DecideNextMemberChange(context);
+    }
+
+    private static Decision<EtcdStep> DecideNextMemberChange(EtcdPlanningContext context)
+    {
+        var departingMember = MemberPlacement.ChooseReplaced(context);
+        if (departingMember is null || !IsRemovalDue(context))
         {
-            return AddReplacement(context);
+            return DecideReplacementAddition(context);
         }
 
         // Retain the PVC, so that the next replacement does not wait for Kubernetes to delete it.
-        var intent = new EtcdIntent.Remove(departing.Index, departing.Entry!.Id, RemovalReason.Endangered) { IsRepair = true };
-        var record = RetentionRules.WithRetainedVolume(context.Record, departing) with { FailedJoins = 0 };
-        var reason = $"{context.GetName(departing.Index)} will be removed, because its PVC is not intact";
+        var intent = new EtcdIntent.Remove(departingMember.Index, departingMember.Entry!.Id, RemovalReason.Endangered) { IsRepair = true };
+        var record = RetentionRules.WithRetainedVolume(context.Record, departingMember) with { FailedJoins = 0 };
+        var reason = $"{context.GetName(departingMember.Index)} will be removed, because its PVC is not intact";
         var announcement = AnnounceIntent(record, intent, reason);
-        return RunIfSafe(context, new EtcdStep.RemoveMember(departing.Index, intent.MemberId), announcement);
+        return RunIfSafe(context, new EtcdStep.RemoveMember(departingMember.Index, intent.MemberId), announcement);
     }
 
     /// <summary>Returns whether the rescue needs no further voter before it removes the next member.</summary>
@@ -92,7 +103,7 @@ internal static class RescueRules
     public static int GetTargetSize(EtcdPlanningContext context) =>
         context.Size == 0 ? 0 : Math.Clamp(context.Record.Rescue?.Voters ?? context.Size, 1, MaxVoters);
 
-    private static Decision<EtcdStep> AddReplacement(EtcdPlanningContext context)
+    private static Decision<EtcdStep> DecideReplacementAddition(EtcdPlanningContext context)
     {
         // Members trust a new CA only after a restart, and no member restarts during a rescue.
         if (CertificateRules.CheckNewMember(context) is Progress && context.Voters.Any(context.IsOutdated))
@@ -104,8 +115,9 @@ internal static class RescueRules
             );
         }
 
-        var keepsPrevious = !context.Record.HasStarted && ScalingRules.CanJoinWithPreviousVersion(context);
-        return ScalingRules.AddMember(context, keepsPrevious ? Addition.Repair : Addition.Growth);
+        var keepsPreviousVersion = !context.Record.HasStarted && ScalingRules.CanJoinWithPreviousVersion(context);
+        var addition = keepsPreviousVersion ? Addition.Repair : Addition.Growth;
+        return ScalingRules.AddMember(context, addition);
     }
 
     /// <summary>
@@ -118,7 +130,7 @@ internal static class RescueRules
         && !causes.HasFlag(SchedulingCauses.CordonedNode);
 
     /// <summary>Takes the snapshot. Returns null if the snapshot has ended or cannot be taken now, so that the rescue continues.</summary>
-    private static Decision<EtcdStep>? AdvanceSnapshot(EtcdPlanningContext context, VolumeRescue rescue)
+    private static Decision<EtcdStep>? DecideRescueSnapshot(EtcdPlanningContext context, VolumeRescue rescue)
     {
         var pod = ToolPod.ForSnapshot(context);
         var isRescuePod = context.Live.Snapshot?.File == rescue.Snapshot;
@@ -136,23 +148,24 @@ internal static class RescueRules
         var endedRescue = rescue with { HasSnapshotEnded = true };
         var isProvisioning = context.Live.Snapshot is { State: SnapshotState.InProgress, IsProvisioning: true };
         var podError = isRescuePod && !isProvisioning ? pod.Error : null;
-        if ((podError ?? context.Live.RescueSnapshotError) is { } error)
+        var error = podError ?? context.Live.RescueSnapshotError;
+        if (error is not null)
         {
             var reason = $"the members are replaced without a snapshot: {error}";
             return WriteRecord(context, context.Record with { Rescue = endedRescue }, reason);
         }
 
-        return SaveSnapshot(context, pod, endedRescue);
+        return DecideSnapshotSaving(context, pod, endedRescue);
     }
 
-    private static Decision<EtcdStep>? SaveSnapshot(EtcdPlanningContext context, ToolPod pod, VolumeRescue endedRescue)
+    private static Decision<EtcdStep>? DecideSnapshotSaving(EtcdPlanningContext context, ToolPod pod, VolumeRescue endedRescue)
     {
         // The snapshot could overwrite the file that a pending restore needs.
-        var sources = context.Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index);
-        var source = context.Record.Successor is null
-            ? sources.OrderBy(member => member.Index == context.Leader?.Index).FirstOrDefault()
+        var healthyVoters = context.Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index);
+        var sourceMember = context.Record.Successor is null
+            ? healthyVoters.OrderBy(member => member.Index == context.Leader?.Index).FirstOrDefault()
             : null;
-        if (KeptSnapshots.CreateSnapshotStep(context, endedRescue.Snapshot, source) is not { } step)
+        if (KeptSnapshots.CreateSnapshotStep(context, endedRescue.Snapshot, sourceMember) is not { } step)
         {
             return null;
         }

@@ -17,43 +17,58 @@ internal static class ScalingRules
             return null;
         }
 
-        if (!BringsPendingChange(context))
+        if (!WouldNewMemberBringPendingChange(context))
         {
             return AddMember(context, Addition.Growth);
         }
 
+        if (context.DefersRollout)
+        {
+            return AddMember(context, Addition.Repair);
+        }
+
         // Members with ephemeral storage are updated by replacing them, so the first updated member begins the rollout.
         var addition = context.Accepted.Spec.Storage is MemberStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
-        return AddMember(context, context.DefersRollout ? Addition.Repair : addition);
+        return AddMember(context, addition);
     }
 
     /// <summary>
     /// Returns whether the next member would be the first to run a pending version. For the replacement of a lost member, all pending
     /// settings count. The members of a scale-up start with the pending settings, because the commit that adds them may depend on them.
     /// </summary>
-    private static bool BringsPendingChange(EtcdPlanningContext context)
+    private static bool WouldNewMemberBringPendingChange(EtcdPlanningContext context)
     {
-        if (context.Record is not { HasStarted: false, Waiting: not null, NextIndex: var index })
+        if (context.Record.HasStarted || context.Record.Waiting is null)
         {
             return false;
         }
 
-        var target = context.GetTarget(new(index));
-        var (planned, previous) = (target.OnCreation, target.Repaired);
+        var newIndex = context.Record.NextIndex;
+        var newMember = context.GetTarget(new MemberLive(newIndex));
+        var plannedTarget = newMember.OnCreation;
+        var previousTarget = newMember.Repaired;
+        var changesVersion = plannedTarget.Spec.Version != previousTarget.Spec.Version;
         var isReplacement = context.Voters.Length < context.Record.Voters;
+        if (!isReplacement)
+        {
+            return changesVersion && context.Voters.All(voter => MemberHealth.GetVersion(voter) == previousTarget.Spec.Version);
+        }
 
-        var allRunPrevious = context.Voters.All(voter => MemberHealth.GetVersion(voter) == previous.Spec.Version);
-        var changesVersion = planned.Spec.Version != previous.Spec.Version;
-        bool ChangesSettings() => changesVersion || context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index);
-        return isReplacement ? CanJoinWithPreviousVersion(context) && ChangesSettings() : allRunPrevious && changesVersion;
+        if (!CanJoinWithPreviousVersion(context))
+        {
+            return false;
+        }
+
+        return changesVersion || context.Hashes.Desired(plannedTarget, newIndex) != context.Hashes.Desired(previousTarget, newIndex);
     }
 
     /// <summary>After an interrupted rollout, the previous version can join only if a voter runs it and no voter was downgraded.</summary>
     public static bool CanJoinWithPreviousVersion(EtcdPlanningContext context)
     {
-        var previous = context.GetTarget(new(context.Record.NextIndex)).Repaired.Spec.Version;
+        var previousVersion = context.GetTarget(new(context.Record.NextIndex)).Repaired.Spec.Version;
         var versions = context.Voters.Select(MemberHealth.GetVersion).ToArray();
-        return versions.Contains(previous) && versions.All(version => version is { } running && !previous.HasNewerMinorThan(running));
+        return versions.Contains(previousVersion)
+            && versions.All(version => version is { } runningVersion && !previousVersion.HasNewerMinorThan(runningVersion));
     }
 
     public static Decision<EtcdStep> AddMember(EtcdPlanningContext context, Addition addition)
@@ -65,12 +80,13 @@ internal static class ScalingRules
 
         if (context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue)
         {
-            const string ImportHint =
-                "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. ";
+            var importHint = context.Record.Import is null
+                ? ""
+                : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. ";
             return new Blocked(
                 EtcdBlockers.JoinsKeepFailing,
                 $"{context.Record.FailedJoins} new members in a row failed to join and were removed",
-                (context.Record.Import is null ? "" : ImportHint)
+                importHint
                     + "Check why the new pods did not start (image, storage class, node capacity). If they need more time to copy the "
                     + "database, raise spec.grace. The operator retries automatically after a delay that grows from five minutes to one "
                     + "hour. To retry immediately, commit a change to the manifest"

@@ -14,32 +14,40 @@ internal static class UnrunnableMemberRules
 {
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive member)
     {
+        if (context.IsApproved(context.Digests.HashMemberReplacement(context.Record.Incarnation, member)))
+        {
+            return true;
+        }
+
         var approvals = context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals);
-        bool IsNodeLossApproved() => ComputeNodeDigest(member) is { } nodeDigest && approvals.Contains(nodeDigest);
-        return context.IsApproved(context.Digests.HashMemberReplacement(context.Record.Incarnation, member)) || IsNodeLossApproved();
+        return ComputeNodeDigest(member) is { } nodeDigest && approvals.Contains(nodeDigest);
     }
 
     public static bool LacksNode(MemberLive member) => MemberHealth.GetState(member) is MemberState.Unscheduled or MemberState.NodeLost;
 
     public static Blocked? FindBlocker(EtcdPlanningContext context)
     {
-        if (context.UnrunnableVoters is not [_, ..] members)
+        var members = context.UnrunnableVoters;
+        if (members.Length == 0)
         {
             return null;
         }
 
-        var isNodeProblem = members.Any(LacksNode);
-        var names = context.JoinNames(members);
-        var isSingle = members.Length == 1;
         var reasons = string.Join("; ", members.Select(member => MemberHealth.GetNotRunningReason(member)).Distinct());
-        return new(
-            isNodeProblem ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-            $"{names} {(isSingle ? "is" : "are")} not running: {reasons}. The operator does not replace "
-                + (isSingle ? "this member, because its data " : "these members, because their data ")
-                + (isNodeProblem ? "will be available again when the node recovers" : "has not been lost")
-                + AcceptanceRules.DescribeDeferredFields(context),
-            isNodeProblem ? SuggestNodeRecovery(context, members) : SuggestStartFix(context, members)
-        );
+        var verb = members.Length == 1 ? "is" : "are";
+        var whoseData = members.Length == 1 ? "this member, because its data" : "these members, because their data";
+        var problem = $"{context.JoinNames(members)} {verb} not running: {reasons}. The operator does not replace {whoseData}";
+        var deferredFieldsNote = AcceptanceRules.DescribeDeferredFields(context);
+        if (members.Any(LacksNode))
+        {
+            return new(
+                EtcdBlockers.MemberWithoutNode,
+                $"{problem} will be available again when the node recovers{deferredFieldsNote}",
+                SuggestNodeRecovery(context, members)
+            );
+        }
+
+        return new(EtcdBlockers.MemberCannotStart, $"{problem} has not been lost{deferredFieldsNote}", SuggestStartFix(context, members));
     }
 
     private static Remedy SuggestNodeRecovery(EtcdPlanningContext context, MemberLive[] members) =>
@@ -75,8 +83,9 @@ internal static class UnrunnableMemberRules
             ", ",
             members.Select(member => context.Digests.HashMemberReplacement(context.Record.Incarnation, member))
         );
+        var volumePhrase = members.Length == 1 ? "its volume" : "their volumes";
         return $"{DescribeApproval(context, digests, names)}. "
-            + $"This approves replacing {context.JoinNames(members)} and deleting {(members.Length == 1 ? "its volume" : "their volumes")}";
+            + $"This approves replacing {context.JoinNames(members)} and deleting {volumePhrase}";
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -12,39 +13,50 @@ internal static class AddedSettingRules
     private static readonly string[] DestructiveVariables = ["ETCD_FORCE_NEW_CLUSTER", "ETCD_DATA_DIR", "ETCD_WAL_DIR", "ETCD_CONFIG_FILE"];
 
     /// <summary>Blocks the deletion of StatefulSets whose PVCs must be kept.</summary>
-    public static Blocked? BlockStop(EtcdPlanningContext context, params IEnumerable<MemberLive> members) =>
-        members.Where(member => member is { StatefulSet.DeletesClaim: true, Claim.Terminating: false }).ToArray() is [_, ..] affected
-            ? new(
-                ReconcileBlockers.DestructiveSetting,
-                $"cannot stop {context.JoinNames(affected)}: because of persistentVolumeClaimRetentionPolicy or a PVC's ownerReferences, "
-                    + "Kubernetes would delete the data together with the StatefulSet",
-                ReconcileBlockers.RemoveSettingRemediation
-            )
-            : null;
+    public static Blocked? BlockStop(EtcdPlanningContext context, params IEnumerable<MemberLive> members)
+    {
+        var membersAtRisk = members.Where(member => member is { StatefulSet.DeletesClaim: true, Claim.Terminating: false }).ToArray();
+        if (membersAtRisk.Length == 0)
+        {
+            return null;
+        }
+
+        return new(
+            ReconcileBlockers.DestructiveSetting,
+            $"cannot stop {context.JoinNames(membersAtRisk)}: because of persistentVolumeClaimRetentionPolicy or a PVC's ownerReferences, "
+                + "Kubernetes would delete the data together with the StatefulSet",
+            ReconcileBlockers.RemoveSettingRemediation
+        );
+    }
 
     public static Blocked? BlockStart(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
         (decision as Act)?.Step switch
         {
-            EtcdStep.UpdateMember restart => BlockRestart(context, restart.Index),
-            EtcdStep.RestoreMember restore => BlockRestart(context, restore.Index),
-            EtcdStep.RevertDrift { Index: { } index } when context.FindMember(index) is { Pod: null } => BlockRestart(context, index),
+            EtcdStep.UpdateMember restart => DecideRestartBlocker(context, restart.Index),
+            EtcdStep.RestoreMember restore => DecideRestartBlocker(context, restore.Index),
+            EtcdStep.RevertDrift { Index: { } index } when context.FindMember(index) is { Pod: null } => DecideRestartBlocker(
+                context,
+                index
+            ),
             _ => null,
         };
 
-    private static Blocked? BlockRestart(EtcdPlanningContext context, int index)
+    private static Blocked? DecideRestartBlocker(EtcdPlanningContext context, int index)
     {
-        string[] targets = [$"StatefulSet/{context.GetName(index)}", $"ConfigMap/{context.Names.GetBootName(index)}"];
-        var addition = context.Live.Drifts.FirstOrDefault(drift =>
-            drift.IsAddition
-            && targets.Contains(drift.Target)
-            && DestructiveVariables.Any(name => drift.Path.Contains(name, StringComparison.Ordinal))
+        string[] memberObjects = [$"StatefulSet/{context.GetName(index)}", $"ConfigMap/{context.Names.GetBootName(index)}"];
+        var addition = context.Live.Drifts.FirstOrDefault(drift => memberObjects.Contains(drift.Target) && AddsDestructiveVariable(drift));
+        if (addition is null)
+        {
+            return null;
+        }
+
+        return new(
+            ReconcileBlockers.DestructiveSetting,
+            $"cannot restart {context.GetName(index)}: {addition.Location} was added outside Git, and the member could lose its data",
+            ReconcileBlockers.RemoveSettingRemediation
         );
-        return addition is null
-            ? null
-            : new(
-                ReconcileBlockers.DestructiveSetting,
-                $"cannot restart {context.GetName(index)}: {addition.Location} was added outside Git, and the member could lose its data",
-                ReconcileBlockers.RemoveSettingRemediation
-            );
     }
+
+    private static bool AddsDestructiveVariable(DriftFact drift) =>
+        drift.IsAddition && DestructiveVariables.Any(name => drift.Path.Contains(name, StringComparison.Ordinal));
 }

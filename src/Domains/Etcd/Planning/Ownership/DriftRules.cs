@@ -13,23 +13,23 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class DriftRules
 {
-    private const string MatchesGit = "the cluster matches Git. From now on, drift is reported but not corrected";
+    private const string MatchesGitReason = "the cluster matches Git. From now on, drift is reported but not corrected";
 
     public static Act? RevertDrift(EtcdPlanningContext context)
     {
-        if (context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is not { Target: var target })
+        if (context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is not { Target: var objectName })
         {
             return null;
         }
 
-        var owner = context.Live.Members.FirstOrDefault(member => BelongsToMember(context.Names, member.Index, target));
-        return new(new EtcdStep.RevertDrift(target, owner?.Index));
+        var owningMember = context.Live.Members.FirstOrDefault(member => BelongsToMember(context.Names, member.Index, objectName));
+        return new(new EtcdStep.RevertDrift(objectName, owningMember?.Index));
     }
 
-    private static bool BelongsToMember(EtcdNames names, int index, string target) =>
-        target == $"StatefulSet/{names.GetMemberName(index)}"
-        || target == $"ConfigMap/{names.GetBootName(index)}"
-        || target == $"Pod/{names.GetPodName(index)}";
+    private static bool BelongsToMember(EtcdNames names, int index, string objectName) =>
+        objectName == $"StatefulSet/{names.GetMemberName(index)}"
+        || objectName == $"ConfigMap/{names.GetBootName(index)}"
+        || objectName == $"Pod/{names.GetPodName(index)}";
 
     /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>
@@ -50,8 +50,9 @@ internal static class DriftRules
         var (decision, _, withheldStep) = SelectionMode
             .ForReportMode(isRestarting)
             .Select(context, PlannerRules.ListAfter(ReconcileBlockers.ReportOnly.Id));
-        var takesPrecedence = decision is Act || (isRestarting && decision is not null);
-        return takesPrecedence || withheldStep is null ? decision : ReportSkippedStep(context, withheldStep);
+        var concernsRestart = isRestarting && decision is not null;
+        var takesPrecedence = decision is Act || concernsRestart;
+        return takesPrecedence || withheldStep is null ? decision : CreateSkippedStepBlocker(context, withheldStep);
     }
 
     /// <summary>
@@ -63,7 +64,7 @@ internal static class DriftRules
         context.Accepted.Transport.TrustDigest is { } desiredDigest
         && context.Live.Members.Any(member => member.StatefulSet?.TrustDigest is { } liveDigest && liveDigest != desiredDigest);
 
-    private static Blocked ReportSkippedStep(EtcdPlanningContext context, EtcdStep step) =>
+    private static Blocked CreateSkippedStepBlocker(EtcdPlanningContext context, EtcdStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
             $"spec.mode is \"report\", so the operator skips this step: {step.Describe(context.Live).Sentence}",
@@ -72,7 +73,7 @@ internal static class DriftRules
 
     public static Decision<EtcdStep>? RecordConvergence(EtcdPlanningContext context) =>
         HasFinishedApplying(context) && IsManifestDecided(context)
-            ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGit)
+            ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGitReason)
             : null;
 
     private static bool HasFinishedApplying(EtcdPlanningContext context) =>
@@ -85,10 +86,16 @@ internal static class DriftRules
 
     public static bool NeedsRollout(EtcdPlanningContext context)
     {
-        bool ChangesSpec() => context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null };
-        bool HasWorkLeft() => context.Record.IsPartlyApplied || IsRolloutIncomplete(context) || HasUnlabeledVoter(context) || ChangesSpec();
-        return context.Desired.Mode == DriftMode.Report && HasWorkLeft();
+        if (context.Desired.Mode != DriftMode.Report)
+        {
+            return false;
+        }
+
+        return context.Record.IsPartlyApplied || IsRolloutIncomplete(context) || HasUnlabeledVoter(context) || ChangesMoreThanMode(context);
     }
+
+    private static bool ChangesMoreThanMode(EtcdPlanningContext context) =>
+        context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null };
 
     /// <summary>A new voter gets its label after its promotion. If the mode was already <c>report</c>, a missing label is drift.</summary>
     private static bool HasUnlabeledVoter(EtcdPlanningContext context) =>
@@ -98,6 +105,9 @@ internal static class DriftRules
     /// <summary>
     /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.
     /// </summary>
-    private static bool IsRolloutIncomplete(EtcdPlanningContext context) =>
-        context.Voters.Any(context.IsOutdated) || (context.Record.Voters > 0 && context.Record.Voters != context.Accepted.Spec.Size);
+    private static bool IsRolloutIncomplete(EtcdPlanningContext context)
+    {
+        var isResizing = context.Record.Voters > 0 && context.Record.Voters != context.Accepted.Spec.Size;
+        return context.Voters.Any(context.IsOutdated) || isResizing;
+    }
 }

@@ -15,66 +15,96 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// The record may have been edited, so its current content is checked. Imports need no check, because the operator never contacts an
 /// external endpoint for a manifest that comes from the record.
 /// </remarks>
-internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired stored, EtcdLive live)
+internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesired, EtcdLive live)
 {
-    private readonly EtcdTarget _effective = stored.GetEffectiveTarget(live);
+    private readonly EtcdTarget _effectiveTarget = storedDesired.GetEffectiveTarget(live);
 
     /// <summary>
     /// Returns a copy of the live state in which objects that violate the policy are marked as rejected. The planner skips these objects.
     /// </summary>
     public EtcdLive MarkRefused(EtcdHashes hashes)
     {
-        var violations = EvaluateSpec(_effective.Spec);
+        var violations = EvaluateSpec(_effectiveTarget.Spec);
         var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
         var markedLive = live with
         {
-            RequestedSnapshotError = violations.Pods is { } podViolation ? Describe(podViolation) : live.RequestedSnapshotError,
-            Members = [.. live.Members.Select(member => IsFormerSetRefused(member) ? member with { IsSetRefused = true } : member)],
-            Drifts = [.. live.Drifts.Select(MarkDrift)],
+            RequestedSnapshotError = violations.Pods is { } podViolation ? DescribeViolation(podViolation) : live.RequestedSnapshotError,
+            Members = [.. live.Members.Select(MarkMemberIfRefused)],
+            Drifts = [.. live.Drifts.Select(drift => MarkDriftIfRefused(drift, service, violations, hashes))],
         };
         if (violations.OpenService is not { } serviceViolation)
         {
             return markedLive;
         }
 
-        var hash = hashes.Shared(_effective, null).ClientServiceHash!;
-        var isIntact = live.Shared.ClientServiceHash == hash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == service);
-        return isIntact
-            ? markedLive
-            : markedLive with
-            {
-                RefusedClientService = new(hash, ReconcileBlockers.CreateNotAllowed(service, serviceViolation)),
-            };
-
-        DriftFact MarkDrift(DriftFact drift)
+        var serviceHash = hashes.Shared(_effectiveTarget, null).ClientServiceHash!;
+        var isServiceIntact =
+            live.Shared.ClientServiceHash == serviceHash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == service);
+        if (isServiceIntact)
         {
-            if (!drift.Reverts)
-            {
-                return drift;
-            }
-
-            var violation = drift.Target == service ? violations.OpenService : EvaluateStatefulSet(drift.Target, hashes);
-            return violation is null ? drift : drift with { Reverts = false, Action = $"not reverted: {Describe(violation)}" };
+            return markedLive;
         }
+
+        return markedLive with
+        {
+            RefusedClientService = new(serviceHash, ReconcileBlockers.CreateNotAllowed(service, serviceViolation)),
+        };
     }
 
-    public PolicyViolations EvaluateAccepted() => EvaluateSpec(_effective.Spec);
+    private MemberLive MarkMemberIfRefused(MemberLive member) =>
+        IsPreviousStatefulSetRefused(member) ? member with { IsSetRefused = true } : member;
+
+    private DriftFact MarkDriftIfRefused(DriftFact drift, string clientService, PolicyViolations violations, EtcdHashes hashes)
+    {
+        if (!drift.Reverts)
+        {
+            return drift;
+        }
+
+        var violation = drift.Target == clientService ? violations.OpenService : FindStatefulSetViolation(drift.Target, hashes);
+        return violation is null ? drift : drift with { Reverts = false, Action = $"not reverted: {DescribeViolation(violation)}" };
+    }
+
+    public PolicyViolations EvaluateAccepted() => EvaluateSpec(_effectiveTarget.Spec);
 
     public Finding? FindViolation(EtcdStep step)
     {
-        var violations = EvaluateSpec(_effective.Spec);
-        return step switch
+        if (step is EtcdStep.IssueCertificate)
         {
-            EtcdStep.IssueCertificate => null,
-            _ when violations.Cluster is { } clusterViolation => clusterViolation,
-            EtcdStep.ApplyShared { SkipsClientService: false } when live.RefusedClientService is { IsForbidden: true } =>
-                violations.OpenService,
-            EtcdStep.DeleteClaim when stored.Tombstone is not null => violations.VolumeDeletion ?? EvaluateSpec(stored.Spec).VolumeDeletion,
-            EtcdStep.WriteRecord { Record: { Intent: EtcdIntent.Remove } record }
-                when live.Record?.Intent is null && EvaluateSpec(GetStartingSpec(record.NextIndex)).Pods is { } podViolation =>
-                podViolation,
-            _ => FindPodSpec(step) is { } spec ? EvaluateSpec(spec).Pods : null,
-        };
+            return null;
+        }
+
+        var violations = EvaluateSpec(_effectiveTarget.Spec);
+        if (violations.Cluster is { } clusterViolation)
+        {
+            return clusterViolation;
+        }
+
+        if (step is EtcdStep.ApplyShared { SkipsClientService: false } && live.RefusedClientService is { IsForbidden: true })
+        {
+            return violations.OpenService;
+        }
+
+        if (step is EtcdStep.DeleteClaim && storedDesired.Tombstone is not null)
+        {
+            return violations.VolumeDeletion ?? EvaluateSpec(storedDesired.Spec).VolumeDeletion;
+        }
+
+        return FindPodViolation(step);
+    }
+
+    private Finding? FindPodViolation(EtcdStep step)
+    {
+        if (step is EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Remove } removalStart && live.Record?.Intent is null)
+        {
+            var replacementSpec = GetStartingSpec(removalStart.Record.NextIndex);
+            if (EvaluateSpec(replacementSpec).Pods is { } replacementViolation)
+            {
+                return replacementViolation;
+            }
+        }
+
+        return FindPodSpec(step) is { } podSpec ? EvaluateSpec(podSpec).Pods : null;
     }
 
     /// <summary>
@@ -90,14 +120,14 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired stored, Etcd
             EtcdStep.OrphanStatefulSet orphan => GetStartingSpec(orphan.Index),
             EtcdStep.RestoreMember restore when !HasStatefulSet(restore.Index) => GetStartingSpec(restore.Index),
             EtcdStep.UpdateMember { IsRepair: true } repair => GetTarget(repair.Index).Repaired.Spec,
-            EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _effective.Spec,
+            EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _effectiveTarget.Spec,
             EtcdStep.WriteRecord { Record: { Intent: not null } record } when live.Record?.Intent is null => record.Accepted?.Spec,
-            EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _effective.Spec,
+            EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _effectiveTarget.Spec,
             EtcdStep.DeleteMember => live.Record?.Successor?.Accepted.Spec,
             _ => null,
         };
 
-    private MemberTarget GetTarget(int index) => new(_effective, live, index, EtcdHashes.Rendered);
+    private MemberTarget GetTarget(int index) => new(_effectiveTarget, live, index, EtcdHashes.Rendered);
 
     private EtcdSpec GetStartingSpec(int index) => GetTarget(index).OnCreation.Spec;
 
@@ -107,27 +137,28 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired stored, Etcd
     /// Returns whether the policy forbids recreating a member's missing StatefulSet from the previous manifest. This applies only while a
     /// rollout is incomplete.
     /// </summary>
-    private bool IsFormerSetRefused(MemberLive member) =>
+    private bool IsPreviousStatefulSetRefused(MemberLive member) =>
         member.StatefulSet is null && live.Record?.Waiting is not null && EvaluateSpec(GetStartingSpec(member.Index)).Pods is not null;
 
-    private Finding? EvaluateStatefulSet(string target, EtcdHashes hashes)
+    private Finding? FindStatefulSetViolation(string objectName, EtcdHashes hashes)
     {
-        var owner = live.Members.FirstOrDefault(member =>
-            target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(member.Index)}"
-        );
-        return owner is null ? null : EvaluateSpec(new MemberTarget(_effective, live, owner.Index, hashes).Current.Spec).Pods;
+        var names = new EtcdNames(live.Cluster);
+        var owningMember = live.Members.FirstOrDefault(member => objectName == $"StatefulSet/{names.GetMemberName(member.Index)}");
+        return owningMember is null
+            ? null
+            : EvaluateSpec(new MemberTarget(_effectiveTarget, live, owningMember.Index, hashes).Current.Spec).Pods;
     }
 
-    private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";
+    private static string DescribeViolation(Finding violation) => $"{violation.Field}: {violation.Message}";
 
     private PolicyViolations EvaluateSpec(EtcdSpec spec) =>
         new(
             policy,
             "EtcdCluster",
             new EtcdClusterManifest(
-                stored.Cluster,
-                new(stored.Source.Path, stored.Source.Line, 1),
-                stored.Source.BlobId,
+                storedDesired.Cluster,
+                new(storedDesired.Source.Path, storedDesired.Source.Line, 1),
+                storedDesired.Source.BlobId,
                 ImmutableSortedDictionary<string, string>.Empty,
                 ImmutableSortedDictionary<string, string>.Empty,
                 spec

@@ -28,14 +28,15 @@ internal static class LostRecordRules
     public static Decision<EtcdStep>? RebuildLostRecord(EtcdPlanningContext context)
     {
         var mustRebuild = context.Live.Record is null && context.Live.DeletedRecord?.FullRecord is null;
-        if (!mustRebuild || context.Live.Membership is not { } membership)
+        var membership = context.Live.Membership;
+        if (!mustRebuild || membership is null)
         {
             return null;
         }
 
         var members = ListRemainingMembers(context);
-        string[] tokens = [.. members.Select(member => member.Boot?.Token).OfType<string>().Distinct()];
-        if (tokens is not [var incarnation])
+        string[] incarnations = [.. members.Select(member => member.Boot?.Token).OfType<string>().Distinct()];
+        if (incarnations is not [var incarnation])
         {
             return null;
         }
@@ -50,11 +51,11 @@ internal static class LostRecordRules
             return new Progress($"access to the status branch, to look up the cluster's previous members: {readError}");
         }
 
-        return BlockUnsafeRebuild(context, incarnation, members, membership)
-            ?? WriteRebuiltRecord(context, incarnation, members, membership);
+        return DecideUnsafeRebuildBlocker(context, incarnation, members, membership)
+            ?? DecideRebuiltRecordWrite(context, incarnation, members, membership);
     }
 
-    private static Blocked? BlockUnsafeRebuild(
+    private static Blocked? DecideUnsafeRebuildBlocker(
         EtcdPlanningContext context,
         string incarnation,
         MemberLive[] members,
@@ -89,7 +90,7 @@ internal static class LostRecordRules
         return null;
     }
 
-    private static Decision<EtcdStep> WriteRebuiltRecord(
+    private static Decision<EtcdStep> DecideRebuiltRecordWrite(
         EtcdPlanningContext context,
         string incarnation,
         MemberLive[] members,
@@ -145,14 +146,15 @@ internal static class LostRecordRules
         var digest = context.Digests.HashStartWithoutRecord(members);
         if (context.IsApproved(digest) && KeepsVolumes(context))
         {
-            return StartStoppedMembers(context, members);
+            return DecideStoppedMemberStart(context, members);
         }
 
+        var remedy = AreStopped(context, members) ? SuggestStart(context, digest) : $"{RestoreRecordHint}";
         return new Refused(
             EtcdBlockers.LeftoversWithoutRecord,
             $"the operator's record (ConfigMap {context.Names.Record}) is missing, but Kubernetes objects for {context.JoinNames(members)} "
                 + "still exist. The volumes may contain data from this cluster or from an earlier cluster with the same name",
-            AreStopped(context, members) ? SuggestStart(context, digest) : $"{RestoreRecordHint}"
+            remedy
         );
     }
 
@@ -177,7 +179,7 @@ internal static class LostRecordRules
     /// Starts the stopped members of a cluster whose record ConfigMap is missing. The members receive no client traffic until a quorum has
     /// confirmed their membership.
     /// </summary>
-    private static Decision<EtcdStep> StartStoppedMembers(EtcdPlanningContext context, MemberLive[] members)
+    private static Decision<EtcdStep> DecideStoppedMemberStart(EtcdPlanningContext context, MemberLive[] members)
     {
         if (context.Live.Shared.PeerServiceHash is null)
         {
@@ -189,8 +191,8 @@ internal static class LostRecordRules
             ?? context.Live.DeletedRecord?.Incarnation
             ?? context.Desired.KnownUid
             ?? context.Desired.NewIncarnation;
-        return members.FirstOrDefault(member => member.StatefulSet is null) is { } stopped
-            ? new Act(new EtcdStep.RestoreMember(stopped.Index, VoterRole: false) { Incarnation = incarnation })
+        return members.FirstOrDefault(member => member.StatefulSet is null) is { } stoppedMember
+            ? new Act(new EtcdStep.RestoreMember(stoppedMember.Index, VoterRole: false) { Incarnation = incarnation })
             : new Progress($"a quorum of {context.JoinNames(members)} to respond before rebuilding the operator's record (ConfigMap)");
     }
 
@@ -201,12 +203,13 @@ internal static class LostRecordRules
     /// </summary>
     private static int FindNextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] members)
     {
-        var fromMembers = members.Max(member => member.Index) + 1;
-        var fromLostRecord =
+        var indexFromMembers = members.Max(member => member.Index) + 1;
+        var indexFromLostRecord =
             context.Live.DeletedRecord is { } lostRecord && lostRecord.Incarnation == incarnation ? lostRecord.NextIndex : 0;
-        var isStatusUsable = context.Desired.KnownUid == incarnation && context.Desired.KnownNextIndex < EtcdRecordJson.MaxIndex / 2;
-        var fromStatus = isStatusUsable ? context.Desired.KnownNextIndex.GetValueOrDefault() : 0;
-        return Math.Max(fromMembers, Math.Max(fromLostRecord, fromStatus));
+        var isStatusPlausible = context.Desired.KnownNextIndex < EtcdRecordJson.MaxIndex / 2;
+        var isStatusUsable = context.Desired.KnownUid == incarnation && isStatusPlausible;
+        var indexFromStatus = isStatusUsable ? context.Desired.KnownNextIndex.GetValueOrDefault() : 0;
+        return Math.Max(indexFromMembers, Math.Max(indexFromLostRecord, indexFromStatus));
     }
 
     private static MemberLive[] ListRemainingMembers(EtcdPlanningContext context) =>
@@ -214,9 +217,9 @@ internal static class LostRecordRules
 
     private static string? FindIncompleteListReason(EtcdPlanningContext context, MemberLive[] members, MembershipLive membership)
     {
-        if (members.Where(member => member.Entry is null).ToArray() is { Length: > 0 } unlisted)
+        if (members.Where(member => member.Entry is null).ToArray() is { Length: > 0 } unlistedMembers)
         {
-            return $"the etcd member list does not include {context.JoinNames(unlisted)}";
+            return $"the etcd member list does not include {context.JoinNames(unlistedMembers)}";
         }
 
         if (context.Live.OtherLists.Length > 0)
@@ -229,12 +232,12 @@ internal static class LostRecordRules
             return "etcd lists members whose addresses match no Kubernetes object";
         }
 
-        var incomplete = members
+        var incompleteMembers = members
             .Where(member => member is not { StatefulSet: not null, Boot.Token: not null, Endpoint: EndpointLive.Reachable })
             .ToArray();
-        if (incomplete.Length > 0)
+        if (incompleteMembers.Length > 0)
         {
-            return $"some members are unresponsive or are missing Kubernetes objects ({context.JoinNames(incomplete)})";
+            return $"some members are unresponsive or are missing Kubernetes objects ({context.JoinNames(incompleteMembers)})";
         }
 
         return members.Any(member => MemberHealth.GetStatus(member)!.ClusterId != membership.ClusterId)

@@ -13,20 +13,26 @@ internal static class ObjectRules
 {
     public static Decision<EtcdStep>? ApplySharedObjects(EtcdPlanningContext context)
     {
-        var live = context.Live.Shared;
-        var desired = context.Hashes.Shared(context.Accepted, context.MinAvailable);
+        var liveObjects = context.Live.Shared;
+        var desiredObjects = context.Hashes.Shared(context.Accepted, context.MinAvailable);
         var refusal = FindServiceRefusal(context);
-        var onlyRefusedServiceDiffers = refusal is not null && live with { ClientServiceHash = desired.ClientServiceHash } == desired;
-        if (live == desired || onlyRefusedServiceDiffers)
+        var onlyRefusedServiceDiffers =
+            refusal is not null && liveObjects with { ClientServiceHash = desiredObjects.ClientServiceHash } == desiredObjects;
+        if (liveObjects == desiredObjects || onlyRefusedServiceDiffers)
         {
             return null;
         }
 
         var step = new EtcdStep.ApplyShared(context.MinAvailable);
-        var isServiceChanged = live.ClientServiceHash is { } hash && hash != desired.ClientServiceHash;
-        var service = isServiceChanged ? context.Accepted.Spec.ClientService ?? EtcdClientService.Default : null;
-        var isForbidden = refusal is { IsForbidden: true };
-        return new Act(isForbidden ? step with { SkipsClientService = true } : step with { ClientServiceType = service?.Type });
+        if (refusal is { IsForbidden: true })
+        {
+            return new Act(step with { SkipsClientService = true });
+        }
+
+        var isServiceChanged = liveObjects.ClientServiceHash is { } hash && hash != desiredObjects.ClientServiceHash;
+        var service = context.Accepted.Spec.ClientService ?? EtcdClientService.Default;
+        var changedServiceType = isServiceChanged ? service.Type : null;
+        return new Act(step with { ClientServiceType = changedServiceType });
     }
 
     /// <summary>
@@ -75,13 +81,20 @@ internal static class ObjectRules
 
     public static Act? RestoreMember(EtcdPlanningContext context)
     {
-        var incomplete = context.Live.Members.FirstOrDefault(candidate =>
-            ShouldMemberRun(context, candidate)
-            && candidate is { StatefulSet: null } or { Boot: null }
-            && MemberExpectation.CanHoldData(candidate)
-        );
-        bool IsVoter(MemberLive member) => member.Entry is not { IsLearner: true } && context.Intent is not EtcdIntent.Add;
-        return incomplete is null ? null : new(new EtcdStep.RestoreMember(incomplete.Index, IsVoter(incomplete)));
+        var incompleteMember = context.Live.Members.FirstOrDefault(member => NeedsObjectsRestored(context, member));
+        if (incompleteMember is null)
+        {
+            return null;
+        }
+
+        var isVoter = incompleteMember.Entry is not { IsLearner: true } && context.Intent is not EtcdIntent.Add;
+        return new(new EtcdStep.RestoreMember(incompleteMember.Index, isVoter));
+    }
+
+    private static bool NeedsObjectsRestored(EtcdPlanningContext context, MemberLive member)
+    {
+        var lacksObjects = member.StatefulSet is null || member.Boot is null;
+        return ShouldMemberRun(context, member) && lacksObjects && MemberExpectation.CanHoldData(member);
     }
 
     private static bool ShouldMemberRun(EtcdPlanningContext context, MemberLive member) =>
@@ -94,37 +107,59 @@ internal static class ObjectRules
     /// <param name="podDescription">
     /// A phrase that describes the pod, such as "is still running". The phrase appears in the error message if the pod has no StatefulSet.
     /// </param>
-    public static Decision<EtcdStep>? DeleteObjects(
-        EtcdPlanningContext context,
-        MemberLive member,
-        bool withClaim,
-        string podDescription
-    ) =>
-        member switch
+    public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string podDescription)
+    {
+        var hasLiveStatefulSet = member.StatefulSet is { Terminating: false };
+        if (hasLiveStatefulSet && !withClaim && AddedSettingRules.BlockStop(context, member) is { } blocker)
         {
-            { StatefulSet.Terminating: false } when !withClaim && AddedSettingRules.BlockStop(context, member) is { } blocked => blocked,
-            { StatefulSet.Terminating: false } or { StatefulSet: null, Boot: not null } => new Act(
-                new EtcdStep.DeleteMember(member.Index, member.StatefulSet?.Uid)
-            ),
-            { StatefulSet: null, Pod.Terminating: false } => new Blocked(
+            return blocker;
+        }
+
+        var hasOrphanedBootConfig = member is { StatefulSet: null, Boot: not null };
+        if (hasLiveStatefulSet || hasOrphanedBootConfig)
+        {
+            return new Act(new EtcdStep.DeleteMember(member.Index, member.StatefulSet?.Uid));
+        }
+
+        if (member.StatefulSet is not null || member.Pod is not null)
+        {
+            return DecideUntilPodIsGone(context, member, podDescription);
+        }
+
+        var mustClaimDisappear = withClaim || member.Claim is { Terminating: true };
+        return mustClaimDisappear ? DeleteClaim(context, member.Index, member.Claim) : null;
+    }
+
+    private static Decision<EtcdStep> DecideUntilPodIsGone(EtcdPlanningContext context, MemberLive member, string podDescription)
+    {
+        var podName = context.Names.GetPodName(member.Index);
+        if (member is { StatefulSet: null, Pod.Terminating: false })
+        {
+            return new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
-                $"pod {context.Names.GetPodName(member.Index)} {podDescription}. Its StatefulSet was deleted, so no "
-                    + $"controller will stop the pod",
-                $"Delete the pod: {context.SuggestPodDeletion(context.Names.GetPodName(member.Index))}"
-            ),
-            { Entry: null, Pod: { Terminating: true, Uid: var uid } } when IsPodGivenUp(context, member) => new Act(
-                new EtcdStep.GiveUpPod(member.Index, uid)
-            ),
-            { Pod.StuckOn: { } node } => new Blocked(
+                $"pod {podName} {podDescription}. Its StatefulSet was deleted, so no controller will stop the pod",
+                $"Delete the pod: {context.SuggestPodDeletion(podName)}"
+            );
+        }
+
+        if (member is { Entry: null, Pod: { Terminating: true } pod } && IsPodGivenUp(context, member))
+        {
+            return new Act(new EtcdStep.GiveUpPod(member.Index, pod.Uid));
+        }
+
+        if (member.Pod?.StuckOn is { } nodeName)
+        {
+            return new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
-                $"pod {context.Names.GetPodName(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
+                $"pod {podName} is stuck terminating, because node {nodeName} is down or unreachable. "
                     + "The pod may still be running on that node",
                 $"Recover the node. If the node is permanently lost, force-delete the pod: "
-                    + $"{context.SuggestPodDeletion(context.Names.GetPodName(member.Index), isForced: true)}"
-            ),
-            { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.GetPodName(member.Index)} to terminate"),
-            _ => withClaim || member.Claim is { Terminating: true } ? DeleteClaim(context, member.Index, member.Claim) : null,
-        };
+                    + $"{context.SuggestPodDeletion(podName, isForced: true)}"
+            );
+        }
+
+        return new Progress($"pod {podName} to terminate");
+    }
 
     private static bool IsPodGivenUp(EtcdPlanningContext context, MemberLive member) =>
         member.Pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
@@ -137,24 +172,26 @@ internal static class ObjectRules
         IEnumerable<MemberLive> members,
         bool withClaims,
         string podDescription = "is still running"
-    ) => members.Select(member => DeleteObjects(context, member, withClaims, podDescription)).FirstOrDefault(step => step is not null);
+    ) =>
+        members
+            .Select(member => DeleteObjects(context, member, withClaims, podDescription))
+            .FirstOrDefault(decision => decision is not null);
 
     public static Act? UpdateClientLabels(EtcdPlanningContext context)
     {
-        var runningVoters = context.Voters.Where(member =>
-            MemberHealth.IsHealthyVoter(member) && member is { Boot.Sealed: true, StatefulSet.Terminating: false, Pod.Terminating: false }
-        );
-        var voterToAdd = runningVoters.FirstOrDefault(LacksVoterLabel);
-        var learnerToRemove = context.Learners.FirstOrDefault(member =>
-            member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true }
-        );
-        if (voterToAdd is not null)
+        if (context.Voters.Where(CanServeClients).FirstOrDefault(LacksVoterLabel) is { } unlabeledVoter)
         {
-            return new(new EtcdStep.AddToClientService(voterToAdd.Index));
+            return new(new EtcdStep.AddToClientService(unlabeledVoter.Index));
         }
 
-        return learnerToRemove is not null ? new(new EtcdStep.RemoveFromClientService(learnerToRemove.Index)) : null;
+        var labeledLearner = context.Learners.FirstOrDefault(HasVoterLabel);
+        return labeledLearner is null ? null : new(new EtcdStep.RemoveFromClientService(labeledLearner.Index));
     }
+
+    private static bool CanServeClients(MemberLive member) =>
+        MemberHealth.IsHealthyVoter(member) && member is { Boot.Sealed: true, StatefulSet.Terminating: false, Pod.Terminating: false };
+
+    private static bool HasVoterLabel(MemberLive member) => member is { StatefulSet.VoterRole: true } or { Pod.VoterRole: true };
 
     public static bool LacksVoterLabel(MemberLive member) => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false };
 }

@@ -21,7 +21,9 @@ internal static class SafetyRules
     public static Refused? RejectOtherOperatorCluster(EtcdPlanningContext context)
     {
         var hasRecord = context.Live.Record is not null || context.Live.RecordError is not null;
-        if (hasRecord || context.Desired.WrittenFor is not { } operatorName || context.Live.Namesake is not { } existingObject)
+        var operatorName = context.Desired.WrittenFor;
+        var existingObject = context.Live.Namesake;
+        if (hasRecord || operatorName is null || existingObject is null)
         {
             return null;
         }
@@ -71,7 +73,8 @@ internal static class SafetyRules
 
     public static Refused? RejectForeignOwner(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { } record || record.OwnerId == context.Desired.Owner.Value)
+        var record = context.Live.Record;
+        if (record is null || record.OwnerId == context.Desired.Owner.Value)
         {
             return null;
         }
@@ -101,11 +104,14 @@ internal static class SafetyRules
             return new Act(new EtcdStep.WriteRecord(record, reason) { Contender = name });
         }
 
+        var manifestNote = context.Live.Record?.Accepted is { } manifest
+            ? $". Last accepted manifest: {manifest.Path} at {manifest.Commit}"
+            : "";
         return new Blocked(
             EtcdBlockers.OtherOperator,
             $"another operator ({writer.Name}) also writes this cluster's record (ConfigMap). Both operators have the ID "
                 + $"'{context.Desired.Owner.Value}' but use different Leases, so they undo each other's changes"
-                + (context.Live.Record?.Accepted is { } accepted ? $". Last accepted manifest: {accepted.Path} at {accepted.Commit}" : ""),
+                + manifestNote,
             "Stop one operator, or change its ID. This operator resumes automatically when the other operator has made no writes for "
                 + $"{RecordWriters.QuietPeriod.TotalMinutes:0} minutes"
         );
@@ -119,7 +125,8 @@ internal static class SafetyRules
     public static Decision<EtcdStep>? HandleSuspension(EtcdPlanningContext context)
     {
         var isSuspended = context.Desired.Spec.Suspend;
-        if (context.Desired.IsFromGit && context.Live.Record is { } record && (record.Suspended ?? false) != isSuspended)
+        var wasSuspended = context.Live.Record?.Suspended ?? false;
+        if (context.Desired.IsFromGit && context.Live.Record is { } record && wasSuspended != isSuspended)
         {
             var reason = isSuspended
                 ? "pausing all changes because spec.suspend is true"
@@ -134,8 +141,8 @@ internal static class SafetyRules
 
     public static Blocked? BlockOutdatedRecord(EtcdPlanningContext context)
     {
-        var unrecorded = context.Live.Members.Where(member => member.Index >= context.Record.NextIndex).ToArray();
-        if (unrecorded.Length == 0)
+        var unrecordedMembers = context.Live.Members.Where(member => member.Index >= context.Record.NextIndex).ToArray();
+        if (unrecordedMembers.Length == 0)
         {
             return null;
         }
@@ -143,7 +150,7 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.IndexAheadOfRecord,
             $"the operator's record (ConfigMap) is out of date: it shows {context.Record.NextIndex} as the next unused member index, "
-                + $"but the cluster already has {context.JoinNames(unrecorded)}",
+                + $"but the cluster already has {context.JoinNames(unrecordedMembers)}",
             $"Restore the newest version of ConfigMap {context.Names.Record}"
         );
     }
@@ -155,19 +162,19 @@ internal static class SafetyRules
             return null;
         }
 
-        var mismatched = context
+        var mismatchedMembers = context
             .Live.Members.Where(member => MemberHealth.GetStatus(member) is { } status && status.ClusterId != recordedId)
             .ToArray();
-        var listMatches = context.Live.Membership is null || context.Live.Membership.ClusterId == recordedId;
-        if (mismatched.Length == 0 && listMatches)
+        var doesMemberListMatch = context.Live.Membership is null || context.Live.Membership.ClusterId == recordedId;
+        if (mismatchedMembers.Length == 0 && doesMemberListMatch)
         {
             return null;
         }
 
+        var reporter = mismatchedMembers.Length == 0 ? "the etcd member list" : context.JoinNames(mismatchedMembers);
         return new(
             EtcdBlockers.OtherClusterId,
-            $"cluster ID mismatch: the operator's record (ConfigMap) has ID {recordedId:x}, "
-                + $"but {(mismatched.Length == 0 ? "the etcd member list" : context.JoinNames(mismatched))} reported a different ID",
+            $"cluster ID mismatch: the operator's record (ConfigMap) has ID {recordedId:x}, but {reporter} reported a different ID",
             "Find the source of the other cluster ID, such as a restored or copied volume, or another operator that writes the record. "
                 + "The operator makes no changes until the IDs match"
         );
@@ -180,19 +187,22 @@ internal static class SafetyRules
     /// </summary>
     public static Decision<EtcdStep>? RevertRecordEdit(EtcdPlanningContext context)
     {
-        if (
-            context.Record is not { Intent: not null, Accepted: { } accepted }
-            || context.Desired.FindSpec(accepted.BlobId) is not { } gitSpec
-        )
+        var storedManifest = context.Record.Accepted;
+        if (storedManifest is null || context.Intent is null)
+        {
+            return null;
+        }
+
+        var gitSpec = context.Desired.FindSpec(storedManifest.BlobId);
+        if (gitSpec is null || gitSpec == storedManifest.Spec)
         {
             return null;
         }
 
         var reason =
-            $"undoing a manual edit of the spec in the operator's record, which no longer matched {accepted.Path} at {accepted.Commit}";
-        return gitSpec == accepted.Spec
-            ? null
-            : WriteRecord(context, context.Record with { Accepted = accepted with { Spec = gitSpec } }, reason);
+            "undoing a manual edit of the spec in the operator's record, which no longer matched "
+            + $"{storedManifest.Path} at {storedManifest.Commit}";
+        return WriteRecord(context, context.Record with { Accepted = storedManifest with { Spec = gitSpec } }, reason);
     }
 
     // An unknown member that never started has no data and only makes quorum harder to reach. A running member may have been added on
@@ -206,9 +216,9 @@ internal static class SafetyRules
         }
 
         var mayRemove = context.Desired.Mode == DriftMode.Correct && context.Record.ClusterId is not null;
-        if (mayRemove && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstarted)
+        if (mayRemove && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstartedEntry)
         {
-            return RunIfSafe(context, new EtcdStep.RemoveUnknownMember(unstarted.Id, unstarted.PeerUrl));
+            return RunIfSafe(context, new EtcdStep.RemoveUnknownMember(unstartedEntry.Id, unstartedEntry.PeerUrl));
         }
 
         return new Blocked(

@@ -22,7 +22,7 @@ internal static class HistoryChoice
         var groups = live
             .Members.Where(member => GetMemberList(live, member) is not null)
             .GroupBy(member => MemberListComparison.ComputeKey(GetMemberList(live, member)!), StringComparer.Ordinal);
-        return [.. groups.Select(followers => CreateSide(live, [.. followers])).OrderByDescending(side => side.Followers.Length)];
+        return [.. groups.Select(keptMembers => CreateSide(live, [.. keptMembers])).OrderByDescending(side => side.Followers.Length)];
     }
 
     /// <summary>
@@ -32,9 +32,9 @@ internal static class HistoryChoice
     /// </summary>
     public static Side CreateUnresponsiveSide(EtcdLive live)
     {
-        var unresponsive = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
-        var responding = live.Members.Where(member => GetMemberList(live, member) is not null);
-        return new(unresponsive, new([], [.. responding.Select(GetVolume)]));
+        var unlistedMembers = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
+        var respondingMembers = live.Members.Where(member => GetMemberList(live, member) is not null);
+        return new(unlistedMembers, new([], [.. respondingMembers.Select(GetVolume)]));
     }
 
     /// <summary>
@@ -43,43 +43,70 @@ internal static class HistoryChoice
     /// </summary>
     public static DiscardedHistory? FindDiscardedHistory(EtcdDesired desired, EtcdRecord? record)
     {
-        bool IsStillChosen(string incarnation, DiscardedHistory history) =>
-            !desired.IsFromGit || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).HashHistoryDiscard(incarnation, history));
-        return record?.Discarded is { } discarded && IsStillChosen(record.Incarnation, discarded) ? discarded : null;
+        if (record?.Discarded is not { } discardedHistory)
+        {
+            return null;
+        }
+
+        if (!desired.IsFromGit)
+        {
+            return discardedHistory;
+        }
+
+        var digest = new EtcdApprovals(desired.Cluster).HashHistoryDiscard(record.Incarnation, discardedHistory);
+        return desired.Approvals.Contains(digest) ? discardedHistory : null;
     }
 
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
-        FindDiscardedHistory(desired, record) is { } discarded && discarded.Members.Any(volume => volume.BelongsTo(member));
+        FindDiscardedHistory(desired, record) is { } discardedHistory && discardedHistory.Members.Any(volume => volume.BelongsTo(member));
 
     public static EtcdLive MaskDiscarded(EtcdDesired desired, EtcdLive live)
     {
-        var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
-        if (discarded.Count == 0)
+        var discardedIndexes = live
+            .Members.Where(member => IsDiscarded(desired, live.Record, member))
+            .Select(member => member.Index)
+            .ToHashSet();
+        if (discardedIndexes.Count == 0)
         {
             return live;
         }
 
         var memberLists = live
-            .Members.Where(member => !discarded.Contains(member.Index) && MemberHealth.GetStatus(member) is { LinearizableRead: true })
-            .OrderByDescending(member => MemberHealth.GetStatus(member) is { } status && status.LeaderId == status.MemberId)
+            .Members.Where(member =>
+                !discardedIndexes.Contains(member.Index) && MemberHealth.GetStatus(member) is { LinearizableRead: true }
+            )
+            .OrderByDescending(ReportsItselfAsLeader)
             .ThenBy(member => member.Index)
             .Select(member => (member.Index, GetMemberList(live, member)));
         var (membership, otherLists) = MemberListComparison.Compare([.. memberLists]);
-        var unreachable = new EndpointLive.Unreachable(false);
-        var members = live.Members.Select(member => discarded.Contains(member.Index) ? member with { Endpoint = unreachable } : member);
+        var unreachableEndpoint = new EndpointLive.Unreachable(BeyondGrace: false);
+        var members = live.Members.Select(member =>
+            discardedIndexes.Contains(member.Index) ? member with { Endpoint = unreachableEndpoint } : member
+        );
         var maskedLive = live with { Members = [.. members] };
         return MemberListComparison.WithAuthoritativeList(maskedLive, membership) with { OtherLists = otherLists };
     }
 
-    private static Side CreateSide(EtcdLive live, ImmutableArray<MemberLive> followers)
+    private static bool ReportsItselfAsLeader(MemberLive member) =>
+        MemberHealth.GetStatus(member) is { } status && status.LeaderId == status.MemberId;
+
+    private static Side CreateSide(EtcdLive live, ImmutableArray<MemberLive> keptMembers)
     {
-        var membership = GetMemberList(live, followers[0])!;
-        bool HasDiverged(MemberLive member, ulong id) =>
-            GetMemberList(live, member) is not null || membership.Entries.All(entry => entry.Id != id);
-        var others = live.Members.Where(member =>
-            MemberHealth.GetStatus(member) is { MemberId: var id } && !followers.Contains(member) && HasDiverged(member, id)
-        );
-        return new(followers, new([.. membership.Entries.Select(entry => entry.Id).Order()], [.. others.Select(GetVolume)]));
+        var membership = GetMemberList(live, keptMembers[0])!;
+        var keptIds = membership.Entries.Select(entry => entry.Id).Order();
+        var divergedMembers = live.Members.Where(member => !keptMembers.Contains(member) && HasDivergedFrom(live, member, membership));
+        return new(keptMembers, new DiscardedHistory([.. keptIds], [.. divergedMembers.Select(GetVolume)]));
+    }
+
+    private static bool HasDivergedFrom(EtcdLive live, MemberLive outsider, MembershipLive membership)
+    {
+        if (MemberHealth.GetStatus(outsider) is not { } status)
+        {
+            return false;
+        }
+
+        var reportsOwnList = GetMemberList(live, outsider) is not null;
+        return reportsOwnList || membership.Entries.All(entry => entry.Id != status.MemberId);
     }
 
     /// <summary>
@@ -92,7 +119,8 @@ internal static class HistoryChoice
             return null;
         }
 
-        return live.OtherLists.FirstOrDefault(other => other.Index == member.Index) is { } other ? other.List : live.Membership;
+        var dissentingReport = live.OtherLists.FirstOrDefault(report => report.Index == member.Index);
+        return dissentingReport is null ? live.Membership : dissentingReport.List;
     }
 
     private static MemberVolume GetVolume(MemberLive member) => new(member.Index, member.Claim?.Uid);

@@ -23,18 +23,17 @@ internal static class HistoryRules
 
     public static Decision<EtcdStep>? HandleSplitHistory(EtcdPlanningContext context)
     {
-        if (context.Record.ClusterId is null || context.Live.Membership is not { } membership)
+        var membership = context.Live.Membership;
+        if (context.Record.ClusterId is null || membership is null)
         {
             return null;
         }
 
-        var otherLists = context.Live.OtherLists.Where(other => other.List is not null).ToArray();
-        var contradicting = context
-            .Live.Members.Where(member =>
-                RespondsWhileUnlisted(context, member, membership) || otherLists.Any(other => other.Index == member.Index)
-            )
+        var dissentingIndexes = context.Live.OtherLists.Where(report => report.List is not null).Select(report => report.Index).ToArray();
+        var contradictingMembers = context
+            .Live.Members.Where(member => RespondsWhileUnlisted(context, member, membership) || dissentingIndexes.Contains(member.Index))
             .ToArray();
-        if (contradicting.Length == 0 && otherLists.Length == 0)
+        if (contradictingMembers.Length == 0 && dissentingIndexes.Length == 0)
         {
             return null;
         }
@@ -43,20 +42,23 @@ internal static class HistoryRules
         // different times.
         if (!context.Live.Settled)
         {
-            return new Progress($"{context.JoinNames(contradicting)} and the other members to agree on the member list");
+            return new Progress($"{context.JoinNames(contradictingMembers)} and the other members to agree on the member list");
         }
 
-        var responding = context.Live.Members.Where(member => !MemberHealth.IsUnresponsive(member));
         var sides = HistoryChoice.ListSides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
-        return sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide
-            ? RecordChoice(context, chosenSide)
-            : new Blocked(
-                EtcdBlockers.TwoHistories,
-                "the members report conflicting member lists, so the cluster has split into two Raft histories. "
-                    + "The operator will not change or delete any resources. "
-                    + string.Join("; ", responding.Select(member => DescribeMemberHistory(context, member, membership))),
-                SuggestChoosingSide(context, sides)
-            );
+        if (sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide)
+        {
+            return RecordChoice(context, chosenSide);
+        }
+
+        var respondingMembers = context.Live.Members.Where(member => !MemberHealth.IsUnresponsive(member));
+        return new Blocked(
+            EtcdBlockers.TwoHistories,
+            "the members report conflicting member lists, so the cluster has split into two Raft histories. "
+                + "The operator will not change or delete any resources. "
+                + string.Join("; ", respondingMembers.Select(member => DescribeMemberHistory(context, member, membership))),
+            SuggestChoosingSide(context, sides)
+        );
     }
 
     private static bool RespondsWhileUnlisted(EtcdPlanningContext context, MemberLive member, MembershipLive membership) =>
@@ -64,12 +66,16 @@ internal static class HistoryRules
         && membership.Entries.All(entry => entry.Id != id)
         && !IsBeingRemoved(context, id);
 
-    private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
-        "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which usually "
-        + "has more members and the higher Raft index. Then "
-        + (context.Desired.Approvals.IsEmpty ? "add one of these annotations to" : "replace the approval annotation with one of these in")
-        + $" the manifest in {context.Desired.Source.Path}: "
-        + Remedy.Join(", or ", sides.Select(side => DescribeChoice(context, side)));
+    private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides)
+    {
+        var instruction = context.Desired.Approvals.IsEmpty
+            ? "add one of these annotations to"
+            : "replace the approval annotation with one of these in";
+        var choices = Remedy.Join(", or ", sides.Select(side => DescribeChoice(context, side)));
+        return "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which "
+            + $"usually has more members and the higher Raft index. Then {instruction} the manifest in {context.Desired.Source.Path}: "
+            + choices;
+    }
 
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
@@ -80,21 +86,24 @@ internal static class HistoryRules
             Members = [.. side.Others.Members.Select(volume => context.GetName(volume.Index))],
         };
 
-    public static string DescribeLoss(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.GetName(volume.Index)))} will be deleted)";
+    public static string DescribeLoss(EtcdPlanningContext context, HistoryChoice.Side side)
+    {
+        var discardedNames = side.Others.Members.Select(volume => context.GetName(volume.Index));
+        return $" (the data on {string.Join(", ", discardedNames)} will be deleted)";
+    }
 
     public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) => context.IsApproved(ComputeDigest(context, side));
 
     public static Decision<EtcdStep> RecordChoice(EtcdPlanningContext context, HistoryChoice.Side side)
     {
-        var isCanceled = context.CanCancelIntent || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
+        var shouldCancelIntent = context.CanCancelIntent || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
 
         // Reset the log position, because the kept history may be behind the discarded history.
         var record = context.Record with
         {
             Discarded = side.Others,
             LastLogPosition = null,
-            Intent = isCanceled ? null : context.Intent,
+            Intent = shouldCancelIntent ? null : context.Intent,
         };
         var reason = $"a user approved keeping the Raft history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
         return WriteRecord(context, record, reason);
@@ -107,7 +116,7 @@ internal static class HistoryRules
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
-        if (HistoryChoice.FindDiscardedHistory(context.Desired, context.Record) is not { } discarded)
+        if (HistoryChoice.FindDiscardedHistory(context.Desired, context.Record) is not { } discardedHistory)
         {
             return null;
         }
@@ -117,47 +126,56 @@ internal static class HistoryRules
             return BlockUnreadApproval(context, "one of the cluster's two Raft histories is being discarded");
         }
 
-        var remaining = context.Live.Members.Where(candidate => discarded.Members.Any(volume => volume.BelongsTo(candidate))).ToArray();
-        if (ObjectRules.DeleteObjects(context, remaining, withClaims: false, PodDescription) is { } deletion)
+        var discardedMembers = context
+            .Live.Members.Where(candidate => discardedHistory.Members.Any(volume => volume.BelongsTo(candidate)))
+            .ToArray();
+        if (ObjectRules.DeleteObjects(context, discardedMembers, withClaims: false, PodDescription) is { } deletion)
         {
             return deletion;
         }
 
         // etcd allows one membership change at a time, so let the learner finish joining first.
-        var mustWait = context.Live.Membership is null || context.Learners.Any(candidate => !remaining.Contains(candidate));
-        return mustWait ? null : RemoveNextDiscarded(context, remaining);
+        var mustWait = context.Live.Membership is null || context.Learners.Any(candidate => !discardedMembers.Contains(candidate));
+        return mustWait ? null : DecideDiscardedMemberRemoval(context, discardedMembers);
     }
 
-    private static Decision<EtcdStep>? RemoveNextDiscarded(EtcdPlanningContext context, MemberLive[] remaining)
+    private static Decision<EtcdStep>? DecideDiscardedMemberRemoval(EtcdPlanningContext context, MemberLive[] discardedMembers)
     {
-        if (remaining.Length == 0)
+        if (discardedMembers.Length == 0)
         {
             return WriteRecord(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
-        if (remaining.FirstOrDefault(candidate => candidate.Entry is not null) is not { Entry: { } entry } member)
+        var member = discardedMembers.FirstOrDefault(candidate => candidate.Entry is not null);
+        if (member is null)
         {
-            return remaining.Any(context.IsLeaving)
+            return discardedMembers.Any(context.IsLeaving)
                 ? null
-                : ObjectRules.DeleteObjects(context, remaining[0], withClaim: true, PodDescription);
+                : ObjectRules.DeleteObjects(context, discardedMembers[0], withClaim: true, PodDescription);
         }
 
-        var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, entry.Id, RemovalReason.Discarded) };
+        if (context.IsLeaving(member) || !context.CanCancelIntent)
+        {
+            return null;
+        }
+
+        var memberId = member.Entry!.Id;
+        var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, memberId, RemovalReason.Discarded) };
         var reason = $"{context.GetName(member.Index)} will be removed because its Raft history was discarded";
-        return context.IsLeaving(member) || !context.CanCancelIntent
-            ? null
-            : RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, entry.Id), new EtcdStep.WriteRecord(record, reason));
+        return RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, memberId), new EtcdStep.WriteRecord(record, reason));
     }
 
     /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
     public static Decision<EtcdStep>? BlockOlderHistory(EtcdPlanningContext context)
     {
-        if (context.Record.LastLogPosition is not { } recorded || context.Position is not { } position || !position.IsBehind(recorded))
+        var recordedPosition = context.Record.LastLogPosition;
+        var position = context.Position;
+        if (recordedPosition is null || position is null || !position.IsBehind(recordedPosition))
         {
             return null;
         }
 
-        var digest = context.Digests.HashOlderHistory(context.Record.Incarnation, context.Voters, recorded);
+        var digest = context.Digests.HashOlderHistory(context.Record.Incarnation, context.Voters, recordedPosition);
         if (!context.Live.Settled)
         {
             return new Progress("the members to reach the last recorded Raft index");
@@ -171,7 +189,7 @@ internal static class HistoryRules
         return new Blocked(
             EtcdBlockers.OlderHistory,
             $"the data on {context.JoinNames(context.Voters)} is at Raft index {position.Index} (term {position.Term}), "
-                + $"but the operator previously recorded index {recorded.Index} (term {recorded.Term}). "
+                + $"but the operator previously recorded index {recordedPosition.Index} (term {recordedPosition.Term}). "
                 + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
             $"Restore the newer volumes. If they are lost and you want to continue with the older data, {DescribeApproval(context, digest)}"
@@ -182,16 +200,28 @@ internal static class HistoryRules
     /// Updates the Raft log position in the cluster record. Every other write of the record also updates the position, so this rule is
     /// needed only after a long period without writes.
     /// </summary>
-    public static Decision<EtcdStep>? RecordLogPosition(EtcdPlanningContext context) =>
-        context.Intent is null
-        && context.Live.Settled
-        && context.CertainPosition is { } position
-        && IsWorthRecording(position, context.Record.LastLogPosition)
+    public static Decision<EtcdStep>? RecordLogPosition(EtcdPlanningContext context)
+    {
+        if (context.Intent is not null || !context.Live.Settled)
+        {
+            return null;
+        }
+
+        return context.CertainPosition is { } position && IsWorthRecording(position, context.Record.LastLogPosition)
             ? WriteRecord(context, context.Record, $"the members reached Raft index {position.Index}")
             : null;
+    }
 
-    private static bool IsWorthRecording(LogPosition position, LogPosition? recorded) =>
-        recorded is null || (!position.IsBehind(recorded) && position.Index / 2 > recorded.Index + PositionStep);
+    private static bool IsWorthRecording(LogPosition position, LogPosition? recordedPosition)
+    {
+        if (recordedPosition is null)
+        {
+            return true;
+        }
+
+        var hasIndexDoubled = position.Index / 2 > recordedPosition.Index + PositionStep;
+        return hasIndexDoubled && !position.IsBehind(recordedPosition);
+    }
 
     private static string ComputeDigest(EtcdPlanningContext context, HistoryChoice.Side side) =>
         context.Digests.HashHistoryDiscard(context.Record.Incarnation, side.Others);
@@ -207,10 +237,12 @@ internal static class HistoryRules
     private static string DescribeMemberHistory(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.GetStatus(member)!;
-        var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
-        var list = other is null && status.LinearizableRead ? membership : other?.List;
-        return $"{context.GetName(member.Index)} {DescribeLeader(context, status)} (term {status.RaftTerm}, index {status.RaftIndex}) and "
-            + (list is null ? "reports no member list" : $"reports the member list [{JoinMemberNames(context, list)}]");
+        var dissentingReport = context.Live.OtherLists.FirstOrDefault(report => report.Index == member.Index);
+        var agreesWithCluster = dissentingReport is null && status.LinearizableRead;
+        var memberList = agreesWithCluster ? membership : dissentingReport?.List;
+        var listNote = memberList is null ? "reports no member list" : $"reports the member list [{JoinMemberNames(context, memberList)}]";
+        var position = $"term {status.RaftTerm}, index {status.RaftIndex}";
+        return $"{context.GetName(member.Index)} {DescribeLeader(context, status)} ({position}) and {listNote}";
     }
 
     private static string DescribeLeader(EtcdPlanningContext context, EndpointStatus status)
@@ -229,11 +261,12 @@ internal static class HistoryRules
         return leader is null ? $"follows {status.LeaderId:x}" : $"follows {context.GetName(leader.Index)}";
     }
 
-    private static string JoinMemberNames(EtcdPlanningContext context, MembershipLive membership) =>
-        string.Join(
-            ", ",
-            membership
-                .Entries.Select(entry => context.Names.ParsePeerIndex(entry.PeerUrl) is { } index ? context.GetName(index) : entry.PeerUrl)
-                .Order(StringComparer.Ordinal)
-        );
+    private static string JoinMemberNames(EtcdPlanningContext context, MembershipLive membership)
+    {
+        var names = membership.Entries.Select(entry => GetNameOrPeerUrl(context, entry));
+        return string.Join(", ", names.Order(StringComparer.Ordinal));
+    }
+
+    private static string GetNameOrPeerUrl(EtcdPlanningContext context, MemberEntry entry) =>
+        context.Names.ParsePeerIndex(entry.PeerUrl) is { } index ? context.GetName(index) : entry.PeerUrl;
 }

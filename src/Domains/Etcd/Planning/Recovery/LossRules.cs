@@ -24,14 +24,15 @@ internal static class LossRules
             return null;
         }
 
-        if ((context.Live.DeletedRecord?.Incarnation ?? context.Desired.KnownUid) is not { } uid)
+        var uid = context.Live.DeletedRecord?.Incarnation ?? context.Desired.KnownUid;
+        if (uid is null)
         {
             return context.Desired.StatusUnread is { } readError
                 ? new Progress($"access to the status branch, to check whether this cluster existed before: {readError}")
                 : null;
         }
 
-        return RecoverOrBlock(
+        return DecideRecoveryOrBlocker(
             context,
             uid,
             EtcdBlockers.ClusterLost,
@@ -44,7 +45,7 @@ internal static class LossRules
 
     /// <summary>Handles a cluster that still has its record ConfigMap but has lost all members and volumes.</summary>
     public static Decision<EtcdStep> HandleLostMembers(EtcdPlanningContext context) =>
-        RecoverOrBlock(
+        DecideRecoveryOrBlocker(
             context,
             context.Record.Incarnation,
             EtcdBlockers.NothingLeft,
@@ -63,17 +64,23 @@ internal static class LossRules
         var dataHolders = members
             .Where(member => member is { Claim: not null } or { Pod: not null } or { StatefulSet: not null })
             .ToArray();
-        var wiped = dataHolders.Where(MemberHealth.IsWiped).ToArray();
+        var wipedMembers = dataHolders.Where(MemberHealth.IsWiped).ToArray();
         // The retained volume of a replaced member may still contain data.
-        var retainedCopies = context.Live.RetainedVolumes.Length;
+        var retainedCopyCount = context.Live.RetainedVolumes.Length;
         var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
-        var voters = Math.Max(context.Record.Voters, members.Length - (context.Intent is EtcdIntent.Add ? 1 : 0));
-        var intactCopies = dataHolders.Length - wiped.Length + retainedCopies;
-        var requiredCopies = isEphemeral ? Quorum.GetMajority(voters) : 1;
-        return intactCopies >= requiredCopies ? null : RecreateOrBlock(context, members, wiped, voters);
+        var joiningCount = context.Intent is EtcdIntent.Add ? 1 : 0;
+        var voterCount = Math.Max(context.Record.Voters, members.Length - joiningCount);
+        var intactCopyCount = dataHolders.Length - wipedMembers.Length + retainedCopyCount;
+        var requiredCopyCount = isEphemeral ? Quorum.GetMajority(voterCount) : 1;
+        return intactCopyCount >= requiredCopyCount ? null : DecideRecreationOrBlocker(context, members, wipedMembers, voterCount);
     }
 
-    private static Decision<EtcdStep> RecreateOrBlock(EtcdPlanningContext context, MemberLive[] members, MemberLive[] wiped, int voters)
+    private static Decision<EtcdStep> DecideRecreationOrBlocker(
+        EtcdPlanningContext context,
+        MemberLive[] members,
+        MemberLive[] wipedMembers,
+        int voterCount
+    )
     {
         var digest = context.Digests.HashDataDiscard(context.Record.Incarnation);
         Remedy approvalHint =
@@ -93,7 +100,7 @@ internal static class LossRules
         {
             return new Blocked(
                 EtcdBlockers.EphemeralDataLost,
-                $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.JoinNames(wiped)} "
+                $"the {voterCount}-member cluster cannot regain quorum: storage is ephemeral, so {context.JoinNames(wipedMembers)} "
                     + "lost all data when the pods stopped",
                 $"To continue without the data, {approvalHint}. This also deletes the remaining members' data. If you need that data, "
                     + $"run etcdctl snapshot save against a remaining member first"
@@ -117,7 +124,7 @@ internal static class LossRules
         context.IsApproved(context.Digests.HashDataDiscard(context.Record.Incarnation));
 
     /// <param name="recoveryHint">The instructions for recovering the cluster. The text has no trailing period.</param>
-    private static Decision<EtcdStep> RecoverOrBlock(
+    private static Decision<EtcdStep> DecideRecoveryOrBlocker(
         EtcdPlanningContext context,
         string uid,
         BlockerRule rule,
@@ -134,12 +141,12 @@ internal static class LossRules
         }
 
         var hasRecord = context.Live.Record is not null;
-        var options = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
+        var recoveryOptions = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
         var recovery = hasRecord ? LostQuorumRules.StartApprovedRecovery(context) : null;
-        return recovery ?? new Blocked(rule, reason, $"{recoveryHint}.{options} {OfferReplacement(context, digest)}");
+        return recovery ?? new Blocked(rule, reason, $"{recoveryHint}.{recoveryOptions} {SuggestReplacement(context, digest)}");
     }
 
-    private static Remedy OfferReplacement(EtcdPlanningContext context, string digest)
+    private static Remedy SuggestReplacement(EtcdPlanningContext context, string digest)
     {
         Remedy approvalHint = $"{DescribeApproval(context, digest)}. The operator then creates {DescribeReplacement(context)}";
         if (context.Desired.Spec.Restore is not null)

@@ -23,44 +23,51 @@ internal static class LostQuorumRules
         }
 
         // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
-        var unresponsive = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
-        var mayExpand = unresponsive.Length > 0 && StartApprovedRecovery(context) is null;
-        var expansion = mayExpand ? VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context) : null;
-        return expansion ?? HandleDataLoss(context) ?? DiagnoseMissingList(context, unresponsive);
+        var unresponsiveMembers = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
+        var mayExpand = unresponsiveMembers.Length > 0 && StartApprovedRecovery(context) is null;
+        if (mayExpand && DecideVolumeGrowth(context) is { } expansion)
+        {
+            return expansion;
+        }
+
+        return DecideForDataLoss(context) ?? DecideForMissingMemberList(context, unresponsiveMembers);
     }
 
-    private static Decision<EtcdStep>? HandleDataLoss(EtcdPlanningContext context) =>
+    private static Decision<EtcdStep>? DecideVolumeGrowth(EtcdPlanningContext context) =>
+        VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context);
+
+    private static Decision<EtcdStep>? DecideForDataLoss(EtcdPlanningContext context) =>
         context.Live.Members.IsEmpty ? LossRules.HandleLostMembers(context) : LossRules.HandleLostData(context);
 
-    private static Decision<EtcdStep> DiagnoseMissingList(EtcdPlanningContext context, MemberLive[] unresponsive)
+    private static Decision<EtcdStep> DecideForMissingMemberList(EtcdPlanningContext context, MemberLive[] unresponsiveMembers)
     {
         var members = context.Live.Members;
 
         // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
         if (context.Live.Settled && !members.Any(MemberHealth.IsUnresponsive))
         {
-            return HandleLostQuorum(
+            return DecideForLostQuorum(
                 context,
                 $"{context.JoinNames(members)} cannot form a quorum, and the other members have no pods or volumes left"
             );
         }
 
-        if (!unresponsive.Any(MemberHealth.IsDown))
+        if (!unresponsiveMembers.Any(MemberHealth.IsDown))
         {
-            return unresponsive.Length == 0
+            return unresponsiveMembers.Length == 0
                 ? new Progress("a linearizable read of the member list")
-                : RepairRules.BlockUnreachable(context, unresponsive);
+                : RepairRules.BlockUnreachable(context, unresponsiveMembers);
         }
 
-        var cause =
-            $"{context.JoinNames(unresponsive)} {(unresponsive.Length == 1 ? "has" : "have")} not responded within the grace period";
-        return HandleLostQuorum(
+        var verb = unresponsiveMembers.Length == 1 ? "has" : "have";
+        var cause = $"{context.JoinNames(unresponsiveMembers)} {verb} not responded within the grace period";
+        return DecideForLostQuorum(
             context,
-            $"{cause}{MemberDiagnostics.DescribeCauses(unresponsive)}{AcceptanceRules.DescribeDeferredFields(context)}"
+            $"{cause}{MemberDiagnostics.DescribeCauses(unresponsiveMembers)}{AcceptanceRules.DescribeDeferredFields(context)}"
         );
     }
 
-    private static Decision<EtcdStep> HandleLostQuorum(EtcdPlanningContext context, string cause) =>
+    private static Decision<EtcdStep> DecideForLostQuorum(EtcdPlanningContext context, string cause) =>
         StartApprovedRecovery(context)
         ?? new Blocked(
             EtcdBlockers.QuorumLost,
@@ -72,20 +79,20 @@ internal static class LostQuorumRules
 
     public static Decision<EtcdStep>? StartApprovedRecovery(EtcdPlanningContext context)
     {
-        if (ListRecoveryOptions(context).FirstOrDefault(option => context.IsApproved(option.Digest)) is not { } approved)
+        if (ListRecoveryOptions(context).FirstOrDefault(option => context.IsApproved(option.Digest)) is not { } approvedOption)
         {
             return null;
         }
 
         return SuccessionRules.AnnounceRestore(
             context,
-            new(context.Desired.NewIncarnation, context.Record.NextIndex, approved.Digest, context.Accepted.Source)
+            new(context.Desired.NewIncarnation, context.Record.NextIndex, approvedOption.Digest, context.Accepted.Source)
             {
                 OnlyWithoutQuorum = true,
-                Survivor = approved.Survivor,
-                From = approved.From,
+                Survivor = approvedOption.Survivor,
+                From = approvedOption.From,
             },
-            approved.Description
+            approvedOption.Description
         );
     }
 
@@ -102,11 +109,11 @@ internal static class LostQuorumRules
     /// <summary>Describes the recovery options. The text has no trailing period. Returns null if there are no options.</summary>
     private static Remedy? DescribeOptions(EtcdPlanningContext context)
     {
-        var options = ListRecoveryOptions(context).Select(option => DescribeOption(option.Description, option.Digest)).ToList();
+        var options = ListRecoveryOptions(context).Select(option => DescribeOption(context, option.Description, option.Digest)).ToList();
         if (RestoreRequest.FindRefusal(context) is { Cause.Approval: { } digest })
         {
             var source = RestoreRequest.DescribeSource(context, RestoreRequest.GetRequestedRestore(context)!);
-            options.Add(DescribeOption($"{source}, as specified in spec.restore", digest));
+            options.Add(DescribeOption(context, $"{source}, as specified in spec.restore", digest));
         }
 
         if (options.Count == 0)
@@ -117,10 +124,10 @@ internal static class LostQuorumRules
         return $"If the members are permanently lost, approve a recovery in {context.Desired.Source.Path}. "
             + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", options)}. "
             + $"The remaining volumes are kept";
-
-        Remedy DescribeOption(string dataSource, string digest) =>
-            $"To recover from {dataSource}, {ApprovalAdvice.Describe(new BlockerFix.Approve(digest), context.Desired.Approvals)}";
     }
+
+    private static Remedy DescribeOption(EtcdPlanningContext context, string dataSource, string digest) =>
+        $"To recover from {dataSource}, {ApprovalAdvice.Describe(new BlockerFix.Approve(digest), context.Desired.Approvals)}";
 
     private static IEnumerable<RecoveryOption> ListRecoveryOptions(EtcdPlanningContext context)
     {
@@ -130,7 +137,8 @@ internal static class LostQuorumRules
             yield return new(source, ComputeDigest(context, survivor), Survivor: survivor.Index);
         }
 
-        if (context.Record.Snapshot is not { } snapshot || FindNewerVersionSnapshot(context) is not null)
+        var snapshot = context.Record.Snapshot;
+        if (snapshot is null || FindNewerVersionSnapshot(context) is not null)
         {
             yield break;
         }
@@ -141,17 +149,17 @@ internal static class LostQuorumRules
             yield return new(
                 $"the snapshot {snapshot.File}{takenSuffix}",
                 ComputeDigest(context, snapshot.File, snapshot),
-                new(null, snapshot.File)
+                new EtcdRestore(Claim: null, snapshot.File)
             );
         }
 
         // Also offer the copy in the object store, because the snapshot PVC may be on a lost node too.
-        if (snapshot.Object is { } name && GetObjectStore(context, snapshot) is { } store)
+        if (snapshot.Object is { } objectName && GetObjectStore(context, snapshot) is { } store)
         {
             yield return new(
-                $"the snapshot {name} in bucket {store.Bucket}",
-                ComputeDigest(context, name, snapshot),
-                new(null, name) { Store = store }
+                $"the snapshot {objectName} in bucket {store.Bucket}",
+                ComputeDigest(context, objectName, snapshot),
+                new EtcdRestore(Claim: null, objectName) { Store = store }
             );
         }
     }
@@ -186,22 +194,23 @@ internal static class LostQuorumRules
         }
 
         return context
-            .Live.Members.Where(member =>
-                member.Pod is { Image: not null, Terminating: false }
-                && MemberHealth.GetVersion(member) is not null
-                && MemberHealth.GetStatus(member) is { IsLearner: false, NeedsUser: false }
-            )
+            .Live.Members.Where(CanProvideSnapshot)
             .OrderByDescending(member => MemberHealth.GetStatus(member)!.AppliedIndex)
             .ThenBy(member => member.Index)
             .FirstOrDefault();
     }
 
+    private static bool CanProvideSnapshot(MemberLive member) =>
+        member.Pod is { Image: not null, Terminating: false }
+        && MemberHealth.GetVersion(member) is not null
+        && MemberHealth.GetStatus(member) is { IsLearner: false, NeedsUser: false };
+
     private static ObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
     {
-        var configured = context.Accepted.Spec.Backup?.Store;
-        var recorded = snapshot.Store ?? configured;
-        var isSameBucket = recorded?.Bucket == configured?.Bucket && recorded?.Endpoint == configured?.Endpoint;
-        return isSameBucket ? configured : recorded;
+        var configuredStore = context.Accepted.Spec.Backup?.Store;
+        var recordedStore = snapshot.Store ?? configuredStore;
+        var isSameBucket = recordedStore?.Bucket == configuredStore?.Bucket && recordedStore?.Endpoint == configuredStore?.Endpoint;
+        return isSameBucket ? configuredStore : recordedStore;
     }
 
     private static string ComputeDigest(EtcdPlanningContext context, MemberLive survivor) =>

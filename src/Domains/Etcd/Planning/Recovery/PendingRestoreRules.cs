@@ -15,26 +15,37 @@ internal static class PendingRestoreRules
     public static Decision<EtcdStep>? RestoreOrMaintain(EtcdPlanningContext context)
     {
         var restoreDecision = SuccessionRules.AdvanceRestore(context);
-        var maintenance = restoreDecision is Blocked ? SelectMaintenance(context, SelectionMode.Normal).Decision : null;
-        return maintenance is Act or Progress ? maintenance : restoreDecision;
+        var maintenanceDecision = restoreDecision is Blocked ? SelectMaintenance(context, SelectionMode.Normal).Decision : null;
+        return maintenanceDecision is Act or Progress ? maintenanceDecision : restoreDecision;
     }
 
     /// <summary>Selects the next decision for the running cluster. Selects nothing if the cluster is not running.</summary>
     public static Selection SelectMaintenance(EtcdPlanningContext context, SelectionMode mode)
     {
-        var record = context.Record;
-        var isRunning = record is { ClusterId: not null, Hibernates: false };
-        if (!isRunning || record.Successor is not { IsRestored: false, OnlyWithoutQuorum: false } successor)
+        if (context.Record.Successor is not { IsRestored: false, OnlyWithoutQuorum: false } successor)
+        {
+            return default;
+        }
+
+        var isRunning = context.Record is { ClusterId: not null, Hibernates: false };
+        if (!isRunning)
         {
             return default;
         }
 
         var rules = PlannerRules.ListAfter(PlannerRules.Successor).Where(rule => !rule.HasAny(RuleTraits.RollsOut));
         var selection = mode.Select(WithoutRestore(context, successor), rules);
-        var replacesCluster =
-            selection.Decision is Act { Step: EtcdStep.WriteRecord { Record: var newRecord } }
-            && (newRecord.Successor != successor || newRecord.Deleted != record.Deleted);
-        return replacesCluster ? default : selection;
+        return ReplacesCluster(selection.Decision, context.Record) ? default : selection;
+    }
+
+    private static bool ReplacesCluster(Decision<EtcdStep>? decision, EtcdRecord currentRecord)
+    {
+        if (decision is not Act { Step: EtcdStep.WriteRecord write })
+        {
+            return false;
+        }
+
+        return write.Record.Successor != currentRecord.Successor || write.Record.Deleted != currentRecord.Deleted;
     }
 
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor)
@@ -43,12 +54,12 @@ internal static class PendingRestoreRules
         var live = context.Live with
         {
             Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
-            RequestedSnapshotError = context.Live.RequestedSnapshotError ?? CheckOverwrite(context, successor),
+            RequestedSnapshotError = context.Live.RequestedSnapshotError ?? FindOverwriteError(context, successor),
         };
         return new(desired, live, context.Hashes, context.Gate) { IsPostponed = context.IsPostponed };
     }
 
-    private static string? CheckOverwrite(EtcdPlanningContext context, SuccessorCluster successor)
+    private static string? FindOverwriteError(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var nextFile = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
         return successor.From is { } source && source.File == nextFile && RestoreRequest.IsOnOwnClaim(context, source)

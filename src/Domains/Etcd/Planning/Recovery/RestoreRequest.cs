@@ -38,7 +38,8 @@ internal static class RestoreRequest
             return new(blocker);
         }
 
-        if (context.IsApproved(ComputeDigest(context, source)))
+        var digest = ComputeDigest(context, source);
+        if (context.IsApproved(digest))
         {
             return null;
         }
@@ -47,14 +48,14 @@ internal static class RestoreRequest
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore would replace all data in this cluster with {DescribeSource(context, source)}. Any newer data would be "
-                    + $"lost{WarnIfUnlisted(context, source)}. No changes from this commit are applied",
-                $"To approve the restore, {DescribeApproval(context, ComputeDigest(context, source))}. The operator then "
+                    + $"lost{FormatUnlistedFileWarning(context, source)}. No changes from this commit are applied",
+                $"To approve the restore, {DescribeApproval(context, digest)}. The operator then "
                     + $"restores the snapshot, stops "
                     + $"the cluster and restarts it with the restored data. The current volumes are kept. To cancel the restore, remove "
                     + $"spec.restore"
             )
             {
-                Approval = ComputeDigest(context, source),
+                Approval = digest,
             }
         );
     }
@@ -64,23 +65,27 @@ internal static class RestoreRequest
     /// does not list it. The restore is still allowed, because a user may have copied the file to the PVC. The caller appends the warning
     /// to a message.
     /// </summary>
-    private static string WarnIfUnlisted(EtcdPlanningContext context, EtcdRestore source)
+    private static string FormatUnlistedFileWarning(EtcdPlanningContext context, EtcdRestore source)
     {
         if (!IsOnOwnClaim(context, source) || KeptSnapshots.Find(context, source) is not null)
         {
             return "";
         }
 
-        var files = KeptSnapshot
+        var knownFiles = KeptSnapshot
             .ListAll(context.Record)
             .Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim))
             .Select(snapshot => snapshot.File);
         return $". The operator has no record of {source.File} on that PVC "
-            + $"(known snapshots: {string.Join(", ", files.DefaultIfEmpty("none"))})";
+            + $"(known snapshots: {string.Join(", ", knownFiles.DefaultIfEmpty("none"))})";
     }
 
-    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore source) =>
-        source is { Store: null, Etcd: null } && (source.Claim is null || source.Claim == context.Names.SnapshotClaim);
+    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore source)
+    {
+        var isOnClaim = source is { Store: null, Etcd: null };
+        var namesOtherClaim = source.Claim is not null && source.Claim != context.Names.SnapshotClaim;
+        return isOnClaim && !namesOtherClaim;
+    }
 
     /// <summary>
     /// Returns a blocker if the restored cluster could not start or would reject clients. Otherwise returns null. The check must run before
@@ -88,8 +93,8 @@ internal static class RestoreRequest
     /// </summary>
     public static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
     {
-        var previous = context.Accepted.Spec;
-        var desired = context.Desired.Spec;
+        var previousSpec = context.Accepted.Spec;
+        var desiredSpec = context.Desired.Spec;
         if (context.Record.Import is not null)
         {
             return new(
@@ -99,43 +104,49 @@ internal static class RestoreRequest
             );
         }
 
-        if (previous.Tls != desired.Tls || previous.Clients != desired.Clients)
+        if (previousSpec.Tls != desiredSpec.Tls || previousSpec.Clients != desiredSpec.Clients)
         {
+            var changedField = previousSpec.Tls != desiredSpec.Tls ? "spec.tls" : "spec.networkPolicy";
             return new(
                 EtcdBlockers.RestoreFailed,
-                $"cannot combine spec.restore with a change to "
-                    + $"{(previous.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
+                $"cannot combine spec.restore with a change to {changedField}. That change "
                     + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
                 "Make the two changes in separate commits. Merge the second commit after the first has been applied"
             );
         }
 
-        if (desired.Tls is not null && context.Live.Certificates?.Authority is { Error: { } error })
+        if (desiredSpec.Tls is not null && context.Live.Certificates?.Authority is { Error: { } error })
         {
             return new(
                 EtcdBlockers.AuthorityUnusable,
                 $"cannot issue the member certificate that spec.restore requires: {error}. No changes from this commit are applied",
-                $"Restore Secret {desired.Tls.ExternalSecret ?? context.Names.Authority}. The operator then resumes automatically"
+                $"Restore Secret {desiredSpec.Tls.ExternalSecret ?? context.Names.Authority}. The operator then resumes automatically"
             );
         }
 
-        return CheckSnapshotVersion(context, source, desired)
-            ?? AuthenticationRules.RejectLockout(context, previous, desired)?.Cause
-            ?? QuotaCheck.CheckRestore(context, source, desired)
+        return FindSnapshotVersionBlocker(context, source, desiredSpec)
+            ?? AuthenticationRules.RejectLockout(context, previousSpec, desiredSpec)?.Cause
+            ?? QuotaCheck.CheckRestore(context, source, desiredSpec)
             ?? context.Live.PodCheck?.Rejection;
     }
 
-    private static Blocker? CheckSnapshotVersion(EtcdPlanningContext context, EtcdRestore source, EtcdSpec desired) =>
-        KeptSnapshots.Find(context, source) is { Version: var version }
-        && EtcdVersionRules.CheckSnapshot(version, desired.Version) is { } blocker
-            ? blocker with
-            {
-                Reason =
-                    $"{DescribeSource(context, source)} was created by etcd {version}, but spec.version is "
-                    + $"{desired.Version}: {blocker.Reason}. "
-                    + "No changes from this commit are applied",
-            }
-            : null;
+    private static Blocker? FindSnapshotVersionBlocker(EtcdPlanningContext context, EtcdRestore source, EtcdSpec desiredSpec)
+    {
+        if (KeptSnapshots.Find(context, source) is not { } snapshot)
+        {
+            return null;
+        }
+
+        if (EtcdVersionRules.CheckSnapshot(snapshot.Version, desiredSpec.Version) is not { } blocker)
+        {
+            return null;
+        }
+
+        var reason =
+            $"{DescribeSource(context, source)} was created by etcd {snapshot.Version}, but spec.version is {desiredSpec.Version}: "
+            + $"{blocker.Reason}. No changes from this commit are applied";
+        return blocker with { Reason = reason };
+    }
 
     public static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);

@@ -25,14 +25,22 @@ internal static class RestoreRules
         var pod = ToolPod.ForRestore(context);
         var claim = context.FindMember(seed)?.Claim;
         var description = source.Describe(context.Names.SnapshotClaim);
-        var startRestore = new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, source));
-        Blocked Block(Blocker cause) => new(cause with { Remediation = $"{cause.Remediation}, {alternativeFix}" });
+        var restoreStep = new EtcdStep.RestoreSnapshot(seed, incarnation, source);
         if (pod.State == ToolPodState.Absent)
         {
+            if (FindBlocker(context, source) is { } blocker)
+            {
+                return CreateBlockerWithAlternativeFix(
+                    blocker with
+                    {
+                        Reason = $"cannot restore {description}: {blocker.Reason}",
+                    },
+                    alternativeFix
+                );
+            }
+
             // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
-            return FindBlocker(context, source) is { } blocker
-                ? Block(blocker with { Reason = $"cannot restore {description}: {blocker.Reason}" })
-                : DeleteClaim(context, seed, claim) ?? startRestore;
+            return DeleteClaim(context, seed, claim) ?? new Act(restoreStep);
         }
 
         if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seed, source))
@@ -40,49 +48,61 @@ internal static class RestoreRules
             return pod.DeleteAndWait()!;
         }
 
-        if (QuotaCheck.CheckRestore(context, source, GetRestoringSpec(context).Spec, context.Live.Restore!.Bytes) is { } quotaBlocker)
+        if (QuotaCheck.CheckRestore(context, source, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is { } quotaBlocker)
         {
-            return Block(quotaBlocker);
+            return CreateBlockerWithAlternativeFix(quotaBlocker, alternativeFix);
         }
 
         return pod.State switch
         {
-            ToolPodState.Verified => claim is { Terminating: false } ? onRestored : pod.Delete()!,
+            ToolPodState.Verified when claim is { Terminating: false } => onRestored,
+            ToolPodState.Verified => pod.Delete()!,
 
             // The operator stopped after creating the pod and before creating the PVC.
-            not ToolPodState.Failed when claim is null => startRestore,
+            ToolPodState.Running or ToolPodState.CannotStart when claim is null => new Act(restoreStep),
             ToolPodState.Running => pod.WaitFor($"{description} to be restored"),
 
             // The request is an estimate that may exceed the capacity of every node, although the snapshot would fit.
-            ToolPodState.CannotStart when context.Live.Restore is { IsScratchRequestTooLarge: true, Uid: var uid } => new Act(
-                new EtcdStep.RestoreSnapshot(seed, incarnation, source) { UnscheduledPodUid = uid }
+            ToolPodState.CannotStart when context.Live.Restore is { IsScratchRequestTooLarge: true, Uid: var podUid } => new Act(
+                restoreStep with
+                {
+                    UnscheduledPodUid = podUid,
+                }
             ),
             _ => pod.CreateBlocker(EtcdBlockers.RestoreFailed, $"restore {description}", $"{alternativeFix}"),
         };
     }
 
+    private static Blocked CreateBlockerWithAlternativeFix(Blocker cause, string alternativeFix) =>
+        new(cause with { Remediation = $"{cause.Remediation}, {alternativeFix}" });
+
     /// <summary>Returns whether the existing restore pod must be replaced, because its snapshot or manifest is no longer current.</summary>
     private static bool IsPodObsolete(EtcdPlanningContext context, int seed, EtcdRestore source)
     {
         var pod = context.Live.Restore!;
-        var desired = GetRestoringSpec(context);
+        var restoringManifest = GetRestoringManifest(context);
         var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.FindMember(seed)?.Claim is null;
 
         // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
         // able to read a snapshot that the old image could not.
-        var hasOtherImage = pod.RestoredBy is { } image && image != desired.Spec.Image;
+        var hasOtherImage = pod.RestoredBy is { } image && image != restoringManifest.Spec.Image;
         // Retry with a newer manifest, which may specify a different node, volume or credential.
-        var isRetryDue = pod.Commit is { } commit && commit != desired.Commit && isStalled;
+        var isRetryDue = pod.Commit is { } commit && commit != restoringManifest.Commit && isStalled;
         return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seed, source) || hasOtherImage || isRetryDue;
     }
 
-    private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source) =>
-        KeptSnapshots.Find(context, source) is { Version: var version }
-            ? EtcdVersionRules.CheckSnapshot(version, GetRestoringSpec(context).Spec.Version)
-                ?? QuotaCheck.CheckRestore(context, source, GetRestoringSpec(context).Spec)
-            : null;
+    private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
+    {
+        if (KeptSnapshots.Find(context, source) is not { } snapshot)
+        {
+            return null;
+        }
 
-    private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) =>
+        var spec = GetRestoringManifest(context).Spec;
+        return EtcdVersionRules.CheckSnapshot(snapshot.Version, spec.Version) ?? QuotaCheck.CheckRestore(context, source, spec);
+    }
+
+    private static AcceptedSpec GetRestoringManifest(EtcdPlanningContext context) =>
         context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
     /// <summary>Deletes the pod and the volume of a canceled restore. Returns null once both are gone.</summary>

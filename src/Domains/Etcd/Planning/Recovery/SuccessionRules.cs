@@ -36,67 +36,75 @@ internal static class SuccessionRules
                 ?? WriteRecord(context, context.Record with { Successor = null }, $"canceling the restore because {reason}");
         }
 
-        return successor.IsRestored
-            ? SwitchToSuccessor(context, successor)
-            : AcceptNewerManifest(context, successor) ?? RestoreData(context, successor);
+        if (successor.IsRestored)
+        {
+            return DecideSwitchToSuccessor(context, successor);
+        }
+
+        return DecideNewerManifestAcceptance(context, successor) ?? DecideDataRestore(context, successor);
     }
 
-    private static Decision<EtcdStep> SwitchToSuccessor(EtcdPlanningContext context, SuccessorCluster successor)
+    private static Decision<EtcdStep> DecideSwitchToSuccessor(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        var members = context
+        var oldMembers = context
             .Live.Members.Where(member => member.Index != successor.Seed && MemberHealth.HasObjects(member))
             .OrderByDescending(member => member.Index)
             .ToArray();
         return ToolPod.ForRestore(context).DeleteAndWait()
             ?? ToolPod.ForSnapshot(context).Delete()
-            ?? ObjectRules.DeleteObjects(context, members, withClaims: false)
-            ?? BootstrapSuccessor(context, successor, members);
+            ?? ObjectRules.DeleteObjects(context, oldMembers, withClaims: false)
+            ?? DecideSuccessorBootstrap(context, successor, oldMembers);
     }
 
     /// <summary>
     /// Accepts a newer manifest for the restored cluster, because the newer manifest may fix a failing restore. Returns null if there is no
     /// newer manifest or the newer manifest would prevent the restored cluster from starting.
     /// </summary>
-    private static Decision<EtcdStep>? AcceptNewerManifest(EtcdPlanningContext context, SuccessorCluster successor)
+    private static Decision<EtcdStep>? DecideNewerManifestAcceptance(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        if (successor.From is not { } source || !context.Desired.IsFromGit || RestoreRequest.FindBlocker(context, source) is not null)
+        var source = successor.From;
+        if (source is null || !context.Desired.IsFromGit || RestoreRequest.FindBlocker(context, source) is not null)
         {
             return null;
         }
 
-        var previous = successor.Accepted.Spec;
-        var newest = context.Desired.Source;
-        var isSameSource = source.IsSameDataAs(newest.Spec.Restore);
+        var previousSpec = successor.Accepted.Spec;
+        var newestManifest = context.Desired.Source;
+        var isSameSource = source.IsSameDataAs(newestManifest.Spec.Restore);
 
         // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.FindBlocker does that,
         // but only for snapshots that the cluster record lists.
         var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, source) is not null;
-        var spec = isVersionChecked ? newest.Spec : AcceptanceRules.WithVersion(context, previous.Version);
+        var spec = isVersionChecked ? newestManifest.Spec : AcceptanceRules.WithVersion(context, previousSpec.Version);
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
-        spec = isSameSource ? spec : spec with { Restore = previous.Restore };
-        if (spec == previous || spec.Storage is not MemberStorage.Persistent)
+        if (!isSameSource)
+        {
+            spec = spec with { Restore = previousSpec.Restore };
+        }
+        if (spec == previousSpec || spec.Storage is not MemberStorage.Persistent)
         {
             return null;
         }
 
-        if (spec.Storage != previous.Storage && context.Live.Restore is not null)
+        if (spec.Storage != previousSpec.Storage && context.Live.Restore is not null)
         {
             return ToolPod.ForRestore(context).Delete();
         }
 
-        var accepted = spec == newest.Spec ? newest : newest.WithPartialSpec(spec);
-        var corrected = successor with { Accepted = accepted, From = isSameSource ? newest.Spec.Restore : source };
+        var acceptedManifest = spec == newestManifest.Spec ? newestManifest : newestManifest.WithPartialSpec(spec);
+        var correctedSuccessor = successor with { Accepted = acceptedManifest, From = isSameSource ? newestManifest.Spec.Restore : source };
         var reason =
-            $"the restore from {RestoreRequest.DescribeSource(context, source)} will use commit {PlanText.ShortenCommit(newest.Commit)}";
-        return WriteRecord(context, context.Record with { Successor = corrected }, reason);
+            $"the restore from {RestoreRequest.DescribeSource(context, source)} will use commit "
+            + PlanText.ShortenCommit(newestManifest.Commit);
+        return WriteRecord(context, context.Record with { Successor = correctedSuccessor }, reason);
     }
 
-    private static Decision<EtcdStep> RestoreData(EtcdPlanningContext context, SuccessorCluster successor)
+    private static Decision<EtcdStep> DecideDataRestore(EtcdPlanningContext context, SuccessorCluster successor)
     {
         if (successor.From is not { } source)
         {
-            return SnapshotSurvivor(context, successor, successor.Survivor!.Value);
+            return DecideSurvivorSnapshot(context, successor, successor.Survivor!.Value);
         }
 
         const string AlternativeFix = "or cancel the restore by removing the approval";
@@ -106,25 +114,30 @@ internal static class SuccessionRules
             successor.Incarnation,
             source,
             AlternativeFix,
-            MarkRestored(context, successor, source)
+            DecideRestoreCompletion(context, successor, source)
         );
 
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
         // PVC.
-        var isReading = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
-        var isBackup = RequestedSnapshotRules.OwnsPod(context);
-        var backupMayContinue = isBackup && !isReading && !successor.OnlyWithoutQuorum;
-        return backupMayContinue ? decision : ToolPod.ForSnapshot(context).Delete() ?? decision;
+        var isReadingSnapshot = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
+        var isBackupRunning = RequestedSnapshotRules.OwnsPod(context);
+        var backupMayContinue = isBackupRunning && !isReadingSnapshot && !successor.OnlyWithoutQuorum;
+        if (!backupMayContinue && ToolPod.ForSnapshot(context).Delete() is { } snapshotPodDeletion)
+        {
+            return snapshotPodDeletion;
+        }
+
+        return decision;
     }
 
-    private static Decision<EtcdStep> MarkRestored(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)
+    private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)
     {
-        var blocked =
+        var blocker =
             CertificateRules.CheckRestoredCluster(context, successor.Accepted.Spec)
             ?? AddedSettingRules.BlockStop(context, context.Live.Members);
-        if (blocked is not null)
+        if (blocker is not null)
         {
-            return blocked;
+            return blocker;
         }
 
         // The source etcd cluster has kept accepting writes while the restore was waiting, so copy the data again.
@@ -198,35 +211,43 @@ internal static class SuccessionRules
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
     /// </summary>
-    private static Decision<EtcdStep> SnapshotSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index)
+    private static Decision<EtcdStep> DecideSurvivorSnapshot(EtcdPlanningContext context, SuccessorCluster successor, int survivorIndex)
     {
-        var name = context.GetName(index);
-        return KeptSnapshots.CreateSnapshotStep(context, $"{name}-alone-{successor.Seed}.db", context.FindMember(index)) is { } step
-            ? KeptSnapshots.TakeAndRecord(
-                context,
-                step,
-                $"the snapshot of {name}",
-                "or cancel the recovery by removing the approval",
-                WithSnapshotAsSource
-            )
-            : new Progress($"{name} to respond so that the operator can take a snapshot");
+        var name = context.GetName(survivorIndex);
+        var step = KeptSnapshots.CreateSnapshotStep(context, $"{name}-alone-{successor.Seed}.db", context.FindMember(survivorIndex));
+        if (step is null)
+        {
+            return new Progress($"{name} to respond so that the operator can take a snapshot");
+        }
 
-        EtcdRecord WithSnapshotAsSource(EtcdRecord record) =>
-            record with
-            {
-                Successor = successor with { From = new(null, record.Snapshot!.File) },
-            };
+        return KeptSnapshots.TakeAndRecord(
+            context,
+            step,
+            description: $"the snapshot of {name}",
+            alternativeFix: "or cancel the recovery by removing the approval",
+            record => WithNewestSnapshotAsSource(record, successor)
+        );
     }
 
-    private static Decision<EtcdStep> BootstrapSuccessor(EtcdPlanningContext context, SuccessorCluster successor, MemberLive[] members)
+    private static EtcdRecord WithNewestSnapshotAsSource(EtcdRecord record, SuccessorCluster successor)
+    {
+        var source = new EtcdRestore(Claim: null, record.Snapshot!.File);
+        return record with { Successor = successor with { From = source } };
+    }
+
+    private static Decision<EtcdStep> DecideSuccessorBootstrap(
+        EtcdPlanningContext context,
+        SuccessorCluster successor,
+        MemberLive[] oldMembers
+    )
     {
         MemberVolume[] formerVolumes =
         [
             .. context.Record.Former?.Members ?? [],
             .. context.Live.RetainedVolumes.Select(volume => new MemberVolume(volume.Index, volume.Claim.Uid)),
-            .. members.Where(member => member.Claim is not null).Select(member => new MemberVolume(member.Index, member.Claim!.Uid)),
+            .. oldMembers.Where(member => member.Claim is not null).Select(member => new MemberVolume(member.Index, member.Claim!.Uid)),
         ];
-        var seed = new EtcdIntent.Bootstrap(successor.Seed)
+        var bootstrap = new EtcdIntent.Bootstrap(successor.Seed)
         {
             From = successor.From,
             IsRestored = true,
@@ -236,7 +257,7 @@ internal static class SuccessionRules
             context,
             successor.Accepted,
             successor.Incarnation,
-            seed,
+            bootstrap,
             formerVolumes.Length == 0 ? null : new([.. formerVolumes])
         );
         var reason = $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}";

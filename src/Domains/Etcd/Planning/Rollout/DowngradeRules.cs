@@ -22,18 +22,23 @@ internal static class DowngradeRules
     /// </summary>
     public static Act? CancelDowngrade(EtcdPlanningContext context)
     {
-        if (FindDowngradeTarget(context) is not { } target || context.Intent is EtcdIntent.Update)
+        if (context.Intent is EtcdIntent.Update)
         {
             return null;
         }
 
-        if (target != context.Accepted.Spec.Version.FirstOfMinor)
+        if (FindDowngradeTarget(context) is not { } targetVersion)
         {
-            return new(new EtcdStep.CancelDowngrade(target, "because the manifest does not request it"));
+            return null;
+        }
+
+        if (targetVersion != context.Accepted.Spec.Version.FirstOfMinor)
+        {
+            return new(new EtcdStep.CancelDowngrade(targetVersion, "because the manifest does not request it"));
         }
 
         return context.Intent is EtcdIntent.Add || context.Learners.Length > 0
-            ? new(new EtcdStep.CancelDowngrade(target, "so that a new member can join"))
+            ? new(new EtcdStep.CancelDowngrade(targetVersion, "so that a new member can join"))
             : null;
     }
 
@@ -44,72 +49,79 @@ internal static class DowngradeRules
     public static Decision<EtcdStep>? PrepareDowngrade(EtcdPlanningContext context)
     {
         var toVersion = context.Accepted.Spec.Version;
-        if (context.Record.DowngradedFrom is not { Version: var fromVersion } || context.Intent is { IsRepair: true })
+        var sourceRelease = context.Record.DowngradedFrom;
+        if (sourceRelease is null || context.Intent is { IsRepair: true })
         {
             return null;
         }
 
         // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
         // cluster version.
-        var isEnabled = FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListVersions(context), toVersion);
-        var unmigrated = ListUnmigrated(context);
-        if (isEnabled && unmigrated.Length == 0)
+        var isDowngradeEnabled =
+            FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListVersions(context), toVersion);
+        var unmigratedMembers = ListUnmigrated(context);
+        if (isDowngradeEnabled && unmigratedMembers.Length == 0)
         {
             return null;
         }
 
         // etcd does not migrate any data until it knows the version of every member.
-        return RepairRules.AwaitHealthyVoters(context) ?? MigrateData();
+        if (RepairRules.AwaitHealthyVoters(context) is { } wait)
+        {
+            return wait;
+        }
 
-        Decision<EtcdStep> MigrateData() =>
-            isEnabled
-                ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigrated)} to version {toVersion.MinorRelease}")
-                : new Act(new EtcdStep.EnableDowngrade(fromVersion, toVersion));
+        return isDowngradeEnabled
+            ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigratedMembers)} to version {toVersion.MinorRelease}")
+            : new Act(new EtcdStep.EnableDowngrade(sourceRelease.Version, toVersion));
     }
 
     public static MemberLive[] ListUnmigrated(EtcdPlanningContext context) =>
-        [
-            .. context.Live.Members.Where(member =>
-                MemberHealth.GetStatus(member)?.StorageVersion?.HasNewerMinorThan(context.Accepted.Spec.Version) == true
-            ),
-        ];
+        [.. context.Live.Members.Where(member => HasNewerStorageThan(member, context.Accepted.Spec.Version))];
+
+    private static bool HasNewerStorageThan(MemberLive member, EtcdVersion version) =>
+        MemberHealth.GetStatus(member)?.StorageVersion is { } storageVersion && storageVersion.HasNewerMinorThan(version);
 
     public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context)
     {
-        if (context.Intent is not null || context.Record.DowngradedFrom is not { } release)
+        var sourceRelease = context.Record.DowngradedFrom;
+        if (sourceRelease is null || context.Intent is not null)
         {
             return null;
         }
 
-        var areAllDowngraded = context.Voters.All(member =>
-            !context.IsOutdated(member) && MemberHealth.GetVersion(member) is { } version && release.Version.HasNewerMinorThan(version)
-        );
-        var reason = $"the downgrade from {release.Version.MinorRelease} is complete";
+        var areAllDowngraded = context.Voters.All(voter => !context.IsOutdated(voter) && RunsOlderMinorThan(voter, sourceRelease.Version));
+        var reason = $"the downgrade from {sourceRelease.Version.MinorRelease} is complete";
         return areAllDowngraded ? WriteRecord(context, context.Record with { DowngradedFrom = null }, reason) : null;
     }
+
+    private static bool RunsOlderMinorThan(MemberLive member, EtcdVersion version) =>
+        MemberHealth.GetVersion(member) is { } runningVersion && version.HasNewerMinorThan(runningVersion);
 
     /// <summary>
     /// Returns the value of <c>DowngradedFrom</c> to record when the desired manifest is accepted. If a second downgrade directly follows
     /// the first, the value is the release that the first downgrade reached.
     /// </summary>
     /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
-    public static FormerRelease? FindSourceRelease(EtcdPlanningContext context) =>
-        new[] { FormerRelease.FromSpec(GetRunningSpec(context)), context.Record.DowngradedFrom }.FirstOrDefault(release =>
-            release?.Version is { } version
-            && version.HasNewerMinorThan(context.Desired.Spec.Version)
-            && EtcdReleases.Find(version)?.Downgrade is not null
-        );
+    public static FormerRelease? FindSourceRelease(EtcdPlanningContext context)
+    {
+        FormerRelease?[] candidates = [FormerRelease.FromSpec(GetRunningSpec(context)), context.Record.DowngradedFrom];
+        return candidates.OfType<FormerRelease>().FirstOrDefault(release => CanDowngrade(release.Version, context.Desired.Spec.Version));
+    }
+
+    private static bool CanDowngrade(EtcdVersion from, EtcdVersion to) =>
+        from.HasNewerMinorThan(to) && EtcdReleases.Find(from)?.Downgrade is not null;
 
     private static EtcdSpec GetRunningSpec(EtcdPlanningContext context)
     {
-        var accepted = context.Accepted.Spec;
-        var isNoneUpdated = context.Live.Members.All(member =>
-            !HasAnotherImageWaiting(member)
-            && context.GetTarget(member).LastVersion is { } version
-            && accepted.Version.HasNewerMinorThan(version)
-        );
-        return isNoneUpdated && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : accepted;
+        var isNoneUpgraded = context.Live.Members.All(member => IsUpgradePending(context, member));
+        return isNoneUpgraded && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : context.Accepted.Spec;
     }
+
+    private static bool IsUpgradePending(EtcdPlanningContext context, MemberLive member) =>
+        !HasAnotherImageWaiting(member)
+        && context.GetTarget(member).LastVersion is { } version
+        && context.Accepted.Spec.Version.HasNewerMinorThan(version);
 
     private static bool HasAnotherImageWaiting(MemberLive member) =>
         member.Pod is { } pod && !EtcdImage.IsCreatedFrom(pod.Image, member.StatefulSet?.Image);
@@ -147,7 +159,7 @@ internal static class DowngradeRules
                 EtcdBlockers.VersionDowngrade,
                 $"cannot downgrade to {to}: all members were upgraded to {running.Min().MinorRelease} outside of Git, "
                     + "and their data has not been migrated back to the older format",
-                $"Set spec.version to {running.Max()}. Once the operator accepts that commit, downgrade to {to} in a separate commit"
+                $"Set spec.version to {running.Max()}. " + $"Once the operator accepts that commit, downgrade to {to} in a separate commit"
             );
         }
 
@@ -162,5 +174,5 @@ internal static class DowngradeRules
         running.Length > 0 && running.All(version => version.HasNewerMinorThan(minor));
 
     private static EtcdVersion? FindDowngradeTarget(EtcdPlanningContext context) =>
-        context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(target => target is not null);
+        context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(targetVersion => targetVersion is not null);
 }

@@ -12,24 +12,31 @@ public static class EtcdVersionRules
     {
         // The etcd cluster version is the lowest minor version of any member. The cluster version determines which etcd versions can join
         // and which upgrades can be reverted.
-        var lowest = running.Min();
-        var highest = running.Max();
-        if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
+        var lowestVersion = running.Min();
+        var highestVersion = running.Max();
+        var release = EtcdReleases.Find(desired);
+        if (release is null || EtcdReleases.Find(lowestVersion) is null)
         {
-            return BlockUnknownVersion(running, desired);
+            return CreateUnknownVersionBlocker(running, desired);
         }
 
-        var isDowngrade = desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1;
+        var isDowngrade =
+            desired.Major != lowestVersion.Major || desired.Minor < lowestVersion.Minor || desired.Minor < highestVersion.Minor - 1;
         if (isDowngrade)
         {
-            return CheckDowngrade(highest, desired);
+            return FindDowngradeBlocker(highestVersion, desired);
         }
 
-        if (desired.Minor > lowest.Minor + 1)
+        if (desired.Minor > lowestVersion.Minor + 1)
         {
-            return BlockSkippedMinor(lowest, desired);
+            return CreateSkippedMinorBlocker(lowestVersion, desired);
         }
 
+        return FindPatchReleaseBlocker(running, desired, release);
+    }
+
+    private static Blocker? FindPatchReleaseBlocker(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired, EtcdRelease release)
+    {
         if (EtcdReleases.FindWithdrawalReason(desired) is { } reason)
         {
             return new(
@@ -39,14 +46,15 @@ public static class EtcdVersionRules
             );
         }
 
-        var tooOld = running.Where(version => version < release.Floor).ToArray();
-        if (desired.Minor == lowest.Minor + 1 && tooOld.Length > 0)
+        var lowestVersion = running.Min();
+        var versionsBelowFloor = running.Where(version => version < release.Floor).ToArray();
+        if (desired.Minor == lowestVersion.Minor + 1 && versionsBelowFloor.Length > 0)
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"cannot upgrade from {tooOld.Min()} to {desired.MinorRelease}: all members must first run {release.Floor} or later "
-                    + $"({release.Source})",
-                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowest, desired))}"
+                $"cannot upgrade from {versionsBelowFloor.Min()} to {desired.MinorRelease}: all members must first run "
+                    + $"{release.Floor} or later ({release.Source})",
+                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
             );
         }
 
@@ -70,7 +78,7 @@ public static class EtcdVersionRules
     /// Checks a downgrade to a minor version that no member runs yet. Every member must migrate its data first, and only etcd 3.6 and later
     /// support this migration. Returns null if the downgrade is allowed.
     /// </summary>
-    private static Blocker? CheckDowngrade(EtcdVersion from, EtcdVersion to)
+    private static Blocker? FindDowngradeBlocker(EtcdVersion from, EtcdVersion to)
     {
         EtcdRelease[] releases =
         [
@@ -80,12 +88,12 @@ public static class EtcdVersionRules
         ];
         if (EtcdReleases.Find(from) is null)
         {
-            return BlockUnknownVersion([from], to);
+            return CreateUnknownVersionBlocker([from], to);
         }
 
-        if (releases.FirstOrDefault(release => release.Downgrade is null) is { } unsupported)
+        if (releases.FirstOrDefault(release => release.Downgrade is null) is { } blockingRelease)
         {
-            return BlockDowngrade(from, to, unsupported);
+            return CreateUnsupportedDowngradeBlocker(from, to, blockingRelease);
         }
 
         if (releases.Length > 1)
@@ -112,11 +120,15 @@ public static class EtcdVersionRules
     }
 
     /// <param name="releases">The minor releases to downgrade from, newest first.</param>
-    private static IEnumerable<string> ListDowngradePath(EtcdVersion from, EtcdVersion to, EtcdRelease[] releases) =>
-        [
-            from.ToString(),
-            .. releases.Select(release => release == releases[^1] && to >= release.Floor ? to.ToString() : $"{release.Floor} or later"),
-        ];
+    private static IEnumerable<string> ListDowngradePath(EtcdVersion from, EtcdVersion to, EtcdRelease[] releases)
+    {
+        yield return from.ToString();
+        foreach (var release in releases)
+        {
+            var reachesTarget = release == releases[^1] && to >= release.Floor;
+            yield return reachesTarget ? to.ToString() : $"{release.Floor} or later";
+        }
+    }
 
     /// <summary>
     /// Returns the upgrade path, starting with the running version. Each intermediate version is a minimum, so a later patch release also
@@ -126,60 +138,65 @@ public static class EtcdVersionRules
     {
         var path = ImmutableArray.CreateBuilder<string>();
         path.Add(from.ToString());
-        var current = from;
+        var reachedVersion = from;
         var releasesOnPath = EtcdReleases.Known.Where(candidate =>
             candidate.Major == from.Major && candidate.Minor > from.Minor && candidate.Minor <= to.Minor
         );
         foreach (var release in releasesOnPath)
         {
-            if (current < release.Floor)
+            if (reachedVersion < release.Floor)
             {
-                current = release.Floor;
-                path.Add($"{current} or later");
+                reachedVersion = release.Floor;
+                path.Add($"{reachedVersion} or later");
             }
 
             // Choose a patch release that is recent enough to be upgraded to the next minor version.
             var nextRelease = EtcdReleases.Known.FirstOrDefault(candidate =>
                 candidate.Major == release.Major && candidate.Minor == release.Minor + 1
             );
-            var intermediate = nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
-            current = release.Minor == to.Minor ? to : intermediate;
-            path.Add(release.Minor == to.Minor ? to.ToString() : $"{current} or later");
+            var intermediateVersion = nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
+            reachedVersion = release.Minor == to.Minor ? to : intermediateVersion;
+            path.Add(release.Minor == to.Minor ? to.ToString() : $"{reachedVersion} or later");
         }
 
         return path.ToImmutable();
     }
 
-    private static Blocker BlockUnknownVersion(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired) =>
-        new(
+    private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
+    {
+        var runningList = string.Join(", ", running.Distinct().Order());
+        var supportedList = string.Join(", ", EtcdReleases.Known.Select(release => $"{release.Major}.{release.Minor}"));
+        return new(
             EtcdBlockers.VersionUnknown,
-            $"unsupported version change from {string.Join(", ", running.Distinct().Order())} to {desired}. The operator supports etcd "
-                + string.Join(", ", EtcdReleases.Known.Select(candidate => $"{candidate.Major}.{candidate.Minor}")),
+            $"unsupported version change from {runningList} to {desired}. The operator supports etcd {supportedList}",
             "Use a supported etcd version, or install an operator release that supports your version"
         );
+    }
 
-    /// <param name="unsupported">The newest release on the downgrade path that lacks downgrade support.</param>
-    private static Blocker BlockDowngrade(EtcdVersion from, EtcdVersion to, EtcdRelease unsupported) =>
+    /// <param name="blockingRelease">The newest release on the downgrade path that lacks downgrade support.</param>
+    private static Blocker CreateUnsupportedDowngradeBlocker(EtcdVersion from, EtcdVersion to, EtcdRelease blockingRelease) =>
         new(
             EtcdBlockers.VersionDowngrade,
-            $"cannot downgrade to {to}: all members already run {unsupported.Major}.{unsupported.Minor} or later, and etcd "
+            $"cannot downgrade to {to}: all members already run {blockingRelease.Major}.{blockingRelease.Minor} or later, and etcd "
                 + $"{to} cannot start "
                 + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
             $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot taken with etcd {to.MinorRelease}. "
                 + "All writes made after that snapshot will be lost"
         );
 
-    private static Blocker BlockSkippedMinor(EtcdVersion lowest, EtcdVersion desired) =>
+    private static Blocker CreateSkippedMinorBlocker(EtcdVersion lowestVersion, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionJump,
-            $"cannot upgrade from {lowest} to {desired}, because this skips {JoinSkippedMinors(lowest, desired)}. "
+            $"cannot upgrade from {lowestVersion} to {desired}, because this skips {JoinSkippedMinors(lowestVersion, desired)}. "
                 + "etcd can only be upgraded one minor version at a time",
-            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowest, desired))}"
+            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
         );
 
-    private static string JoinSkippedMinors(EtcdVersion lowest, EtcdVersion desired) =>
+    private static string JoinSkippedMinors(EtcdVersion lowestVersion, EtcdVersion desired) =>
         string.Join(
             " and ",
-            Enumerable.Range(lowest.Minor + 1, desired.Minor - lowest.Minor - 1).Select(minor => $"{lowest.Major}.{minor}")
+            Enumerable
+                .Range(lowestVersion.Minor + 1, desired.Minor - lowestVersion.Minor - 1)
+                .Select(minor => $"{lowestVersion.Major}.{minor}")
         );
 }

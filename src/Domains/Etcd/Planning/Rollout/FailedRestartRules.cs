@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -21,28 +22,29 @@ internal static class FailedRestartRules
     /// </summary>
     public static Decision<EtcdStep>? HandleFailedRestart(EtcdPlanningContext context)
     {
-        if (context.Intent is not EtcdIntent.Update { Index: var index } || context.FindMember(index) is not { } member)
+        var member = context.Intent is EtcdIntent.Update restart ? context.FindMember(restart.Index) : null;
+        if (member is null)
         {
             return null;
         }
 
         if (VolumeHealth.IsEndangered(member))
         {
-            return ClearIntent(context, $"{context.GetName(index)} is not restarted, because it would lose its data");
+            return ClearIntent(context, $"{context.GetName(member.Index)} is not restarted, because it would lose its data");
         }
 
-        var state = MemberHealth.GetState(member);
-        if (state == MemberState.Responding)
+        var memberState = MemberHealth.GetState(member);
+        if (memberState == MemberState.Responding)
         {
             return IsAtFormerAddress(context, member) && IsIsolated(context, member)
                 ? new Act(RollingRestartRules.CreateUpdateStep(context, member))
                 : null;
         }
 
-        return HandleUnresponsive(context, member, state);
+        return DecideForUnresponsiveMember(context, member, memberState);
     }
 
-    private static Decision<EtcdStep>? HandleUnresponsive(EtcdPlanningContext context, MemberLive member, MemberState state)
+    private static Decision<EtcdStep>? DecideForUnresponsiveMember(EtcdPlanningContext context, MemberLive member, MemberState memberState)
     {
         // This member is missing from the etcd member list. The member may have shut down because a peer was started with
         // --force-new-cluster.
@@ -52,7 +54,7 @@ internal static class FailedRestartRules
         }
 
         var version = context.GetTarget(member).OnRestart.Spec.Version;
-        if (state == MemberState.Starting)
+        if (memberState == MemberState.Starting)
         {
             return context.Live.Membership is null ? new Progress($"{context.GetName(member.Index)} to restart with etcd {version}") : null;
         }
@@ -66,20 +68,29 @@ internal static class FailedRestartRules
         {
             return context.IsOutdated(member) && VersionChangeRules.FindVersionBlocker(context, version) is { } versionBlocker
                 ? new Blocked(versionBlocker)
-                : RestartUnresponsive(context, member);
+                : DecideUnresponsiveMemberRestart(context, member);
         }
 
-        // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
-        var mayTryOther = context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null;
-        var otherRestart = mayTryOther ? RecreateStopped(context) : null;
-        return otherRestart ?? VersionChangeRules.FindRefusal(context) ?? DiagnoseFailedRestart(context, member, state);
+        return DecideAfterFailedRestart(context, member, memberState);
     }
 
-    private static Decision<EtcdStep>? DiagnoseFailedRestart(EtcdPlanningContext context, MemberLive member, MemberState state)
+    private static Decision<EtcdStep>? DecideAfterFailedRestart(EtcdPlanningContext context, MemberLive member, MemberState memberState)
+    {
+        // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
+        var mayTryOther = context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null;
+        if (mayTryOther && DecideStoppedMemberRecreation(context) is { } otherRestart)
+        {
+            return otherRestart;
+        }
+
+        return VersionChangeRules.FindRefusal(context) ?? DecideByFailureCause(context, member, memberState);
+    }
+
+    private static Decision<EtcdStep>? DecideByFailureCause(EtcdPlanningContext context, MemberLive member, MemberState memberState)
     {
         var lacksQuorum = context.Live.Membership is null;
         var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == member.Index);
-        if (state == MemberState.Unreachable)
+        if (memberState == MemberState.Unreachable)
         {
             return lacksQuorum ? null : RepairRules.BlockUnreachable(context, [member]);
         }
@@ -100,15 +111,22 @@ internal static class FailedRestartRules
         }
 
         var recovery = lacksQuorum ? LostQuorumRules.StartApprovedRecovery(context) : null;
-        return recovery ?? BlockFailedRestart(context, member);
+        return recovery ?? CreateFailedRestartBlocker(context, member);
     }
 
     /// <summary>
     /// Returns whether a responding member has lost contact with the cluster. The quorum safety checks can never pass in this state, but a
     /// restart is safe: either quorum is already lost, as in a two-member cluster, or the other voters form a quorum.
     /// </summary>
-    private static bool IsIsolated(EtcdPlanningContext context, MemberLive member) =>
-        context.Live.Membership is null || (!MemberHealth.IsHealthyVoter(member) && context.HasHealthyQuorum);
+    private static bool IsIsolated(EtcdPlanningContext context, MemberLive member)
+    {
+        if (context.Live.Membership is null)
+        {
+            return true;
+        }
+
+        return !MemberHealth.IsHealthyVoter(member) && context.HasHealthyQuorum;
+    }
 
     /// <summary>
     /// Returns whether the member's peer URL has changed while its pod still listens at the previous URL. This happens if the operator was
@@ -122,19 +140,21 @@ internal static class FailedRestartRules
             return false;
         }
 
-        var previous = context.Accepted with
+        var targetWithFormerAddress = context.Accepted with
         {
             Transport = transport with { Addresses = transport.Addresses.SetItem(member.Index, !isEncrypted) },
         };
         return member.Pod is { Terminating: false, SpecHash: { } podHash }
-            && MemberDefaults.Find(previous, member.Index, podHash, context.Hashes) is not null;
+            && MemberDefaults.Find(targetWithFormerAddress, member.Index, podHash, context.Hashes) is not null;
     }
 
     private static string SuggestFix(EtcdPlanningContext context, MemberLive member)
     {
-        if (MemberHealth.GetNodeNotReadyReason(member) is not null || member.Pod is null or { Phase: PodPhase.Pending, Problem: null })
+        var hasPodNotStarted = member.Pod is null or { Phase: PodPhase.Pending, Problem: null };
+        if (hasPodNotStarted || MemberHealth.GetNodeNotReadyReason(member) is not null)
         {
-            return $"Check the {(member.Pod is null ? "StatefulSet" : "pod")}'s events for the cause. The operator resumes automatically "
+            var eventSource = member.Pod is null ? "StatefulSet" : "pod";
+            return $"Check the {eventSource}'s events for the cause. The operator resumes automatically "
                 + "when the pod is running. If the manifest is the cause, correct it in Git. The operator then restarts the member";
         }
 
@@ -153,16 +173,16 @@ internal static class FailedRestartRules
             : Correction;
     }
 
-    private static Blocked BlockFailedRestart(EtcdPlanningContext context, MemberLive member)
+    private static Blocked CreateFailedRestartBlocker(EtcdPlanningContext context, MemberLive member)
     {
-        var remedy = SuggestFix(context, member);
+        // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
+        var recoveryOptions = context.Live.Membership is null ? LostQuorumRules.FormatOptionsSuffix(context) : Remedy.None;
         return new(
             EtcdBlockers.UpdateFailed,
             $"{context.GetName(member.Index)} failed to restart with etcd {context.GetTarget(member).OnRestart.Spec.Version}: "
                 + $"{DescribeFailure(member)}. The rollout to the other members is paused"
                 + AcceptanceRules.DescribeDeferredFields(context),
-            // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
-            remedy + (context.Live.Membership is null ? LostQuorumRules.FormatOptionsSuffix(context) : Remedy.None)
+            SuggestFix(context, member) + recoveryOptions
         );
     }
 
@@ -171,7 +191,7 @@ internal static class FailedRestartRules
     /// safe to restart. Restarting a running member requires the quorum safety checks, which need the etcd member list. If that list is
     /// unavailable, a running member is restarted only if its pod is not ready or the cluster has no other member.
     /// </summary>
-    private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
+    private static Decision<EtcdStep>? DecideUnresponsiveMemberRestart(EtcdPlanningContext context, MemberLive member)
     {
         var isOnLostNode = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
         var isDownOrAlone = MemberHealth.IsDown(member) || context.Live.Members.Length == 1;
@@ -193,7 +213,7 @@ internal static class FailedRestartRules
     /// again. If the rollout of the manifest is postponed, the member gets only the settings that may cure it.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
-        MayCancelIntent(context) ? RecreateStopped(context) : null;
+        MayCancelIntent(context) ? DecideStoppedMemberRecreation(context) : null;
 
     /// <summary>
     /// Returns whether the operator may cancel the member change in the cluster record in order to restart a stopped member. An addition or
@@ -208,53 +228,78 @@ internal static class FailedRestartRules
             _ when context.Live.Membership is not null => false,
             EtcdIntent.Add => true,
             EtcdIntent.Remove => context.Live.Members.Length > 2,
-            EtcdIntent.Update { Index: var index } => context.FindMember(index) is { } restarted && !MemberHealth.IsUnresponsive(restarted),
+            EtcdIntent.Update { Index: var index } => context.FindMember(index) is { } restartedMember
+                && !MemberHealth.IsUnresponsive(restartedMember),
             _ => false,
         };
 
-    private static Decision<EtcdStep>? RecreateStopped(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? DecideStoppedMemberRecreation(EtcdPlanningContext context)
     {
-        if (context.StoppedVoters.FirstOrDefault(member => NeedsRecreation(context, member)) is not { } stopped)
+        var stoppedVoter = context.StoppedVoters.FirstOrDefault(member => NeedsRecreation(context, member));
+        if (stoppedVoter is null)
         {
             return null;
         }
 
-        // A snapshot cannot be taken and a downgrade cannot be prepared while a member is down, so a version change cannot begin either.
-        var version = context.GetTarget(stopped).LastVersion;
-        var isSnapshotStale = context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version;
-        bool CanBeginRollout() => !isSnapshotStale && AreVersionPrerequisitesMet(context);
-        var mayRollOut = context.Record.HasStarted || (!context.DefersRollout && CanBeginRollout());
-        if (!mayRollOut)
+        var lastVersion = context.GetTarget(stoppedVoter).LastVersion;
+        if (!context.Record.HasStarted && !CanBeginRollout(context, lastVersion))
         {
-            // This restart is not recorded. If it does not help, the member is handled like any other failed member.
-            var repairable = context.StoppedVoters.FirstOrDefault(member =>
-                NeedsRecreation(context, member)
-                && PendingRepairs.FindNeeded(member) != RepairSettings.None
-                && context.GetTarget(member).IsRepairable
-            );
-            return repairable is null ? null : new Act(RollingRestartRules.CreateRepairStep(context, repairable));
+            return DecideRepairRestart(context);
+        }
+
+        if (!AreVersionPrerequisitesMet(context))
+        {
+            return null;
         }
 
         var record = context.Intent is EtcdIntent.Remove removal
             ? RetentionRules.WithoutRetainedVolume(context.Record, removal.Index)
             : context.Record;
-        var reason = $"{context.GetName(stopped.Index)} is not running and will be restarted with the current manifest";
-        record = record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasStarted = true };
-        return AreVersionPrerequisitesMet(context) ? WriteRecord(context, record, reason, RecordPurpose.PlannedDisruption) : null;
+        var reason = $"{context.GetName(stoppedVoter.Index)} is not running and will be restarted with the current manifest";
+        record = record with { Intent = new EtcdIntent.Update(stoppedVoter.Index, lastVersion), HasStarted = true };
+        return WriteRecord(context, record, reason, RecordPurpose.PlannedDisruption);
     }
 
-    private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
-        !MemberHealth.IsWiped(member)
-        && !VolumeHealth.IsEndangered(member)
-        && context.Accepted.Spec.Storage is MemberStorage.Persistent storage
-        && member.StatefulSet is { } statefulSet
-        && (statefulSet.ClaimSize, statefulSet.StorageClass) == (storage.Size, storage.StorageClassName)
-        && context.IsOutdated(member);
+    private static bool CanBeginRollout(EtcdPlanningContext context, EtcdVersion? lastVersion)
+    {
+        // A snapshot cannot be taken and a downgrade cannot be prepared while a member is down, so a version change cannot begin either.
+        var isSnapshotStale = context.Live.IsSnapshotOld && lastVersion != context.Accepted.Spec.Version;
+        return !context.DefersRollout && !isSnapshotStale && AreVersionPrerequisitesMet(context);
+    }
 
-    private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context) =>
-        !context.Record.SnapshotDue
-        && VersionChangeRules.FindVersionBlocker(context, context.Accepted.Spec.Version) is null
-        && (context.Record.DowngradedFrom is null || HasDowngradedMember(context));
+    /// <summary>This restart is not recorded. If it does not help, the member is handled like any other failed member.</summary>
+    private static Act? DecideRepairRestart(EtcdPlanningContext context)
+    {
+        var repairableVoter = context
+            .StoppedVoters.Where(member => NeedsRecreation(context, member))
+            .FirstOrDefault(member => PendingRepairs.FindNeeded(member) != RepairSettings.None && context.GetTarget(member).IsRepairable);
+        return repairableVoter is null ? null : new Act(RollingRestartRules.CreateRepairStep(context, repairableVoter));
+    }
+
+    private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member)
+    {
+        if (MemberHealth.IsWiped(member) || VolumeHealth.IsEndangered(member))
+        {
+            return false;
+        }
+
+        var hasAcceptedStorage =
+            context.Accepted.Spec.Storage is MemberStorage.Persistent storage
+            && member.StatefulSet is { } statefulSet
+            && statefulSet.ClaimSize == storage.Size
+            && statefulSet.StorageClass == storage.StorageClassName;
+        return hasAcceptedStorage && context.IsOutdated(member);
+    }
+
+    private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context)
+    {
+        if (context.Record.SnapshotDue || VersionChangeRules.FindVersionBlocker(context, context.Accepted.Spec.Version) is not null)
+        {
+            return false;
+        }
+
+        return context.Record.DowngradedFrom is null || HasDowngradedMember(context);
+    }
 
     private static bool HasDowngradedMember(EtcdPlanningContext context) =>
         context.Live.Members.Any(member =>

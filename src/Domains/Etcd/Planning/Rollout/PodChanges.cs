@@ -14,17 +14,17 @@ internal static class PodChanges
 
     public static IEnumerable<string> Describe(PodSettings previous, PodSettings desired)
     {
-        var before = JsonNode.Parse(previous.Spec)!.AsObject();
-        var after = JsonNode.Parse(desired.Spec)!.AsObject();
-        foreach (var field in before.Concat(after).Select(entry => entry.Key).Distinct())
+        var previousFields = JsonNode.Parse(previous.Spec)!.AsObject();
+        var desiredFields = JsonNode.Parse(desired.Spec)!.AsObject();
+        foreach (var fieldName in previousFields.Concat(desiredFields).Select(property => property.Key).Distinct())
         {
-            var oldValue = before[field]?.ToJsonString() ?? "unset";
-            var newValue = after[field]?.ToJsonString() ?? "unset";
+            var oldValue = previousFields[fieldName]?.ToJsonString() ?? "unset";
+            var newValue = desiredFields[fieldName]?.ToJsonString() ?? "unset";
             if (oldValue != newValue)
             {
                 yield return oldValue.Length + newValue.Length <= MaxDisplayLength
-                    ? $"{field} {oldValue} -> {newValue}"
-                    : $"{field} changes";
+                    ? $"{fieldName} {oldValue} -> {newValue}"
+                    : $"{fieldName} changes";
             }
         }
 

@@ -24,9 +24,14 @@ internal static class RollingRestartRules
 {
     public static Decision<EtcdStep>? RollOutChanges(EtcdPlanningContext context)
     {
-        var outdated = context.Voters.Where(context.IsOutdated).ToArray();
-        bool AwaitsScaleUp() => MustScaleUpFirst(context) && CertificateRules.CheckNewMember(context) is not Progress;
-        if (outdated.Length == 0 || AwaitsScaleUp())
+        var outdatedVoters = context.Voters.Where(context.IsOutdated).ToArray();
+        if (outdatedVoters.Length == 0)
+        {
+            return null;
+        }
+
+        var awaitsScaleUp = MustScaleUpFirst(context) && CertificateRules.CheckNewMember(context) is not Progress;
+        if (awaitsScaleUp)
         {
             return null;
         }
@@ -37,18 +42,23 @@ internal static class RollingRestartRules
         }
 
         // A larger quota must not wait for a rollout that cannot begin, because etcd rejects all writes in the meantime.
-        var snapshot = SnapshotRules.TakeRequiredSnapshot(context) ?? SnapshotRules.RetakeBeforeVersionChange(context);
-        var repair = context.DefersRollout || snapshot is Blocked ? RaiseQuota(context) : null;
-        return repair ?? snapshot ?? UpdateNextMember(context, outdated);
+        var snapshotDecision = SnapshotRules.TakeRequiredSnapshot(context) ?? SnapshotRules.RetakeBeforeVersionChange(context);
+        var isRolloutHeld = context.DefersRollout || snapshotDecision is Blocked;
+        if (isRolloutHeld && DecideQuotaIncrease(context) is { } quotaIncrease)
+        {
+            return quotaIncrease;
+        }
+
+        return snapshotDecision ?? DecideNextMemberUpdate(context, outdatedVoters);
     }
 
-    private static Decision<EtcdStep>? UpdateNextMember(EtcdPlanningContext context, MemberLive[] outdated)
+    private static Decision<EtcdStep>? DecideNextMemberUpdate(EtcdPlanningContext context, MemberLive[] outdatedVoters)
     {
         var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
-        var toReplace = outdated.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
-        if (toReplace.Length > 0)
+        var votersToReplace = outdatedVoters.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
+        if (votersToReplace.Length > 0)
         {
-            return ReplaceOutdated(context, toReplace, isRepair: false);
+            return DecideOutdatedMemberReplacement(context, votersToReplace, isRepair: false);
         }
 
         // In a two-member cluster, any restart loses quorum. Scale down to one member before restarting.
@@ -57,31 +67,34 @@ internal static class RollingRestartRules
             return null;
         }
 
-        return DowngradeRules.PrepareDowngrade(context) ?? RestartNextMember(context, outdated, isRepair: false);
+        return DowngradeRules.PrepareDowngrade(context) ?? DecideNextRestart(context, outdatedVoters, isRepair: false);
     }
 
     /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
-    private static Decision<EtcdStep>? RaiseQuota(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? DecideQuotaIncrease(EtcdPlanningContext context)
     {
         var canClearAlarm = PendingRepairs.CanClearAlarm(context.Live, context.Accepted);
-        var repairable = canClearAlarm ? context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() : [];
-        if (repairable.Length == 0)
+        var repairableVoters = canClearAlarm ? context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() : [];
+        if (repairableVoters.Length == 0)
         {
             return null;
         }
 
-        return repairable.Any(voter => voter.StatefulSet!.Storage is MemberStorage.Ephemeral)
-            ? ReplaceOutdated(context, repairable, isRepair: true)
-            : RestartNextMember(context, repairable, isRepair: true);
+        return repairableVoters.Any(voter => voter.StatefulSet!.Storage is MemberStorage.Ephemeral)
+            ? DecideOutdatedMemberReplacement(context, repairableVoters, isRepair: true)
+            : DecideNextRestart(context, repairableVoters, isRepair: true);
     }
 
-    private static Decision<EtcdStep> RestartNextMember(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
+    private static Decision<EtcdStep> DecideNextRestart(EtcdPlanningContext context, MemberLive[] outdatedVoters, bool isRepair)
     {
-        var target = outdated.FirstOrDefault(member => member.Index != context.Leader?.Index) ?? outdated[0];
-        var intent = new EtcdIntent.Update(target.Index, MemberHealth.GetVersion(target)) { IsRepair = isRepair };
-        var leaderMove = target.Index == context.Leader?.Index ? MoveLeadership(context, target, context.Voters.Except(outdated)) : null;
-        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(target.Index)} will be restarted");
-        return leaderMove ?? RunIfSafe(context, CreateUpdateStep(context, target), announcement);
+        var nextVoter = outdatedVoters.FirstOrDefault(member => member.Index != context.Leader?.Index) ?? outdatedVoters[0];
+        var intent = new EtcdIntent.Update(nextVoter.Index, MemberHealth.GetVersion(nextVoter)) { IsRepair = isRepair };
+        var leaderMove =
+            nextVoter.Index == context.Leader?.Index
+                ? DecideLeadershipMove(context, nextVoter, context.Voters.Except(outdatedVoters))
+                : null;
+        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(nextVoter.Index)} will be restarted");
+        return leaderMove ?? RunIfSafe(context, CreateUpdateStep(context, nextVoter), announcement);
     }
 
     /// <summary>
@@ -89,8 +102,12 @@ internal static class RollingRestartRules
     /// voter or an even number of voters. Such a cluster has lost a member or is still scaling up. Growing first is safer: one or two
     /// voters tolerate no failure, and four voters tolerate only as many failures as three.
     /// </summary>
-    private static bool MustScaleUpFirst(EtcdPlanningContext context) =>
-        context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
+    private static bool MustScaleUpFirst(EtcdPlanningContext context)
+    {
+        var voterCount = context.Voters.Length;
+        var isFragileSize = voterCount <= 2 || int.IsEvenInteger(voterCount);
+        return voterCount < context.Size && isFragileSize;
+    }
 
     public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is MemberStorage.Persistent
@@ -103,12 +120,16 @@ internal static class RollingRestartRules
     /// Replaces members if a restart cannot apply the change. Ephemeral storage loses its data on a restart, and the storage class of a PVC
     /// is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
     /// </summary>
-    private static Decision<EtcdStep> ReplaceOutdated(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
+    private static Decision<EtcdStep> DecideOutdatedMemberReplacement(
+        EtcdPlanningContext context,
+        MemberLive[] outdatedVoters,
+        bool isRepair
+    )
     {
         var addition = isRepair ? Addition.Repair : Addition.Exchange;
         return context.Voters.Length <= context.Size
             ? ScalingRules.AddMember(context, addition)
-            : ScalingRules.RemoveMember(context, MemberPlacement.ChooseReplaced(context, outdated.Reverse())!, isRepair);
+            : ScalingRules.RemoveMember(context, MemberPlacement.ChooseReplaced(context, outdatedVoters.Reverse())!, isRepair);
     }
 
     public static Decision<EtcdStep>? ContinueRestart(EtcdPlanningContext context)
@@ -118,20 +139,29 @@ internal static class RollingRestartRules
             return null;
         }
 
-        var version = context.GetTarget(new(index)).OnRestart.Spec.Version;
-        var name = context.GetName(index);
         if (context.Voters.FirstOrDefault(voter => voter.Index == index) is not { } member)
         {
-            return ClearIntent(context, $"{name} is no longer a voting member");
+            return ClearIntent(context, $"{context.GetName(index)} is no longer a voting member");
         }
 
         if (NeedsRestart(context, member))
         {
             var hasBecomeLeader = context.VoterCount > 1 && context.Leader?.Index == index;
-            return hasBecomeLeader
-                ? HandleNewLeader(context, member)
-                : DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member));
+            if (hasBecomeLeader)
+            {
+                return DecideForNewLeader(context, member);
+            }
+
+            return DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member));
         }
+
+        return DecideRestartCompletion(context, member);
+    }
+
+    private static Decision<EtcdStep> DecideRestartCompletion(EtcdPlanningContext context, MemberLive member)
+    {
+        var version = context.GetTarget(member).OnRestart.Spec.Version;
+        var name = context.GetName(member.Index);
 
         if (!MemberHealth.IsHealthyVoter(member))
         {
@@ -140,7 +170,7 @@ internal static class RollingRestartRules
 
         if (MemberHealth.GetVersion(member) != version)
         {
-            return BlockVersionMismatch(context, member);
+            return CreateVersionMismatchBlocker(context, member);
         }
 
         return context.IsCaughtUp(member)
@@ -155,16 +185,13 @@ internal static class RollingRestartRules
     /// </summary>
     public static Decision<EtcdStep>? CheckRunningVersions(EtcdPlanningContext context)
     {
-        var mismatched = context.Voters.FirstOrDefault(member =>
-            member is { StatefulSet.Terminating: false, Pod.Terminating: false }
-            && !context.IsOutdated(member)
-            && MemberHealth.GetVersion(member) is { } version
-            && version != context.Accepted.Spec.Version
-        );
-        return mismatched is null ? null : BlockVersionMismatch(context, mismatched);
+        var mismatchedVoter = context
+            .Voters.Where(voter => voter is { StatefulSet.Terminating: false, Pod.Terminating: false } && !context.IsOutdated(voter))
+            .FirstOrDefault(voter => MemberHealth.GetVersion(voter) is { } version && version != context.Accepted.Spec.Version);
+        return mismatchedVoter is null ? null : CreateVersionMismatchBlocker(context, mismatchedVoter);
     }
 
-    private static Blocked BlockVersionMismatch(EtcdPlanningContext context, MemberLive member) =>
+    private static Blocked CreateVersionMismatchBlocker(EtcdPlanningContext context, MemberLive member) =>
         new(
             EtcdBlockers.VersionMismatch,
             $"{context.GetName(member.Index)} runs {member.Pod?.Image ?? "an unknown image"} and reports etcd version "
@@ -176,8 +203,8 @@ internal static class RollingRestartRules
     /// Handles a member that became the leader after the operator selected it for a restart. The member has not been stopped yet, so
     /// another member can restart first.
     /// </summary>
-    private static Decision<EtcdStep> HandleNewLeader(EtcdPlanningContext context, MemberLive member) =>
-        MoveLeadership(context, member, context.Voters.Where(voter => voter.Index != member.Index && !context.IsOutdated(voter)))
+    private static Decision<EtcdStep> DecideForNewLeader(EtcdPlanningContext context, MemberLive member) =>
+        DecideLeadershipMove(context, member, context.Voters.Where(voter => voter.Index != member.Index && !context.IsOutdated(voter)))
         ?? ClearIntent(context, $"{context.GetName(member.Index)} became leader and will restart later");
 
     public static bool NeedsRestart(EtcdPlanningContext context, MemberLive member)
@@ -200,11 +227,9 @@ internal static class RollingRestartRules
             .Voters.Where(voter => voter.Index != member.Index)
             .Select(MemberHealth.GetVersion)
             .OfType<EtcdVersion>();
-        var isIrreversible =
-            from is { } oldVersion
-            && EtcdVersionRules.RaisesClusterVersion(oldVersion, to)
-            && EtcdReleases.Find(to) is { Downgrade: null }
-            && otherVersions.All(other => !EtcdVersionRules.RaisesClusterVersion(other, to));
+        var isMinorUpgrade = from is { } oldVersion && EtcdVersionRules.RaisesClusterVersion(oldVersion, to);
+        var areOthersUpgraded = otherVersions.All(version => !EtcdVersionRules.RaisesClusterVersion(version, to));
+        var isIrreversible = isMinorUpgrade && areOthersUpgraded && EtcdReleases.Find(to) is { Downgrade: null };
         return new(member.Index, from, to, isIrreversible) { Pod = (context.Intent as EtcdIntent.Update)?.Pod };
     }
 
@@ -215,7 +240,11 @@ internal static class RollingRestartRules
         };
 
     /// <summary>Moves leadership to a healthy candidate, or from the operator's only voter to a source member of an import.</summary>
-    private static Decision<EtcdStep>? MoveLeadership(EtcdPlanningContext context, MemberLive leader, IEnumerable<MemberLive> candidates)
+    private static Decision<EtcdStep>? DecideLeadershipMove(
+        EtcdPlanningContext context,
+        MemberLive leader,
+        IEnumerable<MemberLive> candidates
+    )
     {
         if (context.ChooseNextLeader(candidates) is { Entry: { } entry } successor)
         {

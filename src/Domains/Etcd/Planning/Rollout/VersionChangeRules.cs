@@ -20,22 +20,28 @@ internal static class VersionChangeRules
         return RestoreRequest.FindRefusal(context)
             ?? ImportRules.RejectExistingCluster(context)
             ?? VolumeRules.CheckStorageChange(context, previous.Storage, desired.Storage)
-            ?? RejectCommit(previous.Version == desired.Version ? null : FindVersionBlocker(context, desired.Version))
+            ?? DecideVersionRefusal(context, previous.Version, desired.Version)
             ?? AlarmRules.RejectQuotaReduction(context)
-            ?? RejectDirectTlsSwitch(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
+            ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
             ?? AuthenticationRules.RejectLockout(context, previous, desired)
-            ?? RejectCommit(FindUnmanagedAddition(context, previous, desired))
-            ?? RejectCommit(previous == desired ? null : context.Live.PodCheck?.Rejection);
+            ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previous, desired))
+            ?? DecidePodRefusal(context, previous, desired);
     }
 
-    private static Refused? RejectCommit(Blocker? blocker) =>
+    private static Refused? DecideVersionRefusal(EtcdPlanningContext context, EtcdVersion previous, EtcdVersion desired) =>
+        previous == desired ? null : ToCommitRefusal(FindVersionBlocker(context, desired));
+
+    private static Refused? DecidePodRefusal(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired) =>
+        previous == desired ? null : ToCommitRefusal(context.Live.PodCheck?.Rejection);
+
+    private static Refused? ToCommitRefusal(Blocker? blocker) =>
         blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
 
     /// <summary>
     /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
     /// keeps its current settings, and repairs continue.
     /// </summary>
-    private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
+    private static Blocker? FindUnmanagedFeatureBlocker(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
     {
         var addsTls = previous.Tls is null && desired.Tls is not null;
         if (addsTls && context.Live.Certificates is null)
@@ -43,42 +49,51 @@ internal static class VersionChangeRules
             return CertificateRules.BlockUnmanagedSecrets();
         }
 
-        var addsClients = previous.Clients is null && desired.Clients is not null;
-        return addsClients && context.Live.NetworkPolicy is null ? ObjectRules.BlockUnmanagedPolicy() : null;
+        var addsNetworkPolicy = previous.Clients is null && desired.Clients is not null;
+        return addsNetworkPolicy && context.Live.NetworkPolicy is null ? ObjectRules.BlockUnmanagedPolicy() : null;
     }
 
     /// <summary>
     /// Rejects a direct switch between plain text and required TLS. The operator could migrate the members without downtime, but clients
     /// are outside its control and need time to migrate.
     /// </summary>
-    private static Refused? RejectDirectTlsSwitch(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
+    private static Refused? DecideDirectTlsSwitchRefusal(EtcdPlanningContext context, TlsMode acceptedMode, TlsMode desired)
     {
-        if (desired == accepted || desired == TlsMode.Allowed)
+        if (desired == acceptedMode || desired == TlsMode.Allowed)
         {
             return null;
         }
 
         // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually use.
-        var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
-        var modesInUse = ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(accepted);
-        if (!modesInUse.Contains(opposite))
+        var oppositeMode = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
+        var modesInUse = ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(acceptedMode);
+        if (!modesInUse.Contains(oppositeMode))
         {
             return null;
         }
 
+        var finalSetting = desired == TlsMode.Required ? "Required" : "Disabled (or remove spec.tls)";
         return new(
             ReconcileBlockers.ClientsCutOff,
-            $"changing spec.tls.client directly from {opposite} to {desired} would disconnect all existing clients. "
+            $"changing spec.tls.client directly from {oppositeMode} to {desired} would disconnect all existing clients. "
                 + "No changes from this commit are applied",
             "First set tls: {client: {mode: Allowed}}, which accepts both plain text and TLS. When all members use that mode and all "
-                + $"clients have switched, set the mode to {(desired == TlsMode.Required ? "Required" : "Disabled (or remove spec.tls)")}"
+                + $"clients have switched, set the mode to {finalSetting}"
         );
     }
 
     /// <summary>Returns the member's client TLS mode. For a stopped member, returns the mode that it last ran with.</summary>
-    private static TlsMode GetClientTlsMode(EtcdPlanningContext context, MemberLive member) =>
-        member.StatefulSet?.Clients
-        ?? GetClientTlsMode(context.Record.Waiting?.Indexes.Contains(member.Index) == true ? context.PreviousSpec : context.Accepted.Spec);
+    private static TlsMode GetClientTlsMode(EtcdPlanningContext context, MemberLive member)
+    {
+        if (member.StatefulSet?.Clients is { } runningMode)
+        {
+            return runningMode;
+        }
+
+        var isAwaitingRestart = context.Record.Waiting is { } waiting && waiting.Indexes.Contains(member.Index);
+        var lastSpec = isAwaitingRestart ? context.PreviousSpec : context.Accepted.Spec;
+        return GetClientTlsMode(lastSpec);
+    }
 
     private static TlsMode GetClientTlsMode(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
 
@@ -97,8 +112,8 @@ internal static class VersionChangeRules
     /// </summary>
     public static Blocked? BlockUnreportedVersion(EtcdPlanningContext context)
     {
-        var unversioned = ListKnownVoters(context).Where(member => context.GetTarget(member).DataVersion is null);
-        if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !unversioned.Any())
+        var votersWithoutVersion = ListKnownVoters(context).Where(member => context.GetTarget(member).DataVersion is null);
+        if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !votersWithoutVersion.Any())
         {
             return null;
         }
@@ -106,7 +121,7 @@ internal static class VersionChangeRules
         return new(
             EtcdBlockers.VersionUnreported,
             $"cannot validate the spec.version change from {context.Accepted.Spec.Version} to {context.Desired.Spec.Version}: "
-                + $"{context.JoinNames(unversioned)} did not report a valid etcd release version",
+                + $"{context.JoinNames(votersWithoutVersion)} did not report a valid etcd release version",
             "Run a released version of etcd on every member, or revert spec.version"
         );
     }

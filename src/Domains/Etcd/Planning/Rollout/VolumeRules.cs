@@ -20,10 +20,13 @@ internal static class VolumeRules
     /// </summary>
     public static Act? ExpandVolume(EtcdPlanningContext context)
     {
-        var expandable = FindSmallVolume(context, (claim, desired) => claim.Size < desired && !claim.IsExpansionRefused(desired));
-        return expandable is ({ Claim: { } smallClaim } member, var size)
-            ? new(new EtcdStep.GrowClaim(member.Index, smallClaim.Uid, smallClaim.Size!.Value, size))
-            : null;
+        var volume = FindSmallVolume(context, (claim, desiredSize) => claim.Size < desiredSize && !claim.IsExpansionRefused(desiredSize));
+        if (volume is null)
+        {
+            return null;
+        }
+
+        return new(new EtcdStep.GrowClaim(volume.Member.Index, volume.Claim.Uid, From: volume.Claim.Size!.Value, To: volume.DesiredSize));
     }
 
     /// <summary>
@@ -34,8 +37,8 @@ internal static class VolumeRules
     {
         if (
             context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }
-            && context.FindMember(index) is { } restarted
-            && NeedsDifferentVolume(context, restarted)
+            && context.FindMember(index) is { } restartingMember
+            && NeedsDifferentVolume(context, restartingMember)
         )
         {
             return ClearIntent(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
@@ -56,26 +59,36 @@ internal static class VolumeRules
     /// Waits for a volume expansion, or reports that the expansion failed. This rule runs late, so that a storage class without expansion
     /// support does not block other changes.
     /// </summary>
-    public static Decision<EtcdStep>? AwaitExpansion(EtcdPlanningContext context) =>
-        FindSmallVolume(context, (claim, desired) => (claim.Capacity ?? claim.Size) < desired) switch
-        {
-            null => null,
-            var (member, size) when member.Claim!.IsExpansionRefused(size) => BlockFailedExpansion(context, member, size),
-            var (member, size) => new Progress($"{context.GetName(member.Index)}'s volume to expand to {size}"),
-        };
-
-    /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
-    private static (MemberLive Member, Quantity Size)? FindSmallVolume(EtcdPlanningContext context, Func<ClaimLive, Quantity, bool> isSmall)
+    public static Decision<EtcdStep>? AwaitExpansion(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent { Size: var size })
+        var volume = FindSmallVolume(context, (claim, desiredSize) => (claim.Capacity ?? claim.Size) < desiredSize);
+        if (volume is null)
         {
             return null;
         }
 
-        var member = context.Live.Members.FirstOrDefault(candidate =>
-            candidate.Claim is { Terminating: false } claim && isSmall(claim, size) && !NeedsDifferentVolume(context, candidate)
-        );
-        return member is null ? null : (member, size);
+        return volume.Claim.IsExpansionRefused(volume.DesiredSize)
+            ? CreateFailedExpansionBlocker(context, volume.Member, volume.DesiredSize)
+            : new Progress($"{context.GetName(volume.Member.Index)}'s volume to expand to {volume.DesiredSize}");
+    }
+
+    /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
+    private static SmallVolume? FindSmallVolume(EtcdPlanningContext context, Func<ClaimLive, Quantity, bool> isSmall)
+    {
+        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent { Size: var desiredSize })
+        {
+            return null;
+        }
+
+        foreach (var member in context.Live.Members)
+        {
+            if (member.Claim is { Terminating: false } claim && isSmall(claim, desiredSize) && !NeedsDifferentVolume(context, member))
+            {
+                return new(member, claim, desiredSize);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
@@ -84,14 +97,19 @@ internal static class VolumeRules
         && member.StatefulSet is { } statefulSet
         && !EtcdVolume.CanKeep(member.Claim, statefulSet.Storage, desired);
 
-    private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member) =>
-        member.StatefulSet is { ClaimSize: not null } statefulSet
-        && context.Accepted.Spec.Storage is MemberStorage.Persistent desired
-        && statefulSet.Storage != desired
-        && !NeedsDifferentVolume(context, member)
-        && member.Claim?.IsExpansionRefused(desired.Size) != true;
+    private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member)
+    {
+        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent desiredStorage)
+        {
+            return false;
+        }
 
-    private static Blocked BlockFailedExpansion(EtcdPlanningContext context, MemberLive member, Quantity desired) =>
+        var hasDifferentTemplate = member.StatefulSet is { ClaimSize: not null } statefulSet && statefulSet.Storage != desiredStorage;
+        var isExpansionRefused = member.Claim is { } claim && claim.IsExpansionRefused(desiredStorage.Size);
+        return hasDifferentTemplate && !NeedsDifferentVolume(context, member) && !isExpansionRefused;
+    }
+
+    private static Blocked CreateFailedExpansionBlocker(EtcdPlanningContext context, MemberLive member, Quantity desired) =>
         new(
             EtcdBlockers.VolumeNotEnlarged,
             $"cannot expand {context.GetName(member.Index)}'s volume to {desired}: {member.Claim!.ExpansionError!.Reason}",
@@ -109,15 +127,19 @@ internal static class VolumeRules
         var change = $"from {DescribeStorage(previous)} to {DescribeStorage(desired)}";
         if (desired is not MemberStorage.Persistent { Size: var size })
         {
-            return AreAllEphemeral(context) ? null : RejectChange($"{change}: every member would lose its data when its pod stops");
+            return AreAllEphemeral(context)
+                ? null
+                : CreateStorageChangeRefusal($"{change}: every member would lose its data when its pod stops");
         }
 
-        var oversized = context.Voters.FirstOrDefault(member =>
+        var oversizedVoter = context.Voters.FirstOrDefault(member =>
             MemberHealth.GetStatus(member)?.DbSizeBytes + EtcdVolumeSizing.WalBytes > (long)size.Units
         );
-        return oversized is null
+        return oversizedVoter is null
             ? null
-            : RejectChange($"{change}: the volume would be too small for {context.GetName(oversized.Index)}'s data and write-ahead log");
+            : CreateStorageChangeRefusal(
+                $"{change}: the volume would be too small for {context.GetName(oversizedVoter.Index)}'s data and write-ahead log"
+            );
     }
 
     /// <summary>Returns true if no voter has a persistent volume yet. A switch to persistent storage can then still be reverted.</summary>
@@ -128,7 +150,7 @@ internal static class VolumeRules
             && voters.All(member => member.Claim is null && member.StatefulSet?.ClaimSize is null);
     }
 
-    private static Refused RejectChange(string reason) =>
+    private static Refused CreateStorageChangeRefusal(string reason) =>
         new(
             ReconcileBlockers.StorageChange,
             $"cannot change spec.storage {reason}. No changes from this commit are applied",
@@ -142,4 +164,6 @@ internal static class VolumeRules
             MemberStorage.Persistent persistent => $"{persistent.Size}",
             _ => "ephemeral",
         };
+
+    private sealed record SmallVolume(MemberLive Member, ClaimLive Claim, Quantity DesiredSize);
 }

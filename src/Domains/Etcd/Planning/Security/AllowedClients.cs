@@ -22,48 +22,57 @@ internal static class AllowedClients
         }
 
         var allowedPeers = ParsePeers(desired);
-        return [.. ParsePeers(previous).Where(peer => !allowedPeers.Any(other => CoversPeer(other, peer))).Select(DescribePeer)];
+        var refusedPeers = ParsePeers(previous).Where(peer => !IsCoveredByAny(peer, allowedPeers));
+        return [.. refusedPeers.Select(DescribePeer)];
     }
 
-    private static JsonObject[] ParsePeers(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
+    private static bool IsCoveredByAny(JsonObject peer, JsonObject[] allowedPeers) =>
+        allowedPeers.Any(allowedPeer => CoversPeer(allowedPeer, peer));
 
-    private static bool CoversPeer(JsonObject wide, JsonObject narrow)
+    private static JsonObject[] ParsePeers(string peersJson) => [.. JsonNode.Parse(peersJson)!.AsArray().OfType<JsonObject>()];
+
+    private static bool CoversPeer(JsonObject widePeer, JsonObject narrowPeer)
     {
-        if (wide["ipBlock"] is JsonObject || narrow["ipBlock"] is JsonObject)
+        if (widePeer["ipBlock"] is JsonObject || narrowPeer["ipBlock"] is JsonObject)
         {
-            return wide["ipBlock"] is JsonObject outer && narrow["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
+            return widePeer["ipBlock"] is JsonObject outer && narrowPeer["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
         }
 
         // A peer without a pod selector matches all pods.
-        return CoversNamespaces(wide["namespaceSelector"], narrow["namespaceSelector"])
-            && IsSubset(wide["podSelector"], narrow["podSelector"]);
+        return CoversNamespaces(widePeer["namespaceSelector"], narrowPeer["namespaceSelector"])
+            && CoversSelector(widePeer["podSelector"], narrowPeer["podSelector"]);
     }
 
     /// <summary>
     /// Compares two namespace selectors. A NetworkPolicy peer without a namespace selector matches only the etcd cluster's namespace.
     /// </summary>
-    private static bool CoversNamespaces(JsonNode? wide, JsonNode? narrow)
+    private static bool CoversNamespaces(JsonNode? wideSelector, JsonNode? narrowSelector)
     {
-        if (wide is null)
+        if (wideSelector is null)
         {
-            return narrow is null;
+            return narrowSelector is null;
         }
 
-        return narrow is null ? ListTerms(wide).Count == 0 : IsSubset(wide, narrow);
+        return narrowSelector is null ? ListTerms(wideSelector).Count == 0 : CoversSelector(wideSelector, narrowSelector);
     }
 
-    private static bool CoversBlock(JsonObject wide, JsonObject narrow)
+    private static bool CoversBlock(JsonObject wideBlock, JsonObject narrowBlock)
     {
-        if (!IPNetwork.TryParse(GetText(wide["cidr"]), out var outer) || !IPNetwork.TryParse(GetText(narrow["cidr"]), out var inner))
+        if (
+            !IPNetwork.TryParse(GetText(wideBlock["cidr"]), out var outer)
+            || !IPNetwork.TryParse(GetText(narrowBlock["cidr"]), out var inner)
+        )
         {
-            return JsonNode.DeepEquals(wide, narrow);
+            return JsonNode.DeepEquals(wideBlock, narrowBlock);
         }
 
-        var exceptions = ListExceptions(narrow).ToList();
-        var excludedBlocks = ListExceptions(wide).Where(block => Overlaps(block, inner));
-        bool WasExcluded(IPNetwork block) => exceptions.Exists(exception => Encloses(exception, block));
-        return Encloses(outer, inner) && excludedBlocks.All(WasExcluded);
+        var innerExceptions = ListExceptions(narrowBlock).ToList();
+        var overlappingOuterExceptions = ListExceptions(wideBlock).Where(exception => Overlaps(exception, inner));
+        return Encloses(outer, inner) && overlappingOuterExceptions.All(exception => IsEnclosedByAny(exception, innerExceptions));
     }
+
+    private static bool IsEnclosedByAny(IPNetwork network, List<IPNetwork> candidates) =>
+        candidates.Exists(candidate => Encloses(candidate, network));
 
     private static bool Encloses(IPNetwork outer, IPNetwork inner) =>
         outer.PrefixLength <= inner.PrefixLength && outer.Contains(inner.BaseAddress);
@@ -71,17 +80,23 @@ internal static class AllowedClients
     private static bool Overlaps(IPNetwork network, IPNetwork other) =>
         network.Contains(other.BaseAddress) || other.Contains(network.BaseAddress);
 
-    private static IEnumerable<IPNetwork> ListExceptions(JsonObject block) =>
-        from except in block["except"] as JsonArray ?? []
-        let network = IPNetwork.TryParse(GetText(except), out var parsed) ? parsed : (IPNetwork?)null
-        where network is not null
-        select network.Value;
+    private static IEnumerable<IPNetwork> ListExceptions(JsonObject block)
+    {
+        foreach (var cidr in block["except"] as JsonArray ?? [])
+        {
+            if (IPNetwork.TryParse(GetText(cidr), out var network))
+            {
+                yield return network;
+            }
+        }
+    }
 
     /// <summary>
-    /// Returns whether every term of the selector <c>wide</c> is also in the selector <c>narrow</c>. If so, <c>wide</c> matches every
-    /// object that <c>narrow</c> matches.
+    /// Returns whether every term of the wide selector is also in the narrow selector. If so, the wide selector matches every object that
+    /// the narrow selector matches.
     /// </summary>
-    private static bool IsSubset(JsonNode? wide, JsonNode? narrow) => ListTerms(wide).IsSubsetOf(ListTerms(narrow));
+    private static bool CoversSelector(JsonNode? wideSelector, JsonNode? narrowSelector) =>
+        ListTerms(wideSelector).IsSubsetOf(ListTerms(narrowSelector));
 
     private static HashSet<string> ListTerms(JsonNode? selector) =>
         [
@@ -110,5 +125,5 @@ internal static class AllowedClients
             : $"{pods} in all namespaces";
     }
 
-    private static string GetText(JsonNode? value) => value?.ToString() ?? "";
+    private static string GetText(JsonNode? node) => node?.ToString() ?? "";
 }

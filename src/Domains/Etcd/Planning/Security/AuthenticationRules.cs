@@ -32,12 +32,12 @@ internal static class AuthenticationRules
             return null;
         }
 
-        if (context.Live.Auth is not { } live)
+        if (context.Live.Auth is not { } liveAuth)
         {
             return AuthStatusSupport.IsSafe(context.Live) ? new Progress(AwaitedAuthState) : null;
         }
 
-        return live.IsOn
+        return liveAuth.IsOn
             ? new Act(new EtcdStep.SwitchAuthentication(On: false))
             : WriteRecord(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
     }
@@ -63,21 +63,20 @@ internal static class AuthenticationRules
             return null;
         }
 
-        if (context.Live.Auth is not { } live)
+        if (context.Live.Auth is not { } liveAuth)
         {
             // The status cannot be queried while a member may run etcd 3.4. Later rules upgrade that member or report that it is down.
             var canQuery = AuthStatusSupport.IsSafe(context.Live) && !context.Voters.Any(context.IsOutdated);
             return canQuery ? new Progress(AwaitedAuthState) : null;
         }
 
-        return FindNextChange(desired, live) is { } step ? new Act(step) : EnableAuthentication(context, live);
+        return FindNextChange(desired, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);
     }
 
-    private static Decision<EtcdStep>? EnableAuthentication(EtcdPlanningContext context, AuthLive live)
+    private static Decision<EtcdStep>? DecideAuthenticationEnabling(EtcdPlanningContext context, AuthLive liveAuth)
     {
         // HasAuth is written immediately before the switch, because an unusable Secret no longer postpones the switch afterward.
-        bool IsPostponed() => context.Voters.Any(context.IsOutdated) || PasswordRules.PostponesEnabling(context);
-        if (!live.IsOn && IsPostponed())
+        if (!liveAuth.IsOn && IsEnablingPostponed(context))
         {
             return null;
         }
@@ -87,35 +86,51 @@ internal static class AuthenticationRules
             return WriteRecord(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
         }
 
-        return live.IsOn ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
+        return liveAuth.IsOn ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
     }
 
-    public static Act? SyncDuringMemberChange(EtcdPlanningContext context) =>
-        context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } desired, Live.Auth: { } live }
-        && FindNextChange(desired, live) is { } step
-            ? new(step)
-            : null;
+    private static bool IsEnablingPostponed(EtcdPlanningContext context) =>
+        context.Voters.Any(context.IsOutdated) || PasswordRules.PostponesEnabling(context);
 
-    private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive live)
+    public static Act? SyncDuringMemberChange(EtcdPlanningContext context)
     {
-        var liveAuth = live.Granted;
-        if (desired.Roles.Except(liveAuth.Roles).FirstOrDefault() is { } role)
+        var isMemberChanging = context.Intent is EtcdIntent.Add or EtcdIntent.Remove;
+        var desiredAuth = context.Accepted.Spec.Auth;
+        var liveAuth = context.Live.Auth;
+        if (!isMemberChanging || desiredAuth is null || liveAuth is null)
+        {
+            return null;
+        }
+
+        return FindNextChange(desiredAuth, liveAuth) is { } step ? new Act(step) : null;
+    }
+
+    private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive liveAuth)
+    {
+        var grantedAuth = liveAuth.Granted;
+        if (desired.Roles.Except(grantedAuth.Roles).FirstOrDefault() is { } role)
         {
             return new EtcdStep.ApplyRole(role);
         }
 
-        if (live.ListApplicableUsers(desired).Except(liveAuth.Users).FirstOrDefault() is { } user)
+        if (liveAuth.ListApplicableUsers(desired).Except(grantedAuth.Users).FirstOrDefault() is { } user)
         {
             return new EtcdStep.ApplyUser(user);
         }
 
-        var surplusUser = FindSurplus(liveAuth.Users.Select(etcdUser => etcdUser.Name), desired.Users.Select(etcdUser => etcdUser.Name));
+        var surplusUser = FindSurplusName(
+            grantedAuth.Users.Select(etcdUser => etcdUser.Name),
+            desired.Users.Select(etcdUser => etcdUser.Name)
+        );
         if (surplusUser is not null)
         {
             return new EtcdStep.RemoveUser(surplusUser);
         }
 
-        var surplusRole = FindSurplus(liveAuth.Roles.Select(etcdRole => etcdRole.Name), desired.Roles.Select(etcdRole => etcdRole.Name));
+        var surplusRole = FindSurplusName(
+            grantedAuth.Roles.Select(etcdRole => etcdRole.Name),
+            desired.Roles.Select(etcdRole => etcdRole.Name)
+        );
         return surplusRole is null ? null : new EtcdStep.RemoveRole(surplusRole);
     }
 
@@ -125,7 +140,8 @@ internal static class AuthenticationRules
     /// </summary>
     public static Refused? RejectLockout(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
     {
-        if (context.Record.ClusterId is null || previous.Auth is not null || desired.Auth is not { } auth)
+        var auth = desired.Auth;
+        if (context.Record.ClusterId is null || previous.Auth is not null || auth is null)
         {
             return null;
         }
@@ -141,22 +157,24 @@ internal static class AuthenticationRules
             );
         }
 
-        var keepsClientAccess = auth.Users.Any(user =>
-            user.Name == EtcdAuth.Client && user.Roles.Any(role => HasAnyPermission(auth, role))
+        var clientRoles = auth.Users.Where(user => user.Name == EtcdAuth.Client).SelectMany(user => user.Roles);
+        if (clientRoles.Any(role => HasAnyPermission(auth, role)))
+        {
+            return null;
+        }
+
+        return new(
+            ReconcileBlockers.ClientsCutOff,
+            $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
+                + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
+            $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "
+                + "every application has its own user"
         );
-        return keepsClientAccess
-            ? null
-            : new(
-                ReconcileBlockers.ClientsCutOff,
-                $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
-                    + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
-                $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "
-                    + "every application has its own user"
-            );
     }
 
     private static bool HasAnyPermission(EtcdAuth auth, string role) =>
         role == EtcdAuth.Root || auth.Roles.Any(etcdRole => etcdRole.Name == role && etcdRole.Permissions.Count > 0);
 
-    private static string? FindSurplus(IEnumerable<string> live, IEnumerable<string> desired) => live.Except(desired).FirstOrDefault();
+    private static string? FindSurplusName(IEnumerable<string> liveNames, IEnumerable<string> desiredNames) =>
+        liveNames.Except(desiredNames).FirstOrDefault();
 }

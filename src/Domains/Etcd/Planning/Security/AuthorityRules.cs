@@ -33,8 +33,9 @@ internal static class AuthorityRules
             return new(new EtcdStep.CreateAuthority { Anew = true });
         }
 
-        var isPreviousComplete = context.Live.Certificates!.OverlapSigner is null && needs.AreAllCurrent && needs.FindNextStep() is null;
-        return isPreviousComplete ? new(new EtcdStep.RotateAuthority(authority.KeyId)) : null;
+        var isPreviousRotationComplete =
+            context.Live.Certificates!.OverlapSigner is null && needs.AreAllCurrent && needs.FindNextStep() is null;
+        return isPreviousRotationComplete ? new(new EtcdStep.RotateAuthority(authority.KeyId)) : null;
     }
 
     /// <summary>
@@ -43,13 +44,13 @@ internal static class AuthorityRules
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
-        if (
-            context.Accepted.Spec.Tls is null
-            || CertificateNeeds.FromContext(context) is not { Authority: { Error: null } authority } needs
-        )
+        var needs = context.Accepted.Spec.Tls is null ? null : CertificateNeeds.FromContext(context);
+        if (needs is null || needs.Authority.Error is not null)
         {
             return null;
         }
+
+        var authority = needs.Authority;
 
         var certificates = context.Live.Certificates!;
         var areAllCurrent = needs.AreAllCurrent;
@@ -73,10 +74,17 @@ internal static class AuthorityRules
     /// </summary>
     public static Blocked? ReportUnusableAuthority(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Tls is not { } tls || CertificateNeeds.FromContext(context) is not { Authority: var authority } needs)
+        if (context.Accepted.Spec.Tls is not { } tls)
         {
             return null;
         }
+
+        if (CertificateNeeds.FromContext(context) is not { } needs)
+        {
+            return null;
+        }
+
+        var authority = needs.Authority;
 
         if (authority.Error is not null)
         {
@@ -87,12 +95,18 @@ internal static class AuthorityRules
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
-    public static Blocked? ReportBrokenAuthority(EtcdPlanningContext context) =>
-        context.Accepted is { Transport.Trust: not null, Spec.Tls.ExternalSecret: null }
-        && context.Live.Certificates is { Authority: { Error: { } error } authority }
-        && error != AuthorityLive.NotNamed
-            ? BlockUnusable(context, authority)
-            : null;
+    public static Blocked? ReportBrokenAuthority(EtcdPlanningContext context)
+    {
+        var isOperatorManaged = context.Accepted is { Transport.Trust: not null, Spec.Tls.ExternalSecret: null };
+        var authority = context.Live.Certificates?.Authority;
+        if (!isOperatorManaged || authority is null)
+        {
+            return null;
+        }
+
+        var isBroken = authority.Error is not null && authority.Error != AuthorityLive.NotNamed;
+        return isBroken ? BlockUnusable(context, authority) : null;
+    }
 
     public static Blocked BlockUnusable(EtcdPlanningContext context, AuthorityLive authority) =>
         new(
@@ -104,9 +118,9 @@ internal static class AuthorityRules
     public static string GetRemediation(EtcdPlanningContext context, EtcdTls? tls) =>
         tls switch
         {
-            { Certificates: { } external } =>
-                $"Make sure that Secrets {external.MemberSecret} and {external.ClientSecret} each contain a certificate (tls.crt), "
-                    + "its private key (tls.key) and the trusted CAs (ca.crt)",
+            { Certificates: { } externalCertificates } =>
+                $"Make sure that Secrets {externalCertificates.MemberSecret} and {externalCertificates.ClientSecret} each contain "
+                    + "a certificate (tls.crt), its private key (tls.key) and the trusted CAs (ca.crt)",
             { Issuer: { } issuer } => $"Store a CA certificate and its private key in Secret {issuer}. Use the original CA if possible",
             _ => $"Restore Secret {context.Names.Authority}, including its labels. If the CA's private key is permanently lost, set "
                 + "spec.tls.rotate to a new value to create a new CA",
@@ -114,8 +128,13 @@ internal static class AuthorityRules
 
     private static string DescribeProblem(EtcdPlanningContext context, AuthorityLive authority)
     {
+        if (authority.Error is { } error)
+        {
+            return error;
+        }
+
         var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
         var note = isEphemeral ? ". Members with ephemeral storage cannot be restarted to load the current CA" : "";
-        return authority.Error ?? "some members do not trust the current CA, and the previous CA's private key is missing" + note;
+        return "some members do not trust the current CA, and the previous CA's private key is missing" + note;
     }
 }

@@ -12,12 +12,12 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal sealed class CertificateNeeds(EtcdPlanningContext context, CertificatesLive certificates, AuthorityLive authority)
 {
-    private readonly ExternalCertificates? _external = context.Accepted.Spec.Tls?.Certificates;
-    private readonly CertificateHolder.Member[] _members =
+    private readonly ExternalCertificates? _externalCertificates = context.Accepted.Spec.Tls?.Certificates;
+    private readonly CertificateHolder.Member[] _memberHolders =
     [
         .. ListMembers(context).Order().Select(index => new CertificateHolder.Member(index)),
     ];
-    private readonly CertificateHolder[] _clients =
+    private readonly CertificateHolder[] _clientHolders =
     [
         new CertificateHolder.Operator(),
         new CertificateHolder.Clients(),
@@ -33,7 +33,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     public AuthorityLive Authority => authority;
 
     /// <summary>All certificate holders, with clients before members.</summary>
-    private IEnumerable<CertificateHolder> Holders => _clients.Concat(_members);
+    private IEnumerable<CertificateHolder> Holders => _clientHolders.Concat(_memberHolders);
 
     /// <summary>Returns the indexes of the existing members and of the member that is about to join.</summary>
     public static IEnumerable<int> ListMembers(EtcdPlanningContext context) =>
@@ -54,7 +54,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         var wantsPassword = context.Accepted.Spec.Auth!.Users.Any(user => user.Name == name && user.Password is not null);
         var hasIdentity = certificates.Users.GetValueOrDefault(name) is { IsAnonymous: false, Serial.Length: > 0 };
         var etcdHasPassword = context.Live.Auth?.FindUser(name)?.Password is not null;
-        return wantsPassword && (!hasIdentity || etcdHasPassword);
+        var stillNeedsIdentity = hasIdentity && !etcdHasPassword;
+        return wantsPassword && !stillNeedsIdentity;
     }
 
     /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
@@ -68,7 +69,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsSuperseded(holder));
 
     public CertificateHolder.Member? FirstWithoutCertificate =>
-        _members.FirstOrDefault(member => member.FindCertificate(certificates) is null);
+        _memberHolders.FirstOrDefault(member => member.FindCertificate(certificates) is null);
 
     /// <summary>Whether any member or client needs a new certificate. Callers check this property when the CA cannot sign.</summary>
     public bool IsAnyUnmet => Holders.Any(NeedsNewCertificate);
@@ -83,29 +84,41 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     public IEnumerable<EtcdStep.IssueCertificate> ListRenewals() =>
         Holders.Where(IsRenewalDue).Select(PlanTrustedCertificate).OfType<EtcdStep.IssueCertificate>();
 
-    private bool IsRenewalDue(CertificateHolder holder) =>
-        holder.FindCertificate(certificates) is { } certificate && (_external is null ? certificate.IsDue : CanReplace(holder));
+    private bool IsRenewalDue(CertificateHolder holder)
+    {
+        if (holder.FindCertificate(certificates) is not { } certificate)
+        {
+            return false;
+        }
+
+        return _externalCertificates is null ? certificate.IsDue : CanReplace(holder);
+    }
 
     private EtcdStep.IssueCertificate? PlanNeededCertificate() =>
         Holders.Where(NeedsNewCertificate).Select(PlanTrustedCertificate).FirstOrDefault(step => step is not null);
 
     private EtcdStep.IssueCertificate? PlanClientTrustUpdate() =>
-        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client
+        authority.Error is null && _clientHolders.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client
             ? new(client) { TrustAlone = true }
             : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
     private EtcdStep.IssueCertificate? PlanReplacement() =>
-        authority.Error is null && Holders.FirstOrDefault(CanReplace) is { } holder ? IssueFromCurrentCa(holder) : null;
+        authority.Error is null && Holders.FirstOrDefault(CanReplace) is { } holder ? PlanCertificateFromCurrentCa(holder) : null;
 
     /// <summary>
     /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, client certificates are
     /// replaced only afterward, because an externally issued certificate does not identify an etcd user.
     /// </summary>
-    private bool CanReplace(CertificateHolder holder) =>
-        IsSuperseded(holder)
-        && IsIssuerTrusted(GetIssuer(holder), holder)
-        && (holder is CertificateHolder.Member || !AuthenticationRules.MustDisable(context));
+    private bool CanReplace(CertificateHolder holder)
+    {
+        if (!IsSuperseded(holder) || !IsIssuerTrusted(GetIssuer(holder), holder))
+        {
+            return false;
+        }
+
+        return holder is CertificateHolder.Member || !AuthenticationRules.MustDisable(context);
+    }
 
     /// <summary>
     /// Returns a step that provides the holder with a certificate. The certificate must be trusted by every member and client that has to
@@ -115,7 +128,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     {
         if (authority.Error is null && !UsesOverlapSigner(holder) && IsIssuerTrusted(GetIssuer(holder), holder))
         {
-            return IssueFromCurrentCa(holder);
+            return PlanCertificateFromCurrentCa(holder);
         }
 
         if (authority.Former is { } previousCa && IsIssuerTrusted(previousCa, holder))
@@ -124,16 +137,16 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         }
 
         return holder is CertificateHolder.Member member && holder.FindCertificate(certificates) is null
-            ? CopyFromOtherMember(member)
+            ? PlanCopyFromOtherMember(member)
             : null;
     }
 
-    private EtcdStep.IssueCertificate? CopyFromOtherMember(CertificateHolder.Member member)
+    private EtcdStep.IssueCertificate? PlanCopyFromOtherMember(CertificateHolder.Member member)
     {
-        var names = EtcdRendering.ListHostNames(context.Accepted, member.Index);
+        var hostNames = EtcdRendering.ListHostNames(context.Accepted, member.Index);
         foreach (var (index, certificate) in certificates.Members)
         {
-            if (names.All(name => CoversName(certificate.Names, name)) && IsIssuerTrusted(certificate.Issuer, member))
+            if (hostNames.All(name => CoversName(certificate.Names, name)) && IsIssuerTrusted(certificate.Issuer, member))
             {
                 return new(member) { From = context.Names.GetMemberSecretName(index) };
             }
@@ -142,8 +155,11 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         return null;
     }
 
-    private EtcdStep.IssueCertificate IssueFromCurrentCa(CertificateHolder holder) =>
-        new(holder) { From = holder is CertificateHolder.Member ? _external?.MemberSecret : _external?.ClientSecret };
+    private EtcdStep.IssueCertificate PlanCertificateFromCurrentCa(CertificateHolder holder) =>
+        new(holder)
+        {
+            From = holder is CertificateHolder.Member ? _externalCertificates?.MemberSecret : _externalCertificates?.ClientSecret,
+        };
 
     private bool NeedsNewCertificate(CertificateHolder holder)
     {
@@ -152,9 +168,10 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             return true;
         }
 
-        if (context.Accepted.Spec.Tls is not { Certificates: null })
+        var areCertificatesOperatorIssued = context.Accepted.Spec.Tls is { Certificates: null };
+        if (!areCertificatesOperatorIssued)
         {
-            return _external is null && certificate.IsDue;
+            return _externalCertificates is null && certificate.IsDue;
         }
 
         var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != certificate.IsAnonymous;
@@ -177,13 +194,14 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
 
     private bool IsSuperseded(CertificateHolder holder)
     {
-        if (UsesOverlapSigner(holder) || holder.FindCertificate(certificates) is not { } certificate)
+        var certificate = holder.FindCertificate(certificates);
+        if (certificate is null || UsesOverlapSigner(holder))
         {
             return false;
         }
 
-        return FindExternalCertificate(holder) is { } external
-            ? certificate.Serial != external.Serial
+        return FindExternalCertificate(holder) is { } externalCertificate
+            ? certificate.Serial != externalCertificate.Serial
             : certificate.Issuer != authority.KeyId;
     }
 
@@ -199,26 +217,40 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// </summary>
     private bool IsIssuerTrusted(string issuer, CertificateHolder holder)
     {
-        var member = holder as CertificateHolder.Member;
-        var exemptIndex = holder.FindCertificate(certificates) is null ? member?.Index : null;
-        var isTrustedByMembers = context.Live.Members.All(other => other.Index == exemptIndex || TrustsIssuer(other, issuer));
-        return isTrustedByMembers && (member is null || IsTrustedByClients(issuer));
+        if (holder is not CertificateHolder.Member memberHolder)
+        {
+            return context.Live.Members.All(member => TrustsIssuer(member, issuer));
+        }
+
+        int? exemptIndex = holder.FindCertificate(certificates) is null ? memberHolder.Index : null;
+        var isTrustedByMembers = context.Live.Members.All(member => member.Index == exemptIndex || TrustsIssuer(member, issuer));
+        return isTrustedByMembers && IsTrustedByClients(issuer);
     }
 
-    private bool IsTrustedByClients(string issuer) =>
-        certificates.Members.IsEmpty
-        || certificates.Members.Values.Any(certificate => certificate.Issuer == issuer)
-        || _clients.All(client =>
-            client.FindCertificate(certificates) is { IsLoaded: true } certificate && ContainsKey(certificate.Trusted, issuer)
-        );
+    private bool IsTrustedByClients(string issuer)
+    {
+        var isAlreadyInUse = certificates.Members.Values.Any(certificate => certificate.Issuer == issuer);
+        if (certificates.Members.IsEmpty || isAlreadyInUse)
+        {
+            return true;
+        }
+
+        var clientCertificates = _clientHolders.Select(client => client.FindCertificate(certificates));
+        return clientCertificates.All(certificate => certificate is { IsLoaded: true } && ContainsKey(certificate.Trusted, issuer));
+    }
 
     /// <summary>
     /// Returns whether the member trusts the issuer. Also returns true if the member has no TLS or is not running, because such a member
     /// verifies no certificates.
     /// </summary>
-    private static bool TrustsIssuer(MemberLive member, string issuer) =>
-        (member.StatefulSet?.Trusted is not { } templateTrust || ContainsKey(templateTrust, issuer))
-        && (member.Pod?.Trusted is not { } podTrust || ContainsKey(podTrust, issuer));
+    private static bool TrustsIssuer(MemberLive member, string issuer)
+    {
+        var templateTrust = member.StatefulSet?.Trusted;
+        var podTrust = member.Pod?.Trusted;
+        var doesTemplateAccept = templateTrust is null || ContainsKey(templateTrust, issuer);
+        var doesPodAccept = podTrust is null || ContainsKey(podTrust, issuer);
+        return doesTemplateAccept && doesPodAccept;
+    }
 
     private static bool ContainsKey(TrustSet? keys, string key) => keys?.Contains(key) == true;
 

@@ -37,10 +37,14 @@ internal static class CertificateRules
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        return AuthorityRules.RotateAuthority(context, needs, needs.Authority) ?? IssueNextCertificate(context, needs, certificates);
+        return AuthorityRules.RotateAuthority(context, needs, needs.Authority) ?? DecideNextCertificate(context, needs, certificates);
     }
 
-    private static Decision<EtcdStep>? IssueNextCertificate(EtcdPlanningContext context, CertificateNeeds needs, CertificatesLive live)
+    private static Decision<EtcdStep>? DecideNextCertificate(
+        EtcdPlanningContext context,
+        CertificateNeeds needs,
+        CertificatesLive certificates
+    )
     {
         if (needs.FindNextStep() is { } step)
         {
@@ -50,31 +54,41 @@ internal static class CertificateRules
             }
 
             // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
-            if (step.Holder.FindCertificate(live) is null)
+            if (step.Holder.FindCertificate(certificates) is null)
             {
                 return blocker;
             }
         }
 
-        return needs.FirstWithoutCertificate is { } member ? HandleMissingCertificate(context, needs.Authority, member.Index) : null;
+        return needs.FirstWithoutCertificate is { } member ? DecideForMissingCertificate(context, needs.Authority, member.Index) : null;
     }
 
     /// <summary>
     /// Renews certificates even while other changes to the cluster are blocked or postponed, because members and clients reject expired
     /// certificates.
     /// </summary>
-    public static Act? RenewExpiring(EtcdPlanningContext context) =>
-        context.Live.Record?.ClusterId is not null
-        && CertificateNeeds.FromContext(context) is { Authority.IsAbsent: false } needs
-        && needs.ListRenewals().FirstOrDefault(step => CheckNameCoverage(context, step) is null) is { } renewal
-            ? new(renewal)
-            : null;
+    public static Act? RenewExpiring(EtcdPlanningContext context)
+    {
+        if (context.Live.Record?.ClusterId is null)
+        {
+            return null;
+        }
+
+        var needs = CertificateNeeds.FromContext(context);
+        if (needs is null || needs.Authority.IsAbsent)
+        {
+            return null;
+        }
+
+        var renewal = needs.ListRenewals().FirstOrDefault(step => CheckNameCoverage(context, step) is null);
+        return renewal is null ? null : new Act(renewal);
+    }
 
     /// <summary>
     /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, the operator postpones
     /// adding the member, so that other changes can proceed.
     /// </summary>
-    private static Decision<EtcdStep> HandleMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
+    private static Decision<EtcdStep> DecideForMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
         context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == index && context.CanCancelIntent
             ? ClearIntent(context, $"{context.GetName(index)} will join once it has a certificate that the other members trust")
             : AuthorityRules.BlockUnusable(context, authority);
@@ -118,8 +132,8 @@ internal static class CertificateRules
             return new Blocked(BlockUnmanagedSecrets());
         }
 
-        var isReplaced = tls is { ExternalSecret: null, Rotate: { } rotation } && rotation != certificates.OfSuccessor?.Rotation;
-        return certificates.OfSuccessor is { Error: { } error } && !isReplaced
+        var isAuthorityReplaced = tls is { ExternalSecret: null, Rotate: { } rotation } && rotation != certificates.OfSuccessor?.Rotation;
+        return certificates.OfSuccessor is { Error: { } error } && !isAuthorityReplaced
             ? new(
                 EtcdBlockers.AuthorityUnusable,
                 $"cannot issue certificates for the restored cluster, so the current members keep running: {error}",
@@ -150,10 +164,24 @@ internal static class CertificateRules
     /// </summary>
     public static Progress? AwaitCertificateReload(EtcdPlanningContext context)
     {
-        bool CanReload(int index) => context.FindMember(index) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
-        var unloaded = context.Live.Certificates?.Members.FirstOrDefault(entry => !entry.Value.IsLoaded && CanReload(entry.Key));
-        return unloaded is { Value: not null } pending ? new($"{context.GetName(pending.Key)} to serve its new certificate") : null;
+        if (context.Live.Certificates is not { } certificates)
+        {
+            return null;
+        }
+
+        foreach (var (index, certificate) in certificates.Members)
+        {
+            if (!certificate.IsLoaded && CanReloadCertificate(context, index))
+            {
+                return new($"{context.GetName(index)} to serve its new certificate");
+            }
+        }
+
+        return null;
     }
+
+    private static bool CanReloadCertificate(EtcdPlanningContext context, int index) =>
+        context.FindMember(index) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
 
     public static Blocker BlockUnmanagedSecrets() =>
         new(
@@ -168,16 +196,21 @@ internal static class CertificateRules
     /// </summary>
     public static Blocked? CheckNameCoverage(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
     {
+        if (step.Holder is not CertificateHolder.Member { Index: var index })
+        {
+            return null;
+        }
+
         var copiesExternalSecret = step.From is not null && step.From == context.Accepted.Spec.Tls?.Certificates?.MemberSecret;
-        var external = context.Live.Certificates?.ProvidedForMembers;
-        if (!copiesExternalSecret || external is null || step.Holder is not CertificateHolder.Member { Index: var index })
+        var externalCertificate = context.Live.Certificates?.ProvidedForMembers;
+        if (!copiesExternalSecret || externalCertificate is null)
         {
             return null;
         }
 
         var missingNames = EtcdRendering
             .ListHostNames(context.Accepted, index)
-            .Where(name => !CertificateNeeds.CoversName(external.Names, name))
+            .Where(name => !CertificateNeeds.CoversName(externalCertificate.Names, name))
             .ToArray();
         if (missingNames.Length == 0)
         {

@@ -16,30 +16,32 @@ internal static class PasswordRules
     /// </summary>
     public static bool PostponesEnabling(EtcdPlanningContext context) =>
         context is { Record.HasAuth: false, Live.Auth.IsOn: false }
-        && ListErrors(context).Any()
+        && ListPasswordFailures(context).Any()
         && context.Statuses.Any(status => status.Revision > EmptyRevision);
 
     /// <summary>
     /// Returns true if an unusable Secret keeps the operator from enabling authentication or from setting a user's first password.
     /// </summary>
     public static bool IsAnyPending(EtcdPlanningContext context) =>
-        PostponesEnabling(context) || ListErrors(context).Any(failure => context.Live.Auth!.FindUser(failure.User.Name)?.Password is null);
+        PostponesEnabling(context)
+        || ListPasswordFailures(context).Any(failure => context.Live.Auth!.FindUser(failure.User.Name)?.Password is null);
 
     /// <summary>Reports unusable Secrets. This rule runs after the rules that change members, so that it blocks no repair.</summary>
     public static Blocked? ReportUnusable(EtcdPlanningContext context)
     {
-        if (ListErrors(context).ToArray() is not [var first, .. var others])
+        if (ListPasswordFailures(context).ToArray() is not [var firstFailure, .. var otherFailures])
         {
             return null;
         }
 
-        var alsoAffected = others.Length == 0 ? "" : $" (also affected: {string.Join(", ", others.Select(other => other.User.Name))})";
+        var alsoAffected =
+            otherFailures.Length == 0 ? "" : $" (also affected: {string.Join(", ", otherFailures.Select(failure => failure.User.Name))})";
         var effect = PostponesEnabling(context) ? "Authentication is not enabled yet" : "Existing users keep their current credentials";
-        if (first.Error.IsLoginError)
+        if (firstFailure.Error.IsLoginError)
         {
             return new(
                 EtcdBlockers.PasswordUnusable,
-                $"cannot verify the password of etcd user {first.User.Name}: {first.Error.Reason}{alsoAffected}. {effect}",
+                $"cannot verify the password of etcd user {firstFailure.User.Name}: {firstFailure.Error.Reason}{alsoAffected}. {effect}",
                 "Check the members' logs, their CPU limit, and the etcd flags auth-token and bcrypt-cost. The operator retries the "
                     + "login automatically"
             );
@@ -47,15 +49,22 @@ internal static class PasswordRules
 
         return new(
             EtcdBlockers.PasswordUnusable,
-            $"cannot set the password of etcd user {first.User.Name}: {first.Error.Reason}{alsoAffected}. {effect}",
-            $"Store the password under the key {first.User.Password!.Key} in Secret {first.User.Password.Secret} in namespace "
-                + $"{context.Live.Cluster.Namespace}, or correct spec.auth.users. The operator then resumes automatically"
+            $"cannot set the password of etcd user {firstFailure.User.Name}: {firstFailure.Error.Reason}{alsoAffected}. {effect}",
+            $"Store the password under the key {firstFailure.User.Password!.Key} in Secret {firstFailure.User.Password.Secret} "
+                + $"in namespace {context.Live.Cluster.Namespace}, or correct spec.auth.users. The operator then resumes automatically"
         );
     }
 
-    private static IEnumerable<(EtcdUser User, PasswordError Error)> ListErrors(EtcdPlanningContext context) =>
-        from user in context.Accepted.Spec.Auth?.Users ?? []
-        let error = context.Live.Auth?.FindPasswordError(user)
-        where error is not null
-        select (user, error!);
+    private static IEnumerable<PasswordFailure> ListPasswordFailures(EtcdPlanningContext context)
+    {
+        foreach (var user in context.Accepted.Spec.Auth?.Users ?? [])
+        {
+            if (context.Live.Auth?.FindPasswordError(user) is { } error)
+            {
+                yield return new(user, error);
+            }
+        }
+    }
+
+    private sealed record PasswordFailure(EtcdUser User, PasswordError Error);
 }
