@@ -20,7 +20,7 @@ internal sealed class PassPacer
 
         // A simulation runs its passes in its own context. Their order must not depend on unrelated work in the thread pool.
         var usesThreadPool = SynchronizationContext.Current is null;
-        for (var yields = 0; usesThreadPool && yields < MaxYields && ThreadPool.PendingWorkItemCount > 0; yields++)
+        for (var yieldCount = 0; usesThreadPool && yieldCount < MaxYields && ThreadPool.PendingWorkItemCount > 0; yieldCount++)
         {
             // The continuation is queued behind the work of the running passes.
             await Task.Yield();

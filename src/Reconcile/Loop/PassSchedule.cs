@@ -16,7 +16,7 @@ internal sealed class PassSchedule(
 {
     private const int SlotsPerResync = 15;
 
-    private int _waits;
+    private int _waitCount;
     private bool _isPostponed;
     private (long Requests, long Cluster, long ChangeControl) _signalCounts;
 
@@ -40,7 +40,7 @@ internal sealed class PassSchedule(
     /// </summary>
     public Task WaitForRequestAsync(CancellationToken cancellationToken) => requests.WaitAsync(_signalCounts.Requests, cancellationToken);
 
-    public void ScheduleAfterStep() => SetDelay(TimeSpan.Zero, waits: 0, isPostponed: false);
+    public void ScheduleAfterStep() => SetDelay(TimeSpan.Zero, waitCount: 0, isPostponed: false);
 
     /// <summary>Schedules the next reconcile pass with backoff while the cluster waits for an expected event.</summary>
     /// <param name="dueIn">
@@ -48,14 +48,14 @@ internal sealed class PassSchedule(
     /// </param>
     public void ScheduleAfterWait(TimeSpan? dueIn, bool isPostponed)
     {
-        var waits = _waits + 1;
-        var delay = timing.Progress.GetDelay(waits);
+        var waitCount = _waitCount + 1;
+        var delay = timing.Progress.GetDelay(waitCount);
         if (dueIn > TimeSpan.Zero && dueIn < delay)
         {
             delay = dueIn.Value;
         }
 
-        SetDelay(delay, waits, isPostponed);
+        SetDelay(delay, waitCount, isPostponed);
     }
 
     /// <summary>
@@ -64,8 +64,9 @@ internal sealed class PassSchedule(
     /// </summary>
     public void ScheduleResync(bool isPostponed)
     {
-        var slot = Math.Max(1, timing.Resync.Ticks / SlotsPerResync);
-        SetDelay(timing.Resync - TimeSpan.FromTicks(time.GetUtcNow().UtcTicks % slot), waits: 0, isPostponed);
+        var ticksPerSlot = Math.Max(1, timing.Resync.Ticks / SlotsPerResync);
+        var timeSinceSlotStart = TimeSpan.FromTicks(time.GetUtcNow().UtcTicks % ticksPerSlot);
+        SetDelay(timing.Resync - timeSinceSlotStart, waitCount: 0, isPostponed);
     }
 
     public void ScheduleRetry()
@@ -93,7 +94,7 @@ internal sealed class PassSchedule(
             triggers.Add(cluster.WaitAsync(_signalCounts.Cluster, cancellation.Token));
         }
 
-        // Wake this cluster on a signal from change control only if the cluster has a postponed step. Otherwise, each signal would wake
+        // Wake this cluster on a signal from IChangeControl only if the cluster has a postponed step. Otherwise, each signal would wake
         // every cluster.
         if (_isPostponed)
         {
@@ -111,11 +112,11 @@ internal sealed class PassSchedule(
         }
     }
 
-    private void SetDelay(TimeSpan delay, int waits, bool isPostponed)
+    private void SetDelay(TimeSpan delay, int waitCount, bool isPostponed)
     {
         Failures = 0;
         Delay = delay;
-        _waits = waits;
+        _waitCount = waitCount;
         _isPostponed = isPostponed;
     }
 }

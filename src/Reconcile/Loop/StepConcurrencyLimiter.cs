@@ -24,9 +24,9 @@ public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = nu
     public static readonly TimeSpan MaxHoldTime = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _semaphore = new(maxSteps);
-    private int _waiting;
+    private int _waitingCount;
 
-    internal int Waiting => Volatile.Read(ref _waiting);
+    internal int Waiting => Volatile.Read(ref _waitingCount);
 
     /// <summary>
     /// Waits for permission to execute a step. Callers are served in the order of arrival. Dispose of the result when the step has
@@ -40,14 +40,14 @@ public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = nu
             return new(_semaphore, hasWaited: false, time);
         }
 
-        Interlocked.Increment(ref _waiting);
+        Interlocked.Increment(ref _waitingCount);
         try
         {
             await waitTask;
         }
         finally
         {
-            Interlocked.Decrement(ref _waiting);
+            Interlocked.Decrement(ref _waitingCount);
         }
 
         return new(_semaphore, hasWaited: true, time);

@@ -39,7 +39,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IChangeControl"/> postpones the step</term>
 /// <description>
 /// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is
-/// blocked as described below. A change in admission also triggers the next pass, which makes a new decision.
+/// blocked as described below. A signal from the change control also triggers the next pass, which makes a new decision.
 /// </description>
 /// </item>
 /// <item>
@@ -334,7 +334,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
     protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
-        Queries.ObserveProposalAsync(manifest, new("", "") { IsProposal = true }, cancellationToken);
+        Queries.ObserveProposalAsync(manifest, new(Repository: "", Commit: "") { IsProposal = true }, cancellationToken);
 
     protected internal string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
 

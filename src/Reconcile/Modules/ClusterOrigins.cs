@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Models;
@@ -20,23 +21,24 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     /// <summary>The manifest location of each cluster that has at least one Kubernetes object.</summary>
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> All => ReadOrigins(view.Sets.Concat(view.ServicesAndConfigMaps));
 
-    private Dictionary<ClusterKey, ClusterOrigin> ReadOrigins(IEnumerable<IKubernetesObject<V1ObjectMeta>> items)
+    private Dictionary<ClusterKey, ClusterOrigin> ReadOrigins(IEnumerable<IKubernetesObject<V1ObjectMeta>> liveObjects)
     {
-        var origins = new Dictionary<ClusterKey, ClusterOrigin>();
-        foreach (var item in items)
+        var originsByCluster = new Dictionary<ClusterKey, ClusterOrigin>();
+        foreach (var liveObject in liveObjects)
         {
             if (
-                item.GetLabel(ObjectLabels.Application) == application
-                && item.GetLabel(ObjectLabels.Cluster) is { } cluster
-                && item.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
+                liveObject.GetLabel(ObjectLabels.Application) == application
+                && liveObject.GetLabel(ObjectLabels.Cluster) is { } clusterName
+                && liveObject.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
             )
             {
-                var path = item.GetAnnotation(ObjectLabels.PathAnnotation) ?? "";
-                origins.TryAdd(new(domain, item.Metadata.NamespaceProperty, cluster), new(repository, path));
+                var cluster = new ClusterKey(domain, liveObject.Metadata.NamespaceProperty, clusterName);
+                var path = liveObject.GetAnnotation(ObjectLabels.PathAnnotation) ?? "";
+                originsByCluster.TryAdd(cluster, new ClusterOrigin(repository, path));
             }
         }
 
-        return origins;
+        return originsByCluster;
     }
 
     /// <summary>
@@ -46,23 +48,19 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     /// </summary>
     public async Task WriteAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {
-        var failures = 0;
+        var failureCount = 0;
         while (true)
         {
-            var changeCount = services.ChangeControl.Changes.Count;
-            var areChangesStopped = services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is not null;
-            if (areChangesStopped)
-            {
-                await services.ChangeControl.Changes.WaitAsync(changeCount, cancellationToken);
-                continue;
-            }
-
+            await WaitUntilChangesAreAllowedAsync(cluster, cancellationToken);
             try
             {
-                var outdatedObjects = view.Sets.Concat(view.ServicesAndConfigMaps).Where(item => HasOtherOrigin(item, cluster, origin));
-                foreach (var item in outdatedObjects.ToList())
+                var outdatedObjects = view
+                    .Sets.Concat(view.ServicesAndConfigMaps)
+                    .Where(liveObject => HasOutdatedOrigin(liveObject, cluster, origin))
+                    .ToList();
+                foreach (var outdatedObject in outdatedObjects)
                 {
-                    await AnnotateOriginAsync(item, origin, cancellationToken);
+                    await AnnotateOriginAsync(outdatedObject, origin, cancellationToken);
                 }
 
                 return;
@@ -70,39 +68,75 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
             catch (Exception exception)
                 when (exception is KubernetesCallException or HttpRequestException or ForeignObjectException or LeadershipLostException)
             {
-                var pause = services.Timing.Failure.GetDelay(++failures);
-                LogWriteFailed(cluster, origin.Repository, exception.Message, pause);
-                await Task.Delay(pause, services.Time, cancellationToken);
+                failureCount++;
+                var retryDelay = services.Timing.Failure.GetDelay(failureCount);
+                LogWriteFailed(cluster, origin.Repository, exception.Message, retryDelay);
+                await Task.Delay(retryDelay, services.Time, cancellationToken);
             }
         }
     }
 
-    private bool HasOtherOrigin(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, ClusterOrigin origin) =>
-        item.Metadata.NamespaceProperty == cluster.Namespace
-        && item.GetLabel(ObjectLabels.Cluster) == cluster.Name
-        && item.GetLabel(ObjectLabels.Application) == application
-        && item.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
-        && (repository != origin.Repository || item.GetAnnotation(ObjectLabels.PathAnnotation) != origin.Path);
+    private async Task WaitUntilChangesAreAllowedAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var signalCount = services.ChangeControl.Changes.Count;
+            var denial = services.ChangeControl.FindDenial(new StepRequest(cluster, Disruptive: false, Urgent: false));
+            if (denial is null)
+            {
+                return;
+            }
 
-    private Task AnnotateOriginAsync(IKubernetesObject<V1ObjectMeta> item, ClusterOrigin origin, CancellationToken cancellationToken)
+            await services.ChangeControl.Changes.WaitAsync(signalCount, cancellationToken);
+        }
+    }
+
+    private bool HasOutdatedOrigin(IKubernetesObject<V1ObjectMeta> liveObject, ClusterKey cluster, ClusterOrigin origin)
+    {
+        var belongsToCluster =
+            liveObject.Metadata.NamespaceProperty == cluster.Namespace
+            && liveObject.GetLabel(ObjectLabels.Cluster) == cluster.Name
+            && liveObject.GetLabel(ObjectLabels.Application) == application;
+        if (!belongsToCluster)
+        {
+            return false;
+        }
+
+        var repository = liveObject.GetAnnotation(ObjectLabels.RepositoryAnnotation);
+        if (repository is null)
+        {
+            return false;
+        }
+
+        return repository != origin.Repository || liveObject.GetAnnotation(ObjectLabels.PathAnnotation) != origin.Path;
+    }
+
+    private Task AnnotateOriginAsync(IKubernetesObject<V1ObjectMeta> liveObject, ClusterOrigin origin, CancellationToken cancellationToken)
     {
         var annotations = new Dictionary<string, string>
         {
             [ObjectLabels.RepositoryAnnotation] = origin.Repository,
             [ObjectLabels.PathAnnotation] = origin.Path,
         };
-        return item switch
+
+        Task PatchAsync<T>(WritableKind<T> kind)
+            where T : class, IKubernetesObject<V1ObjectMeta> =>
+            _objects.PatchAsync(
+                kind,
+                ObjectKey.From(liveObject),
+                services.Owner,
+                new { metadata = new { annotations } },
+                cancellationToken
+            );
+
+        return liveObject switch
         {
             V1StatefulSet => PatchAsync(_objects.Kinds.StatefulSets),
             V1DaemonSet => PatchAsync(_objects.Kinds.DaemonSets),
             V1Service => PatchAsync(_objects.Kinds.Services),
             V1ConfigMap => PatchAsync(_objects.Kinds.ConfigMaps),
-            _ => throw new NotSupportedException($"Cannot record the source repository on objects of kind {item.Kind}"),
+            _ => throw new NotSupportedException($"Cannot record the source repository on objects of kind {liveObject.Kind}"),
         };
-
-        Task PatchAsync<T>(WritableKind<T> kind)
-            where T : class, IKubernetesObject<V1ObjectMeta> =>
-            _objects.PatchAsync(kind, ObjectKey.From(item), services.Owner, new { metadata = new { annotations } }, cancellationToken);
     }
 
     [LoggerMessage(

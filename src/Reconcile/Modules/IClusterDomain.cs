@@ -188,11 +188,16 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
         };
 
     /// <summary>Returns true if the planner would make the same decisions for both sources. Collections are compared by content.</summary>
-    internal bool LeadsToSameDecisions(ManifestRevision other) =>
-        DecisionInputs == other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits }
-        && Approvals.SequenceEqual(other.Approvals)
-        && ResourceCommits.Count == other.ResourceCommits.Count
-        && ResourceCommits.All(entry => other.ResourceCommits.GetValueOrDefault(entry.Key) == entry.Value);
+    internal bool LeadsToSameDecisions(ManifestRevision other)
+    {
+        var areEqualExceptCollections =
+            DecisionInputs == other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits };
+        return areEqualExceptCollections && Approvals.SequenceEqual(other.Approvals) && HasSameResourceCommits(other);
+    }
+
+    private bool HasSameResourceCommits(ManifestRevision other) =>
+        ResourceCommits.Count == other.ResourceCommits.Count
+        && ResourceCommits.All(fileCommit => other.ResourceCommits.GetValueOrDefault(fileCommit.Key) == fileCommit.Value);
 }
 
 /// <summary>The identity of a cluster, as recorded in its status in Git.</summary>

@@ -21,22 +21,30 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
         }
 
         var now = time.GetUtcNow();
-        return AppliesToPod(restartBefore) || AppliesToPod(FindDirectRequest());
-
-        DateTimeOffset? FindDirectRequest() => ParseRequests(readRequests()).TryGetValue(cluster, out var request) ? request : null;
         bool AppliesToPod(DateTimeOffset? requestedAt) => requestedAt <= now && creationTime < requestedAt;
+
+        return AppliesToPod(restartBefore) || AppliesToPod(FindDirectRequestTime(cluster));
     }
 
     /// <summary>Adds a request to an operator's existing requests and drops the expired requests.</summary>
     /// <returns>A space-separated list of requests in the format <c>KIND/NAMESPACE/NAME=TIME</c>.</returns>
-    public static string Add(string? requests, ClusterKey cluster, DateTimeOffset now) =>
-        string.Join(
-            ' ',
-            ParseRequests(requests)
-                .SetItem(cluster, now)
-                .Where(request => now - request.Value < Retention)
-                .Select(request => $"{request.Key}={RestartTime.Write(request.Value)}")
-        );
+    public static string Add(string? requests, ClusterKey cluster, DateTimeOffset now)
+    {
+        var timesByCluster = ParseRequests(requests).SetItem(cluster, now);
+        var unexpiredRequests = new List<string>();
+        foreach (var (requestedCluster, requestedAt) in timesByCluster)
+        {
+            if (now - requestedAt < Retention)
+            {
+                unexpiredRequests.Add($"{requestedCluster}={RestartTime.Write(requestedAt)}");
+            }
+        }
+
+        return string.Join(' ', unexpiredRequests);
+    }
+
+    private DateTimeOffset? FindDirectRequestTime(ClusterKey cluster) =>
+        ParseRequests(readRequests()).TryGetValue(cluster, out var requestedAt) ? requestedAt : null;
 
     private static ImmutableSortedDictionary<ClusterKey, DateTimeOffset> ParseRequests(string? requests)
     {
@@ -44,8 +52,8 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
         foreach (var request in (requests ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (
-                request.Split('=') is [var name, var timestamp]
-                && ClusterKey.TryParse(name, out var cluster)
+                request.Split('=') is [var clusterText, var timestamp]
+                && ClusterKey.TryParse(clusterText, out var cluster)
                 && RestartTime.Parse(timestamp) is { } time
             )
             {

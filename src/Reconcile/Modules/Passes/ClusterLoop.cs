@@ -26,7 +26,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private readonly PassRunner<TDesired, TLive, TStep> _runner;
     private readonly PassReporter<TDesired, TLive, TStep> _reporter;
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
-    private readonly ChangeSignal _requests = new();
+    private readonly ChangeSignal _passRequests = new();
     private readonly PassSchedule _schedule;
     private volatile PassTarget<TDesired>? _reportedTarget;
 
@@ -41,14 +41,14 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _cluster = cluster;
         _status = new(cluster, _services.Notify, onChanged, _services.Time);
         var drifts = new DriftLedger(new(), _services.Time);
-        _targets = new(domain, cluster, _status, _requests.Notify);
+        _targets = new(domain, cluster, _status, _passRequests.Notify);
         _reporter = new(domain, cluster, _status, drifts, _services.Loggers.CreateLogger(domain.GetType()));
         _runner = new(domain, cluster, _status, drifts, _targets, _reporter);
         _explainer = new(domain);
         _schedule = new(
             _services.Timing,
             _services.Time,
-            _requests,
+            _passRequests,
             domain.View.GetChangeSignal(cluster.Namespace, cluster.Name),
             _services.ChangeControl.Changes
         );
@@ -56,7 +56,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     public ClusterReport? Report => _status.Report;
 
-    public bool IsCurrent => _reportedTarget is { } reported && reported == _targets.Target;
+    public bool IsCurrent => _reportedTarget is { } reportedTarget && reportedTarget == _targets.Target;
 
     /// <summary>The active desired state, or null if it has not been set yet.</summary>
     public TDesired? Desired => _targets.Target?.Desired;
@@ -88,21 +88,31 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _runner.RetryRestartChecks();
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var requestedPass = Interlocked.CompareExchange(ref _requestedPass, newRequest, null) ?? newRequest;
-        _requests.Notify();
+        _passRequests.Notify();
         return requestedPass.Task;
     }
 
     /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public string? Explain(Predicate<string> omitsWarning) =>
-        _targets.Target is { } target && _lastPass is { } lastPass
-            ? _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass, omitsWarning)
-            : null;
+    public string? Explain(Predicate<string> omitsWarning)
+    {
+        if (_targets.Target is { } target && _lastPass is { } lastPass)
+        {
+            return _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass, omitsWarning);
+        }
+
+        return null;
+    }
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public PlanForecast? Plan() =>
-        _targets.Target is { } target && _lastPass is { } lastPass
-            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _targets.Note)
-            : null;
+    public PlanForecast? Plan()
+    {
+        if (_targets.Target is { } target && _lastPass is { } lastPass)
+        {
+            return _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _targets.Note);
+        }
+
+        return null;
+    }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -126,40 +136,50 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         {
             await _domain.Pacer.WaitAsync(cancellationToken);
             _schedule.BeginPass();
-            if (_targets.Target is not { } target)
+            if (_targets.Target is { } target)
+            {
+                await RunPassAsync(target, cancellationToken);
+                await ExportStatusAsync(target, cancellationToken);
+                await _schedule.WaitAsync(cancellationToken);
+            }
+            else
             {
                 await _schedule.WaitForRequestAsync(cancellationToken);
-                continue;
             }
+        }
+    }
 
-            var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
-            try
-            {
-                var pass = await _runner.RunAsync(target, cancellationToken);
-                ReportPass(pass);
-                ScheduleNextPass(pass);
-            }
-            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-            {
-                // An error must not terminate the reconcile loop of this cluster or of any other cluster.
-                HandleFailure(target, error);
-            }
-            catch (Exception error) when (error is not OperationCanceledException)
-            {
-                // The pass failed while the loop was stopping. Callers expect a stopped loop to end with a cancellation.
-                throw new OperationCanceledException($"{_cluster}: the reconcile loop was stopped", error, cancellationToken);
-            }
-            finally
-            {
-                requestedPass?.TrySetResult();
-            }
+    private async Task RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    {
+        var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
+        try
+        {
+            var pass = await _runner.RunAsync(target, cancellationToken);
+            ReportPass(pass);
+            ScheduleNextPass(pass);
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            // An error must not terminate the reconcile loop of this cluster or of any other cluster.
+            ScheduleRetryAndReportFailure(target, error);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // The pass failed while the loop was stopping. Callers expect a stopped loop to end with a cancellation.
+            throw new OperationCanceledException($"{_cluster}: the reconcile loop was stopped", error, cancellationToken);
+        }
+        finally
+        {
+            requestedPass?.TrySetResult();
+        }
+    }
 
-            if (Report is { } report)
-            {
-                await _domain.ExportStatusAsync((_lastPass?.Target ?? target).Desired, _lastPass?.Live, report, cancellationToken);
-            }
-
-            await _schedule.WaitAsync(cancellationToken);
+    private async Task ExportStatusAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    {
+        if (Report is { } report)
+        {
+            var resolvedTarget = _lastPass?.Target ?? target;
+            await _domain.ExportStatusAsync(resolvedTarget.Desired, _lastPass?.Live, report, cancellationToken);
         }
     }
 
@@ -187,7 +207,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         }
     }
 
-    private void HandleFailure(PassTarget<TDesired> target, Exception error)
+    private void ScheduleRetryAndReportFailure(PassTarget<TDesired> target, Exception error)
     {
         _lastPass = null;
         _schedule.ScheduleRetry();

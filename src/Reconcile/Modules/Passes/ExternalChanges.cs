@@ -20,7 +20,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
     where TStep : class, IStep<TLive>
 {
     /// <summary>The UID of each pod that existed when the cluster was last idle, by name.</summary>
-    private readonly Dictionary<string, string> _podUids = [];
+    private readonly Dictionary<string, string> _uidsByPodName = [];
 
     /// <summary>Must be called before the step of a pass runs.</summary>
     public async Task HandleAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
@@ -29,36 +29,41 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         if (pass.Decision is Decision<TStep>.Act)
         {
             // The step may delete pods, and has its own event.
-            _podUids.Clear();
+            _uidsByPodName.Clear();
+            return;
         }
-        else if (pass.Decision is not Decision<TStep>.Progress)
+
+        if (pass.Decision is Decision<TStep>.Progress)
         {
-            var expected = domain.ListExpectedObjects(pass.Target.Desired, pass.Live);
-            StorePodUids(expected);
-            if (pass.Decision is Decision<TStep>.Converged)
-            {
-                await ReclaimRestoredAsync(expected, cancellationToken);
-            }
+            return;
+        }
+
+        var expectedObjects = domain.ListExpectedObjects(pass.Target.Desired, pass.Live);
+        StorePodUids(expectedObjects);
+        if (pass.Decision is Decision<TStep>.Converged)
+        {
+            await ReclaimRestoredObjectsAsync(expectedObjects, cancellationToken);
         }
     }
 
-    private void StorePodUids(ExpectedObjects expected)
+    private void StorePodUids(ExpectedObjects expectedObjects)
     {
-        foreach (var pod in expected.Items.OfType<ExpectedPod>().Where(pod => pod.SkipReason is null))
+        foreach (var pod in expectedObjects.Items.OfType<ExpectedPod>().Where(pod => pod.SkipReason is null))
         {
             if (FindPodUid(pod.Name) is { } uid)
             {
-                _podUids[pod.Name] = uid;
+                _uidsByPodName[pod.Name] = uid;
             }
         }
     }
 
     private void ReportDeletedPods()
     {
-        foreach (var (name, _) in _podUids.Where(pod => FindPodUid(pod.Key) != pod.Value).ToList())
+        var deletedPodNames = _uidsByPodName.Keys.Where(podName => FindPodUid(podName) != _uidsByPodName[podName]).ToList();
+        foreach (var podName in deletedPodNames)
         {
-            _podUids.Remove(name);
-            notify(new(cluster, ClusterEventKind.PodDeleted, "PodDeleted", $"pod {name} was evicted or deleted outside the operator"));
+            _uidsByPodName.Remove(podName);
+            notify(new(cluster, ClusterEventKind.PodDeleted, "PodDeleted", $"pod {podName} was evicted or deleted outside the operator"));
         }
     }
 
@@ -66,23 +71,28 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         domain.View.Pods.Find(cluster.Namespace, name) is { Metadata.DeletionTimestamp: null } pod ? pod.Uid() : null;
 
     /// <summary>Every write also reclaims its object, but only an unchanged manifest shows which fields the operator wrote.</summary>
-    private async Task ReclaimRestoredAsync(ExpectedObjects expected, CancellationToken cancellationToken)
+    private async Task ReclaimRestoredObjectsAsync(ExpectedObjects expectedObjects, CancellationToken cancellationToken)
     {
-        var services = domain.Services;
-        var restoredObjects =
-            from item in expected.Items.OfType<ExpectedObject>()
-            let live = expected.FindLive(domain.View, item)
-            where live is not null && RestoredObject.NeedsOwner(live)
-            where services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null
-            let rendered = expected.Render(domain.View, item.Target)
-            where rendered is not null
-            select rendered;
-        foreach (var rendered in restoredObjects)
+        foreach (var expectedObject in expectedObjects.Items.OfType<ExpectedObject>())
         {
+            var liveObject = expectedObjects.FindLive(domain.View, expectedObject);
+            var shouldReclaim = liveObject is not null && RestoredObject.NeedsOwner(liveObject) && AreChangesAllowed();
+            if (!shouldReclaim)
+            {
+                continue;
+            }
+
+            var renderedObject = expectedObjects.Render(domain.View, expectedObject.Target);
+            if (renderedObject is null)
+            {
+                continue;
+            }
+
+            var services = domain.Services;
             try
             {
-                var objects = new OwnedObjects(services.Kubernetes, domain.View, services.Leadership, services.Time);
-                await objects.ReclaimAsync(rendered, cancellationToken);
+                var ownedObjects = new OwnedObjects(services.Kubernetes, domain.View, services.Leadership, services.Time);
+                await ownedObjects.ReclaimAsync(renderedObject, cancellationToken);
             }
             catch (Exception exception) when (exception is KubernetesCallException or ForeignObjectException)
             {
@@ -91,4 +101,6 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
             }
         }
     }
+
+    private bool AreChangesAllowed() => domain.Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
 }

@@ -20,15 +20,15 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    private readonly DecisionReporter<TStep> _decisions = new(cluster, status.AddEvent, logger);
-    private readonly RemainingSteps<TDesired, TLive, TStep> _remaining = new();
+    private readonly DecisionReporter<TStep> _decisionReporter = new(cluster, status.AddEvent, logger);
+    private readonly RemainingSteps<TDesired, TLive, TStep> _remainingSteps = new();
 
     /// <summary>The last commit for which the history records that the plan could not be computed.</summary>
     private string? _unplannedCommit;
 
     public ClusterReport ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
-        _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
+        _decisionReporter.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
         var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason) with { Drifts = ListDrifts(pass) };
         var isChanging = pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress;
         var willResume = pass.IsPostponed && !pass.WaitsForNewer;
@@ -38,13 +38,13 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
         else
         {
-            _remaining.ClearPlan();
+            _remainingSteps.ClearPlan();
         }
 
-        RecordStep(pass, report);
-        var hold = ExplainHold(pass);
-        status.RecordRefusal(hold);
-        return hold is null ? report : report.WithPendingCommit(hold);
+        TrackStepTimeAndDisruption(pass, report);
+        var holdReason = FindHoldReason(pass);
+        status.RecordRefusal(holdReason);
+        return holdReason is null ? report : report.WithPendingCommit(holdReason);
     }
 
     /// <summary>Logs a decision and the planner rule that made it, even if the previous pass made the same decision.</summary>
@@ -60,25 +60,22 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// <summary>A failed pass keeps the last report, so a step that keeps failing would hide changes in the health.</summary>
     public void ReportHealthChange(Pass<TDesired, TLive, TStep> pass)
     {
-        var observed = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
-        if (Summarize(observed) != Summarize(status.Report))
+        var newReport = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
+        if (SummarizeHealth(newReport) != SummarizeHealth(status.Report))
         {
-            status.Publish(observed with { Drifts = ListDrifts(pass) });
+            status.Publish(newReport with { Drifts = ListDrifts(pass) });
         }
-
-        static (string? Outage, string? DataRisk, int Unhealthy) Summarize(ClusterReport? report) =>
-            (report?.Outage?.Message, report?.DataRisk?.Message, report?.Members.Count(member => !member.Healthy) ?? 0);
     }
 
     public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
     {
         var commit = target.Desired.Commit;
-        _remaining.ClearPlan();
+        _remainingSteps.ClearPlan();
         LogFailure(error, schedule);
         ReconcileMetrics.RecordPass(cluster.Domain, "failed");
         try
         {
-            _decisions.ReportFailure(error, commit);
+            _decisionReporter.ReportFailure(error, commit);
             status.PublishFailure(error, commit, isFirstPass, target.HoldReason);
         }
         catch (Exception exception)
@@ -92,16 +89,24 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// Returns the reason why the newest manifest in Git is not active, or null if that manifest is active. If the repository's policy
     /// forbids repairs under the last accepted manifest, the result also lists those repairs.
     /// </summary>
-    private Blocker? ExplainHold(Pass<TDesired, TLive, TStep> pass) =>
-        pass.Target is { HoldReason: { } hold, Policy: { } policy }
-        && domain.ValidateStoredManifest(policy, pass.Target.Desired, pass.Live) is { } violations
-            ? ReconcileBlockers.WithForbiddenRepairs(hold, violations)
-            : pass.Target.HoldReason;
+    private Blocker? FindHoldReason(Pass<TDesired, TLive, TStep> pass)
+    {
+        var holdReason = pass.Target.HoldReason;
+        var policy = pass.Target.Policy;
+        if (holdReason is null || policy is null)
+        {
+            return holdReason;
+        }
+
+        return domain.ValidateStoredManifest(policy, pass.Target.Desired, pass.Live) is { } violations
+            ? ReconcileBlockers.WithForbiddenRepairs(holdReason, violations)
+            : holdReason;
+    }
 
     /// <summary>Adds the planned steps to the report. If the plan cannot be computed, adds a condition with the reason instead.</summary>
     private ClusterReport TrackRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
     {
-        if (_remaining.AdvancePlan(pass) is { } steps)
+        if (_remainingSteps.AdvancePlan(pass) is { } steps)
         {
             return report with { Remaining = steps };
         }
@@ -110,7 +115,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         var failure = plan.Verdict == PlanVerdict.Unknown ? plan.Stop : null;
         if (failure is null)
         {
-            return report with { Remaining = _remaining.TrackPlan(pass, plan.Steps) };
+            return report with { Remaining = _remainingSteps.TrackPlan(pass, plan.Steps) };
         }
 
         var reason = ConditionReason.FromRule(failure.Rule);
@@ -123,19 +128,24 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
         return report with
         {
-            Conditions = report.Conditions.Add(new("Planned", false, reason, message)),
+            Conditions = report.Conditions.Add(new("Planned", Status: false, reason, message)),
         };
     }
 
     private ImmutableArray<DriftEntry> ListDrifts(Pass<TDesired, TLive, TStep> pass)
     {
-        var entries = domain.ExplainDrift(pass.Target.Desired, [.. drifts.Entries.Where(entry => !entry.Fact.IsInProgress)]);
-        return pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
-            ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"not corrected while the cluster is blocked by {blocker.Rule}")
-            : entries;
+        var settledDrifts = drifts.Entries.Where(drift => !drift.Fact.IsInProgress).ToImmutableArray();
+        var explainedDrifts = domain.ExplainDrift(pass.Target.Desired, settledDrifts);
+        if (pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly)
+        {
+            var explanation = $"not corrected while the cluster is blocked by {blocker.Rule}";
+            return ClusterReport.ExplainDrift(explainedDrifts, DriftMode.Correct, explanation);
+        }
+
+        return explainedDrifts;
     }
 
-    private void RecordStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
+    private void TrackStepTimeAndDisruption(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)
         {
@@ -166,9 +176,11 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     {
         // Log expected errors without a stack trace, which would only distract from the message.
         var isExpected = ExpectedErrors.Includes(error);
+        var level = isExpected ? LogLevel.Warning : LogLevel.Error;
+        var loggedException = isExpected ? null : error;
         logger.Log(
-            isExpected ? LogLevel.Warning : LogLevel.Error,
-            isExpected ? null : error,
+            level,
+            loggedException,
             "{Cluster}: reconcile failed ({Failures} in a row): {Message}. Retrying in {Pause}",
             cluster,
             schedule.Failures,
@@ -176,4 +188,12 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             schedule.Delay
         );
     }
+
+    private static HealthSummary SummarizeHealth(ClusterReport? report)
+    {
+        var unhealthyMemberCount = report?.Members.Count(member => !member.Healthy) ?? 0;
+        return new(report?.Outage?.Message, report?.DataRisk?.Message, unhealthyMemberCount);
+    }
+
+    private readonly record struct HealthSummary(string? OutageMessage, string? DataRiskMessage, int UnhealthyMemberCount);
 }

@@ -88,7 +88,8 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         var live = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observed) : observed;
 
         // Add the detected drift to the live state, because the planner reads all observations from the live state.
-        live = _domain.WithDrifts(live, _drifts.RecordObservation(_domain.GetDrifts(live)));
+        var recordedDrifts = _drifts.RecordObservation(_domain.GetDrifts(live));
+        live = _domain.WithDrifts(live, recordedDrifts);
         var (decision, rule) = _domain.Decide(desired, live);
         var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
         RecordDecision(pass, rule);
@@ -105,10 +106,15 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
 
         // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
         var desired = pass.Target.Desired;
-        var facts = _domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null);
+        var facts = _domain.Guard.Run<object?>(
+            desired,
+            simulate: () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision),
+            fallback: _ => null
+        );
         if (facts is not null)
         {
-            recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
+            var decisionText = DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence);
+            recorder.Record(_cluster, decisionText, facts);
         }
     }
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <param name="holdReason">The reason why a newer manifest in Git is not active yet, or null if there is no newer manifest.</param>
 internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason)
 {
-    private PassTarget<TDesired>? _completed;
+    private PassTarget<TDesired>? _resolvedTarget;
 
     /// <summary>The target as Git declares it, before <see cref="WithResolvedSpec"/>.</summary>
     public PassTarget<TDesired> Declared
@@ -35,15 +35,18 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason
             return this;
         }
 
-        if (_completed is null || !ReferenceEquals(resolvedDesired, _completed.Desired))
+        if (_resolvedTarget is null || !ReferenceEquals(resolvedDesired, _resolvedTarget.Desired))
         {
-            _completed = new(resolvedDesired, holdReason ?? rejection) { Policy = Policy, Declared = this };
+            _resolvedTarget = new(resolvedDesired, holdReason ?? rejection) { Policy = Policy, Declared = this };
         }
 
-        return _completed;
+        return _resolvedTarget;
     }
 
     /// <summary>Returns the last pass's target if its spec came from Kubernetes, because Git alone cannot be planned then.</summary>
-    public PassTarget<TDesired> ChoosePlannableTarget(PassTarget<TDesired> lastTarget) =>
-        lastTarget.Declared == lastTarget ? this : lastTarget;
+    public PassTarget<TDesired> ChoosePlannableTarget(PassTarget<TDesired> lastTarget)
+    {
+        var isSpecFromKubernetes = lastTarget.Declared != lastTarget;
+        return isSpecFromKubernetes ? lastTarget : this;
+    }
 }

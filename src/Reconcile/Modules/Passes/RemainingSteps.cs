@@ -12,19 +12,12 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    private Expectation? _expected;
+    private Expectation? _expectation;
 
     /// <summary>Starts to follow a new plan, and returns the sentences of its major steps.</summary>
     public ImmutableArray<string> TrackPlan(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
     {
-        _expected = pass switch
-        {
-            { IsPostponed: true } => null,
-            { Decision: Decision<TStep>.Progress progress } => new(pass.Target, steps, progress),
-            _ when !StartsWithPassStep(steps, pass) => null,
-            { Outcome: StepOutcome.Done } => new(pass.Target, steps[1..], Awaited: null),
-            _ => new(pass.Target, steps, Awaited: null),
-        };
+        _expectation = PredictNextPass(pass, steps);
         return [.. steps.Where(step => !step.Minor).Select(step => step.Sentence)];
     }
 
@@ -34,33 +27,67 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     /// </summary>
     public ImmutableArray<string>? AdvancePlan(Pass<TDesired, TLive, TStep> pass)
     {
-        var expected = _expected;
-        _expected = null;
-        if (expected is null || expected.Target != pass.Target || pass.IsPostponed)
+        var expectation = _expectation;
+        _expectation = null;
+        if (expectation is null || expectation.Target != pass.Target || pass.IsPostponed)
         {
             return null;
         }
 
-        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress == expected.Awaited;
-        return isSameWait || StartsWithPassStep(expected.Steps, pass) ? TrackPlan(pass, expected.Steps) : null;
+        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress == expectation.AwaitedEvent;
+        var isFollowingPlan = isSameWait || RunsFirstPlannedStep(pass, expectation.Steps);
+        return isFollowingPlan ? TrackPlan(pass, expectation.Steps) : null;
     }
 
-    public void ClearPlan() => _expected = null;
+    public void ClearPlan() => _expectation = null;
 
-    private static bool StartsWithPassStep(ImmutableArray<PlannedStep> steps, Pass<TDesired, TLive, TStep> pass)
+    private static Expectation? PredictNextPass(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
     {
-        var firstStep = steps.FirstOrDefault();
-        if (firstStep is null || pass.Decision is not Decision<TStep>.Act(var step) || firstStep.Kind != StepKind.GetName(step))
+        if (pass.IsPostponed)
+        {
+            return null;
+        }
+
+        if (pass.Decision is Decision<TStep>.Progress progress)
+        {
+            return new(pass.Target, steps, progress);
+        }
+
+        if (!RunsFirstPlannedStep(pass, steps))
+        {
+            return null;
+        }
+
+        var remainingSteps = pass.Outcome is StepOutcome.Done ? steps[1..] : steps;
+        return new(pass.Target, remainingSteps, AwaitedEvent: null);
+    }
+
+    private static bool RunsFirstPlannedStep(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps) =>
+        steps.FirstOrDefault() is { } firstStep
+        && pass.Decision is Decision<TStep>.Act(var step)
+        && MatchesPlannedStep(step, pass.Live, firstStep);
+
+    private static bool MatchesPlannedStep(TStep step, TLive live, PlannedStep plannedStep)
+    {
+        if (plannedStep.Kind != StepKind.GetName(step))
+        {
+            return false;
+        }
+
+        var description = step.Describe(live);
+        if (description.Subject != plannedStep.Subject)
         {
             return false;
         }
 
         // The arguments of a minor step can contain a value that a plan cannot predict, such as a new ID.
-        var description = step.Describe(pass.Live);
-        return description.Subject == firstStep.Subject
-            && (firstStep.Minor ? description.IsMinor : step.GetHashCode() == firstStep.ArgumentsHash);
+        return plannedStep.Minor ? description.IsMinor : step.GetHashCode() == plannedStep.ArgumentsHash;
     }
 
-    /// <param name="Awaited">The event that the previous pass waited for, or null if that pass ran a step.</param>
-    private sealed record Expectation(PassTarget<TDesired> Target, ImmutableArray<PlannedStep> Steps, Decision<TStep>.Progress? Awaited);
+    /// <param name="AwaitedEvent">The event that the previous pass waited for, or null if that pass ran a step.</param>
+    private sealed record Expectation(
+        PassTarget<TDesired> Target,
+        ImmutableArray<PlannedStep> Steps,
+        Decision<TStep>.Progress? AwaitedEvent
+    );
 }

@@ -4,6 +4,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -29,7 +30,7 @@ internal sealed class RestartGate
     private readonly PodPreflight _preflight;
     private readonly OwnedObjects _objects;
     private readonly PodTrial _trial;
-    private readonly Action<ClusterEvent> _report;
+    private readonly Action<ClusterEvent> _reportEvent;
     private Attempt? _attempt;
     private Task<List<PodProblem>>? _checks;
     private long _lastUsedAt;
@@ -39,9 +40,11 @@ internal sealed class RestartGate
     private bool _mayHaveTrial = true;
     private volatile bool _isRetryRequested;
 
-    public RestartGate(DomainServices services, KubernetesView view, PodPreflight preflight, Action<ClusterEvent> report)
+    public RestartGate(DomainServices services, KubernetesView view, PodPreflight preflight, Action<ClusterEvent> reportEvent)
     {
-        (_services, _preflight, _report) = (services, preflight, report);
+        _services = services;
+        _preflight = preflight;
+        _reportEvent = reportEvent;
         _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
         _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
         _lastUsedAt = services.Time.GetTimestamp();
@@ -51,8 +54,15 @@ internal sealed class RestartGate
     public void RequestRetry() => _isRetryRequested = _attempt?.Failure is not null;
 
     /// <summary>A slow drain looks like a failure. Its repair must not apply a typo that the gate has already found.</summary>
-    public bool AppliesTo([NotNullWhen(true)] PodReplacement? replacement) =>
-        replacement is not null && (!replacement.IsRepair || replacement.SpecHash == _failedSpecHash);
+    public bool AppliesTo([NotNullWhen(true)] PodReplacement? replacement)
+    {
+        if (replacement is null)
+        {
+            return false;
+        }
+
+        return !replacement.IsRepair || replacement.SpecHash == _failedSpecHash;
+    }
 
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
     public async Task<Decision<TStep>?> CheckAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
@@ -64,8 +74,9 @@ internal sealed class RestartGate
         var obstacle = problems is null ? SlowResponse : replacement.FindObstacle(problems);
         if (obstacle is null)
         {
-            ReportUnchecked(replacement, problems!);
-            (_attempt, _failedSpecHash) = (null, null);
+            ReportSkippedChecks(replacement, problems!);
+            _attempt = null;
+            _failedSpecHash = null;
             return null;
         }
 
@@ -87,19 +98,23 @@ internal sealed class RestartGate
             _failedSpecHash = null;
         }
 
-        if (!_mayHaveTrial || _checks is { IsCompleted: false } || !(hasConverged || IsIdle))
+        var areChecksRunning = _checks is { IsCompleted: false };
+        var isChangeOver = hasConverged || IsIdle;
+        if (!_mayHaveTrial || areChecksRunning || !isChangeOver)
         {
             return;
         }
 
-        (_attempt, _checks, _mayHaveTrial) = (null, null, false);
+        _attempt = null;
+        _checks = null;
+        _mayHaveTrial = false;
         try
         {
             await _trial.DeleteAllAsync(cluster, cancellationToken);
         }
         catch (Exception error) when (ExpectedErrors.Includes(error))
         {
-            _report(new(cluster, ClusterEventKind.Warning, "TrialPodNotDeleted", $"cannot delete a trial pod: {error.Message}"));
+            _reportEvent(new(cluster, ClusterEventKind.Warning, "TrialPodNotDeleted", $"cannot delete a trial pod: {error.Message}"));
         }
     }
 
@@ -107,12 +122,12 @@ internal sealed class RestartGate
 
     private Attempt FindOrStartAttempt(PodReplacement replacement)
     {
-        var subject =
+        var attemptKey =
             $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} "
             + $"{replacement.IsLastServing} {replacement.IsApproved}";
-        if (_attempt?.Subject != subject || IsIdle)
+        if (_attempt?.Subject != attemptKey || IsIdle)
         {
-            _attempt = new(subject) { PendingSince = _services.Time.GetTimestamp() };
+            _attempt = new(attemptKey) { PendingSince = _services.Time.GetTimestamp() };
             _checks = null;
         }
 
@@ -124,16 +139,24 @@ internal sealed class RestartGate
     /// <summary>A repeated check keeps its previous failure in the status until it has a new result.</summary>
     private void UpdateFailure(Attempt attempt, PodProblem obstacle)
     {
-        var isOverdue = _services.Time.GetElapsedTime(attempt.PendingSince) > PendingLimit;
         if (obstacle.Verdict != PodVerdict.Pending)
         {
-            (attempt.Failure, attempt.PendingSince) = (obstacle, _lastUsedAt);
+            attempt.Failure = obstacle;
+            attempt.PendingSince = _lastUsedAt;
+            return;
         }
-        else if (obstacle.IsFromTrial && attempt.Failure is { IsFromTrial: false })
+
+        var hasPreflightRecovered = obstacle.IsFromTrial && attempt.Failure is { IsFromTrial: false };
+        if (hasPreflightRecovered)
         {
-            (attempt.Failure, attempt.PendingSince) = (null, _lastUsedAt);
+            attempt.Failure = null;
+            attempt.PendingSince = _lastUsedAt;
+            return;
         }
-        else if (isOverdue && (obstacle != SlowResponse || attempt.Failure is null))
+
+        var isOverdue = _services.Time.GetElapsedTime(attempt.PendingSince) > PendingLimit;
+        var wouldHideEarlierFailure = obstacle == SlowResponse && attempt.Failure is not null;
+        if (isOverdue && !wouldHideEarlierFailure)
         {
             attempt.Failure = obstacle;
         }
@@ -142,7 +165,8 @@ internal sealed class RestartGate
     /// <summary>Returns null while the checks are running.</summary>
     private async Task<List<PodProblem>?> WaitForChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
     {
-        var checks = _checks ??= RunChecksAsync(replacement, cancellationToken);
+        _checks ??= RunChecksAsync(replacement, cancellationToken);
+        var checks = _checks;
         await ((Task)checks)
             .WaitAsync(MaxWait, _services.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -157,51 +181,61 @@ internal sealed class RestartGate
 
     private async Task<List<PodProblem>> RunChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
     {
-        var current = await OwnedObjects.FindAsync(
+        var currentPod = await OwnedObjects.FindAsync(
             _objects.Kinds.Pods,
             new(replacement.Cluster.Namespace, replacement.PodName),
             cancellationToken
         );
-        var problems = await _preflight.ListProblemsAsync(replacement.Next, current);
-        if (!replacement.IsLastServing || replacement.FindObstacle(problems) is not null)
+        var preflightProblems = await _preflight.ListProblemsAsync(replacement.Next, currentPod);
+        var needsTrial = replacement.IsLastServing && replacement.FindObstacle(preflightProblems) is null;
+        if (!needsTrial)
         {
-            return problems;
+            return preflightProblems;
         }
 
         if (replacement.IsApproved)
         {
-            return [.. problems, new(PodVerdict.Skipped, "no trial pod has run, because the manifest approves that")];
+            return [.. preflightProblems, new(PodVerdict.Skipped, "no trial pod has run, because the manifest approves that")];
         }
 
-        var startsAgain = _isRetryRequested;
+        var trialProblem = await AdvanceTrialAsync(replacement, currentPod, cancellationToken);
+        return trialProblem is null
+            ? preflightProblems.FindAll(problem => !problem.IsSettledByTrial)
+            : [.. preflightProblems, trialProblem];
+    }
+
+    /// <summary>Returns null if the trial has succeeded.</summary>
+    private async Task<PodProblem?> AdvanceTrialAsync(PodReplacement replacement, V1Pod? currentPod, CancellationToken cancellationToken)
+    {
+        var shouldRestartTrial = _isRetryRequested;
         _isRetryRequested = false;
         try
         {
-            return await _trial.AdvanceAsync(replacement, current, startsAgain, cancellationToken) is { } problem
-                ? [.. problems, problem with { IsFromTrial = true }]
-                : problems.FindAll(skipped => !skipped.IsSettledByTrial);
+            var problem = await _trial.AdvanceAsync(replacement, currentPod, shouldRestartTrial, cancellationToken);
+            return problem is null ? null : problem with { IsFromTrial = true };
         }
         catch (Exception error) when (ExpectedErrors.Includes(error))
         {
             // No other check shows that a new version or a takeover can load the files, so skipping this one needs an approval.
             var failure = PodProblem.FromFailedRequest("the start of the new pod", error);
-            var needsApproval = failure.Verdict == PodVerdict.Skipped && (replacement.RequiresTrial || replacement.Test is not null);
-            return [.. problems, needsApproval ? new(PodVerdict.MayFail, failure.Reason, "Grant the permission") : failure];
+            var isTrialMandatory = replacement.RequiresTrial || replacement.Test is not null;
+            var needsApproval = failure.Verdict == PodVerdict.Skipped && isTrialMandatory;
+            return needsApproval ? new(PodVerdict.MayFail, failure.Reason, "Grant the permission") : failure;
         }
     }
 
-    private void ReportUnchecked(PodReplacement replacement, List<PodProblem> problems)
+    private void ReportSkippedChecks(PodReplacement replacement, List<PodProblem> problems)
     {
         if (problems.Count > 0)
         {
-            var text = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.Summarize(problems)}";
-            _report(new(replacement.Cluster, ClusterEventKind.Warning, "RestartNotChecked", text));
+            var message = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.Summarize(problems)}";
+            _reportEvent(new(replacement.Cluster, ClusterEventKind.Warning, "RestartNotChecked", message));
         }
     }
 
-    private sealed class Attempt(string subject)
+    private sealed class Attempt(string key)
     {
-        public string Subject => subject;
+        public string Subject => key;
 
         public long PendingSince { get; set; }
 

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Checks whether a step may run now. The repository's policy, <c>IAdmission</c> and the restart gate must all allow it.</summary>
+/// <summary>Checks whether a step may run now. The repository's policy, change control and the restart gate must all allow it.</summary>
 /// <param name="record">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepClearance<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
@@ -26,7 +26,9 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     /// <summary>The gate comes last, so that it creates no pod during an emergency stop or outside a maintenance window.</summary>
     public async Task<Pass<TDesired, TLive, TStep>> ClearAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
     {
-        pass = await CheckReplacementAsync(ApplyChangeControl(CheckPolicy(pass)), cancellationToken);
+        pass = EnforcePolicy(pass);
+        pass = EnforceChangeControl(pass);
+        pass = await EnforceRestartGateAsync(pass, cancellationToken);
         ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
         return pass;
     }
@@ -47,28 +49,31 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     /// Blocks a step that the repository's policy forbids. Before reporting the cluster as blocked, the operator runs any steps that do not
     /// depend on the forbidden step, such as a certificate renewal.
     /// </summary>
-    private Pass<TDesired, TLive, TStep> CheckPolicy(Pass<TDesired, TLive, TStep> pass)
+    private Pass<TDesired, TLive, TStep> EnforcePolicy(Pass<TDesired, TLive, TStep> pass)
     {
-        if (FindViolation(pass, pass.Decision) is not { } violation)
+        if (pass.Decision is not Decision<TStep>.Act(var step))
         {
             return pass;
         }
 
-        var step = ((Decision<TStep>.Act)pass.Decision).Step;
-        RevertNotes.RecordAttempt(drifts, step, violation.Message);
-        if (ChooseAlternative(pass, IsAllowed) is { } alternative)
+        if (FindPolicyViolation(pass, step) is not { } violation)
         {
-            return alternative;
+            return pass;
+        }
+
+        RevertNotes.RecordAttempt(drifts, step, violation.Message);
+        var alternativePass = SwitchToAlternativeStep(pass, mayRun: candidate => FindPolicyViolation(pass, candidate) is null);
+        if (alternativePass is not null)
+        {
+            return alternativePass;
         }
 
         var blocker = ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
         return pass with { Decision = new Decision<TStep>.Blocked(blocker), PostponedStep = step };
-
-        bool IsAllowed(TStep candidate) => FindViolation(pass, new Decision<TStep>.Act(candidate)) is null;
     }
 
     /// <summary>Returns the pass with a step that does not depend on the blocked step, or null if there is none.</summary>
-    private Pass<TDesired, TLive, TStep>? ChooseAlternative(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
+    private Pass<TDesired, TLive, TStep>? SwitchToAlternativeStep(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
     {
         var fallback = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
         if (fallback is (Decision<TStep>.Act alternative, var rule) && mayRun(alternative.Step))
@@ -81,26 +86,24 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         return null;
     }
 
-    private Finding? FindViolation(Pass<TDesired, TLive, TStep> pass, Decision<TStep> decision) =>
-        pass.Target.Policy is { } policy && decision is Decision<TStep>.Act(var step)
-            ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
-            : null;
+    private Finding? FindPolicyViolation(Pass<TDesired, TLive, TStep> pass, TStep step) =>
+        pass.Target.Policy is { } policy ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step) : null;
 
-    private Pass<TDesired, TLive, TStep> ApplyChangeControl(Pass<TDesired, TLive, TStep> pass)
+    private Denied? FindChangeControlDenial(Pass<TDesired, TLive, TStep> pass, TStep step) =>
+        _services.ChangeControl.FindDenial(CreateRequest(pass, step));
+
+    private Pass<TDesired, TLive, TStep> EnforceChangeControl(Pass<TDesired, TLive, TStep> pass)
     {
-        if (
-            pass.Decision is Decision<TStep>.Act(var step)
-            && !domain.BypassesChangeControl(step)
-            && _services.ChangeControl.FindDenial(CreateRequest(pass, step)) is { } denial
-        )
+        if (pass.Decision is Decision<TStep>.Act(var step) && !domain.BypassesChangeControl(step))
         {
-            return PostponeStep(pass, step, denial);
+            var denial = FindChangeControlDenial(pass, step);
+            return denial is null ? pass : PostponeStep(pass, step, denial);
         }
 
         return pass;
     }
 
-    private async Task<Pass<TDesired, TLive, TStep>> CheckReplacementAsync(
+    private async Task<Pass<TDesired, TLive, TStep>> EnforceRestartGateAsync(
         Pass<TDesired, TLive, TStep> pass,
         CancellationToken cancellationToken
     )
@@ -112,40 +115,58 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
-        var wait = restartGate.AppliesTo(replacement) ? await restartGate.CheckAsync<TStep>(replacement, cancellationToken) : null;
-        if (wait is null)
+        var waitDecision = restartGate.AppliesTo(replacement) ? await restartGate.CheckAsync<TStep>(replacement, cancellationToken) : null;
+        if (waitDecision is null)
         {
             return pass;
         }
 
-        // A typo can block a restart for weeks, so renewals, backups and repairs continue.
-        var alternative = wait.Blocker is null ? null : ChooseAlternative(pass, MayRun);
-        return alternative ?? pass with { Decision = wait, RestartBlocker = wait.Blocker };
+        if (waitDecision.Blocker is null)
+        {
+            return pass with { Decision = waitDecision, RestartBlocker = null };
+        }
 
-        bool MayRun(TStep candidate) =>
-            !restartGate.AppliesTo(domain.FindReplacement(pass.Target.Desired, pass.Live, candidate))
-            && FindViolation(pass, new Decision<TStep>.Act(candidate)) is null
-            && _services.ChangeControl.FindDenial(CreateRequest(pass, candidate)) is null;
+        // A typo can block a restart for weeks, so renewals, backups and repairs continue.
+        var alternativePass = SwitchToAlternativeStep(pass, mayRun: candidate => MayRunWhileRestartIsBlocked(pass, candidate));
+        return alternativePass ?? pass with { Decision = waitDecision, RestartBlocker = waitDecision.Blocker };
     }
+
+    private bool MayRunWhileRestartIsBlocked(Pass<TDesired, TLive, TStep> pass, TStep step) =>
+        !restartGate.AppliesTo(domain.FindReplacement(pass.Target.Desired, pass.Live, step))
+        && FindPolicyViolation(pass, step) is null
+        && FindChangeControlDenial(pass, step) is null;
 
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>
     private Pass<TDesired, TLive, TStep> PostponeStep(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denial)
     {
-        bool MayRun(TStep candidate) => _services.ChangeControl.FindDenial(CreateRequest(pass, candidate)) is null;
+        bool MayRun(TStep candidate) => FindChangeControlDenial(pass, candidate) is null;
+
+        Pass<TDesired, TLive, TStep> CreateWaitingPass(Blocker? secondBlocker) =>
+            pass with
+            {
+                Decision = CreateWaitDecision(denial, secondBlocker),
+                PostponedStep = step,
+            };
+
         var isDisruptive = step.Describe(pass.Live).IsDisruptive;
         var alternative = isDisruptive ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun) : null;
-        if (alternative is null || FindViolation(pass, alternative.Value.Decision) is not null)
+        if (alternative is null)
         {
-            return pass with { Decision = CreateWaitDecision(denial, secondBlocker: null), PostponedStep = step };
+            return CreateWaitingPass(secondBlocker: null);
         }
 
-        var (decision, rule) = alternative.Value;
-        if (decision is not Decision<TStep>.Act)
+        var (alternativeDecision, rule) = alternative.Value;
+        if (alternativeDecision is not Decision<TStep>.Act(var alternativeStep))
         {
-            return pass with { Decision = CreateWaitDecision(denial, decision.Blocker), PostponedStep = step };
+            return CreateWaitingPass(secondBlocker: alternativeDecision.Blocker);
         }
 
-        var alternativePass = pass with { Decision = decision };
+        if (FindPolicyViolation(pass, alternativeStep) is not null)
+        {
+            return CreateWaitingPass(secondBlocker: null);
+        }
+
+        var alternativePass = pass with { Decision = alternativeDecision };
         record(alternativePass, rule);
         return alternativePass;
     }
@@ -153,13 +174,14 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     private StepRequest CreateRequest(Pass<TDesired, TLive, TStep> pass, TStep step)
     {
         var (isUrgent, hasStarted) = domain.ClassifyUrgency(pass.Live, step);
-        return new(cluster, step.Describe(pass.Live).IsDisruptive, isUrgent)
+        var request = new StepRequest(cluster, step.Describe(pass.Live).IsDisruptive, isUrgent) { HasStarted = hasStarted };
+        if (pass.Target.HoldReason is { SupersedesManifest: true } holdReason)
         {
-            HasStarted = hasStarted,
-            Superseded = pass.Target.HoldReason is { SupersedesManifest: true } hold
-                ? new(hold.Kind, hold.Reason, $"{hold.Remediation}. {SupersededNote}")
-                : null,
-        };
+            var denial = new Denied(holdReason.Kind, holdReason.Reason, $"{holdReason.Remediation}. {SupersededNote}");
+            return request with { Superseded = denial };
+        }
+
+        return request;
     }
 
     private static Decision<TStep> CreateWaitDecision(Denied denial, Blocker? secondBlocker)
@@ -175,8 +197,8 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         var reasons = $"{denial.Reason}. In addition, {secondBlocker.Reason}";
-        var combined = new Blocker(denial.Rule, reasons, $"{remediation}. {secondBlocker.Remediation}");
-        return new Decision<TStep>.Blocked(combined with { Fixes = secondBlocker.Fixes, Approval = secondBlocker.Approval });
+        var combinedBlocker = new Blocker(denial.Rule, reasons, $"{remediation}. {secondBlocker.Remediation}");
+        return new Decision<TStep>.Blocked(combinedBlocker with { Fixes = secondBlocker.Fixes, Approval = secondBlocker.Approval });
     }
 
     private static string GetMetricLabel(Decision<TStep> decision) =>

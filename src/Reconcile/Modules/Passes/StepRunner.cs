@@ -53,33 +53,32 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         CancellationToken cancellationToken
     )
     {
-        var limit = step.TimeLimit ?? _services.Timing.StepLimit;
-        using var timeout = new CancellationTokenSource(limit, _services.Time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(
-            timeout.Token,
-            step.TimeLimit is null ? CancellationToken.None : cancellationToken
-        );
+        var timeLimit = step.TimeLimit ?? _services.Timing.StepLimit;
+        var shutdownToken = step.TimeLimit is null ? CancellationToken.None : cancellationToken;
+        using var timeout = new CancellationTokenSource(timeLimit, _services.Time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdownToken);
         var startedAt = _services.Time.GetTimestamp();
         try
         {
             var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, cancellation.Token);
-            RecordDuration(outcome is StepOutcome.Done ? "done" : "not-yet");
+            var outcomeLabel = outcome is StepOutcome.Done ? "done" : "not-yet";
+            RecordDuration(step, outcomeLabel, startedAt);
             return outcome;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            RecordDuration("not-yet");
-            throw new TimeoutException($"step {StepKind.GetName(step)} timed out after {limit.TotalSeconds:0} s");
+            RecordDuration(step, "not-yet", startedAt);
+            throw new TimeoutException($"step {StepKind.GetName(step)} timed out after {timeLimit.TotalSeconds:0} s");
         }
         catch (KubernetesCallException error) when (FindRefusal(error) is not null)
         {
-            RecordDuration("refused");
+            RecordDuration(step, "refused", startedAt);
             throw;
         }
-
-        void RecordDuration(string outcome) =>
-            ReconcileMetrics.RecordStep(cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(startedAt));
     }
+
+    private void RecordDuration(TStep step, string outcomeLabel, long startedAt) =>
+        ReconcileMetrics.RecordStep(cluster.Domain, StepKind.GetName(step), outcomeLabel, _services.Time.GetElapsedTime(startedAt));
 
     /// <summary>Returns the blocker for a write that the API server rejected, or null for any other error.</summary>
     private Blocker? FindRefusal(Exception error) =>

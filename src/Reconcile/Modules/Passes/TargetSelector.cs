@@ -25,7 +25,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the last accepted manifest
     /// that is stored in Kubernetes.
     /// </summary>
-    private (ClusterManifest Document, ManifestRevision Source)? _applied;
+    private TargetInputs? _targetInputs;
 
     /// <summary>
     /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
@@ -36,51 +36,30 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     public PassTarget<TDesired>? Target => _target;
 
     /// <inheritdoc cref="ManifestRevision.Note"/>
-    public string? Note => _applied?.Source.Note;
+    public string? Note => _targetInputs?.Source.Note;
 
     public void SetDesired(ClusterManifest manifest, ManifestRevision source)
     {
-        ResumeStatus(source);
-        SetTarget(new(domain.BuildDesired(manifest, source, _target?.Desired), source.HoldReason));
-        _applied = (manifest, source.DecisionInputs);
+        RestoreStatusIfMissing(source);
+        var desired = domain.BuildDesired(manifest, source, _target?.Desired);
+        SetTarget(new(desired, source.HoldReason));
+        _targetInputs = new(manifest, source.DecisionInputs);
     }
 
     public bool HasSameInputs(ClusterManifest manifest, ManifestRevision source) =>
         _target?.HoldReason == source.HoldReason
-        && _applied is var (appliedManifest, appliedSource)
-        && appliedManifest.Equals(manifest)
-        && appliedSource.LeadsToSameDecisions(source);
+        && _targetInputs is { } inputs
+        && inputs.Manifest.Equals(manifest)
+        && inputs.Source.LeadsToSameDecisions(source);
 
     /// <inheritdoc cref="IClusterControl.KeepAccepted"/>
     public bool KeepAccepted(ManifestRevision source)
     {
-        ResumeStatus(source);
+        RestoreStatusIfMissing(source);
 
         // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
         // Kubernetes.
-        var desired = _target?.Desired;
-        var isInMemory = _applied is not null || _acceptedSource?.LeadsToSameDecisions(source) == true;
-        if (!isInMemory)
-        {
-            desired = domain.LoadAccepted(cluster, source) ?? desired;
-            _acceptedSource = source.DecisionInputs;
-        }
-        else if (
-            _applied is var (manifest, appliedSource)
-            && !source.Approvals.Union(manifest.Approvals).SequenceEqual(appliedSource.Approvals)
-        )
-        {
-            // A repair may need the approval, so it must not wait for the newer manifest.
-            var approvedSource = appliedSource with
-            {
-                Approvals = [.. source.Approvals.Union(manifest.Approvals)],
-                ReadStoredReport = source.ReadStoredReport,
-                RecordedStatus = source.RecordedStatus,
-            };
-            desired = domain.BuildDesired(manifest, approvedSource, desired);
-            _applied = (manifest, approvedSource.DecisionInputs);
-        }
-
+        var desired = _targetInputs is { } inputs ? RefreshDesiredApprovals(inputs, source) : LoadDesiredFromKubernetes(source);
         if (desired is null)
         {
             if (source.HoldReason is { } blocker)
@@ -94,7 +73,8 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
         var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == source.HoldReason;
         if (!isSameTarget)
         {
-            SetTarget(new(desired, source.HoldReason) { Policy = _applied is null ? source.Policy : null });
+            var policy = _targetInputs is null ? source.Policy : null;
+            SetTarget(new(desired, source.HoldReason) { Policy = policy });
         }
 
         return true;
@@ -114,7 +94,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     /// <summary>
     /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
     /// </summary>
-    private void ResumeStatus(ManifestRevision source)
+    private void RestoreStatusIfMissing(ManifestRevision source)
     {
         if (status.Report is not null)
         {
@@ -135,6 +115,41 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
                 }
             );
         }
+    }
+
+    /// <summary>A repair may need an approval, so the approval must not wait for the newer manifest.</summary>
+    private TDesired? RefreshDesiredApprovals(TargetInputs inputs, ManifestRevision source)
+    {
+        var currentDesired = _target?.Desired;
+        var approvals = source.Approvals.Union(inputs.Manifest.Approvals).ToImmutableArray();
+        if (approvals.SequenceEqual(inputs.Source.Approvals))
+        {
+            return currentDesired;
+        }
+
+        var approvedSource = inputs.Source with
+        {
+            Approvals = approvals,
+            ReadStoredReport = source.ReadStoredReport,
+            RecordedStatus = source.RecordedStatus,
+        };
+        var approvedDesired = domain.BuildDesired(inputs.Manifest, approvedSource, currentDesired);
+        _targetInputs = inputs with { Source = approvedSource.DecisionInputs };
+        return approvedDesired;
+    }
+
+    private TDesired? LoadDesiredFromKubernetes(ManifestRevision source)
+    {
+        var currentDesired = _target?.Desired;
+        var isAlreadyLoaded = _acceptedSource is not null && _acceptedSource.LeadsToSameDecisions(source);
+        if (isAlreadyLoaded)
+        {
+            return currentDesired;
+        }
+
+        var storedDesired = domain.LoadAccepted(cluster, source);
+        _acceptedSource = source.DecisionInputs;
+        return storedDesired ?? currentDesired;
     }
 
     private void SetTarget(PassTarget<TDesired> target)
@@ -159,4 +174,6 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
             previousWatch?.Dispose();
         }
     }
+
+    private sealed record TargetInputs(ClusterManifest Manifest, ManifestRevision Source);
 }

@@ -17,7 +17,8 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     public PlanForecast ComputeDetailedPlan(TDesired desired, TLive live)
     {
         var plan = ComputePlan(desired, live);
-        return AddAnalysis(desired, live, PlannedChecks.AddTo(plan, ListReplacements(desired, plan), problems: null));
+        var planWithChecks = PlannedChecks.AddTo(plan, ListReplacements(desired, plan), problems: null);
+        return AddAnalysis(desired, live, planWithChecks);
     }
 
     /// <summary>Computes the detailed plan, and also runs the restart checks for the first pod that the plan replaces.</summary>
@@ -25,21 +26,30 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     {
         var plan = ComputePlan(desired, live);
         var replacements = ListReplacements(desired, plan);
-        var problems = replacements is [var first, ..]
-            ? await domain
-                .Preflight.ListProblemsAsync(first.Next, domain.View.Pods.Find(first.Cluster.Namespace, first.PodName))
-                .WaitAsync(cancellationToken)
-            : null;
+        List<PodProblem>? problems = null;
+        if (replacements is [var firstReplacement, ..])
+        {
+            var currentPod = domain.View.Pods.Find(firstReplacement.Cluster.Namespace, firstReplacement.PodName);
+            problems = await domain.Preflight.ListProblemsAsync(firstReplacement.Next, currentPod).WaitAsync(cancellationToken);
+        }
+
         return AddAnalysis(desired, live, PlannedChecks.AddTo(plan, replacements, problems));
     }
 
-    private List<PodReplacement> ListReplacements(TDesired desired, PlanForecast plan) =>
-        [
-            .. plan
-                .Trace.Select(entry => domain.FindReplacement(desired, (TLive)entry.Before, (TStep)entry.Step))
-                .OfType<PodReplacement>()
-                .Where(replacement => !replacement.IsRepair),
-        ];
+    private List<PodReplacement> ListReplacements(TDesired desired, PlanForecast plan)
+    {
+        var replacements = new List<PodReplacement>();
+        foreach (var tracedStep in plan.Trace)
+        {
+            var replacement = domain.FindReplacement(desired, (TLive)tracedStep.Before, (TStep)tracedStep.Step);
+            if (replacement is { IsRepair: false })
+            {
+                replacements.Add(replacement);
+            }
+        }
+
+        return replacements;
+    }
 
     private PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
     {
@@ -53,8 +63,9 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
 
         var analyzedPlan = domain.Guard.Run(
             desired,
-            () => domain.AddDetails(desired, live, plan),
-            cause => plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
+            simulate: () => domain.AddDetails(desired, live, plan),
+            fallback: cause =>
+                plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
         );
         return domain.DescribeUnresponsive(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
     }

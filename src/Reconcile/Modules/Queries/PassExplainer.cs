@@ -12,28 +12,37 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
 {
     public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
-        var text = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
-        var postponedNote = lastPass.IsPostponed || lastPass.RestartBlocker is not null ? DescribePostponed(lastPass) : "";
-        var pendingNote = target.HoldReason is { } blocker ? DescribePendingChange(blocker) : "";
-        return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;
+        var explanation = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
+        var isStepHeld = lastPass.IsPostponed || lastPass.RestartBlocker is not null;
+        var postponedNote = isStepHeld ? DescribePostponedStep(lastPass) : "";
+        var pendingNote = target.HoldReason is { } holdReason ? DescribePendingChange(holdReason) : "";
+        var notes = postponedNote + pendingNote;
+        return notes.Length > 0 ? $"{explanation.TrimEnd('\n')}{notes}\n" : explanation;
     }
 
     public PlanForecast Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
         var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
-        if (target.HoldReason is { } hold)
+        if (target.HoldReason is { } holdReason)
         {
-            plan = (lastPass.WaitsForNewer ? plan.WithoutChanges() : plan).WithPendingCommit(hold);
+            if (lastPass.WaitsForNewer)
+            {
+                plan = plan.WithoutChanges();
+            }
+
+            plan = plan.WithPendingCommit(holdReason);
         }
 
-        return
-            lastPass.Decision.Blocker is { } blocker
-            && (blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.RestartBlocker is not null)
-            ? plan.WithBlocker(blocker, PlanVerdict.Waits)
-            : plan.WithNote(note);
+        if (lastPass.Decision.Blocker is not { } blocker)
+        {
+            return plan.WithNote(note);
+        }
+
+        var isUnknownToPlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.RestartBlocker is not null;
+        return isUnknownToPlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
     }
 
-    private static string DescribePostponed(Pass<TDesired, TLive, TStep> pass)
+    private static string DescribePostponedStep(Pass<TDesired, TLive, TStep> pass)
     {
         var decision = DecisionText.Format(pass.Decision, step => step.Describe(pass.Live).Sentence);
         var remediation = pass.Decision.Blocker is { } blocker ? $"\n  to unblock: {blocker.Remediation}" : "";

@@ -14,11 +14,11 @@ internal sealed class PlanGuard(ILogger logger)
     private const int MaxLoggedFailures = 10_000;
 
     private readonly Lock _gate = new();
-    private readonly HashSet<(ClusterKey Cluster, string Commit, Type Error)> _logged = [];
+    private readonly HashSet<(ClusterKey Cluster, string Commit, Type Error)> _loggedFailures = [];
 
     /// <summary>Returns the plan, or a plan with the verdict <see cref="PlanVerdict.Unknown"/> if the computation throws.</summary>
-    public PlanForecast Compute(IDesired desired, Func<PlanForecast> plan) =>
-        Run(desired, plan, cause => CreateUnknownPlan(desired, cause));
+    public PlanForecast Compute(IDesired desired, Func<PlanForecast> computePlan) =>
+        Run(desired, computePlan, cause => CreateUnknownPlan(desired, cause));
 
     /// <param name="fallback">Receives the result of <see cref="ReportFailure"/> if the simulation throws.</param>
     public T Run<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
@@ -39,18 +39,18 @@ internal sealed class PlanGuard(ILogger logger)
     /// </summary>
     public string ReportFailure(IDesired desired, Exception error)
     {
-        bool isNew;
+        bool isNewFailure;
         lock (_gate)
         {
-            if (_logged.Count >= MaxLoggedFailures)
+            if (_loggedFailures.Count >= MaxLoggedFailures)
             {
-                _logged.Clear();
+                _loggedFailures.Clear();
             }
 
-            isNew = _logged.Add((desired.Cluster, desired.Commit, error.GetType()));
+            isNewFailure = _loggedFailures.Add((desired.Cluster, desired.Commit, error.GetType()));
         }
 
-        if (isNew)
+        if (isNewFailure)
         {
             // A command logs only warnings and errors, and it prints them to the user's terminal. Omit the stack trace there.
             var loggedException = logger.IsEnabled(LogLevel.Information) ? error : null;
@@ -72,5 +72,8 @@ internal sealed class PlanGuard(ILogger logger)
     }
 
     public static PlanForecast CreateUnknownPlan(ClusterKey cluster, string commit, Blocker blocker) =>
-        new(cluster, "", commit, [], [], default, [], PlanVerdict.Unknown, blocker) { Noun = "member" };
+        new(cluster, Source: "", commit, Change: [], Steps: [], Summary: default, Assumptions: [], PlanVerdict.Unknown, blocker)
+        {
+            Noun = "member",
+        };
 }
