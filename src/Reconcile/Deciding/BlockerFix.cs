@@ -32,6 +32,13 @@ public abstract record BlockerFix
     /// <param name="IsForced">Whether to delete the pod without waiting for the kubelet, because the node is permanently lost.</param>
     public sealed record DeletePod(string Namespace, string Name, bool IsForced = false) : BlockerFix
     {
-        public override string Text => $"kubectl --namespace {Namespace} delete pod {Name}{(IsForced ? " --force --grace-period=0" : "")}";
+        public override string Text
+        {
+            get
+            {
+                var forceFlags = IsForced ? " --force --grace-period=0" : "";
+                return $"kubectl --namespace {Namespace} delete pod {Name}{forceFlags}";
+            }
+        }
     }
 }

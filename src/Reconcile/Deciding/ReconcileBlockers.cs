@@ -150,7 +150,8 @@ public static class ReconcileBlockers
     /// <param name="blocker">The reason why the manifest in Git is not active.</param>
     public static Blocker WithForbiddenRepairs(Blocker blocker, PolicyViolations violations)
     {
-        if ((violations.Cluster ?? violations.Pods) is not { } violation)
+        var violation = violations.Cluster ?? violations.Pods;
+        if (violation is null)
         {
             return blocker;
         }

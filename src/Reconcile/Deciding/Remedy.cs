@@ -12,11 +12,13 @@ public sealed class Remedy
 {
     public static readonly Remedy None = $"";
 
+    private const int EstimatedValueLength = 16;
+
     private readonly StringBuilder _text;
     private readonly ImmutableArray<BlockerFix>.Builder _fixes = ImmutableArray.CreateBuilder<BlockerFix>();
 
     /// <summary>Called by the compiler for each interpolated string that becomes a remedy.</summary>
-    public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * 16));
+    public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * EstimatedValueLength));
 
     /// <summary>The annotations and commands that the remediation contains, in the order in which they appear in the text.</summary>
     public ImmutableArray<BlockerFix> Fixes => _fixes.ToImmutable();
@@ -28,7 +30,7 @@ public sealed class Remedy
     public static Remedy operator +(Remedy first, string second) => $"{first}{second}";
 
     public static Remedy Join(string separator, IEnumerable<Remedy> parts) =>
-        parts.DefaultIfEmpty(None).Aggregate((before, next) => $"{before}{separator}{next}");
+        parts.DefaultIfEmpty(None).Aggregate((joinedParts, part) => $"{joinedParts}{separator}{part}");
 
     public void AppendLiteral(string value) => _text.Append(value);
 

@@ -29,10 +29,17 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     }
 
     /// <summary>Returns the decision of the first applicable rule after the specified rule, or null if no later rule applies.</summary>
-    public Decision<TStep>? DecideAfter(string id, TContext context) =>
-        rules
-            .SkipWhile(rule => rule.Id != id)
-            .Skip(1)
-            .Select(rule => rule.Evaluate(context))
-            .FirstOrDefault(decision => decision is not null);
+    public Decision<TStep>? DecideAfter(string ruleId, TContext context)
+    {
+        var laterRules = rules.SkipWhile(rule => rule.Id != ruleId).Skip(1);
+        foreach (var rule in laterRules)
+        {
+            if (rule.Evaluate(context) is { } decision)
+            {
+                return decision;
+            }
+        }
+
+        return null;
+    }
 }

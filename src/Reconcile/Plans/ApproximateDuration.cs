@@ -3,12 +3,29 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// <summary>Rounds durations, so that text that contains an estimate does not change with every measurement.</summary>
 public static class ApproximateDuration
 {
-    private static readonly int[] Seconds = [10, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 28800, 86400, 172800, 604800];
+    private static readonly int[] RoundDurationsInSeconds =
+    [
+        10,
+        30,
+        60,
+        120,
+        300,
+        600,
+        1200,
+        1800,
+        3600,
+        7200,
+        14400,
+        28800,
+        86400,
+        172800,
+        604800,
+    ];
 
     /// <returns>The total duration of the steps, such as <c>about 2 min</c>. Null if the duration of any step is unknown.</returns>
     public static string? Describe(IEnumerable<PlannedStep> steps)
     {
-        var total = TimeSpan.Zero;
+        var totalDuration = TimeSpan.Zero;
         foreach (var step in steps)
         {
             if (step.Duration is not { } duration)
@@ -16,18 +33,28 @@ public static class ApproximateDuration
                 return null;
             }
 
-            total += duration;
+            totalDuration += duration;
         }
 
-        double MeasureLogDistance(int candidate) => Math.Abs(Math.Log(candidate / Math.Max(1, total.TotalSeconds)));
-        var seconds = Seconds.MinBy(MeasureLogDistance);
+        return $"about {FormatInLargestUnit(FindNearestRoundSeconds(totalDuration))}";
+    }
+
+    /// <summary>Returns the round value that differs from the duration by the smallest factor.</summary>
+    private static int FindNearestRoundSeconds(TimeSpan duration)
+    {
+        var exactSeconds = Math.Max(1, duration.TotalSeconds);
+        return RoundDurationsInSeconds.MinBy(roundSeconds => Math.Abs(Math.Log(roundSeconds / exactSeconds)));
+    }
+
+    private static string FormatInLargestUnit(long seconds)
+    {
         var (count, unit) = seconds switch
         {
-            < 60 => (seconds, "s"),
-            < 3600 => (seconds / 60, "min"),
-            < 86400 => (seconds / 3600, "h"),
-            _ => (seconds / 86400, "d"),
+            < TimeSpan.SecondsPerMinute => (seconds, "s"),
+            < TimeSpan.SecondsPerHour => (seconds / TimeSpan.SecondsPerMinute, "min"),
+            < TimeSpan.SecondsPerDay => (seconds / TimeSpan.SecondsPerHour, "h"),
+            _ => (seconds / TimeSpan.SecondsPerDay, "d"),
         };
-        return string.Create(CultureInfo.InvariantCulture, $"about {count} {unit}");
+        return string.Create(CultureInfo.InvariantCulture, $"{count} {unit}");
     }
 }

@@ -7,6 +7,8 @@ public static class DiffText
 {
     private const int MaxLines = 120;
     private const int MaxLineLength = 160;
+    private const int MaxOmittedTitles = 20;
+    private const int MinFenceLength = 3;
 
     public static void WriteText(StringBuilder text, ImmutableArray<TextDiff> diffs)
     {
@@ -32,48 +34,53 @@ public static class DiffText
         ImmutableArray<string> lines = [.. RenderLines(diffs)];
 
         // Make the fence longer than any run of backticks in the diff, so that the diff cannot close the code block.
-        var fence = new string('`', Math.Max(3, lines.Max(CountMaxBacktickRun) + 1));
+        var longestBacktickRun = lines.Max(CountMaxBacktickRun);
+        var fence = new string('`', Math.Max(MinFenceLength, longestBacktickRun + 1));
         text.Append($"\n**Configuration file changes**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
     }
 
     private static IEnumerable<string> RenderLines(ImmutableArray<TextDiff> diffs)
     {
-        var remainingLines = MaxLines;
+        var lineBudget = MaxLines;
         foreach (var (index, diff) in diffs.Index())
         {
-            if (remainingLines <= 0)
+            if (lineBudget <= 0)
             {
-                var titles = diffs.Skip(index).Take(20).Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title));
-                yield return $"# and {diffs.Length - index} more: {string.Join(", ", titles)}";
+                var omittedTitles = diffs
+                    .Skip(index)
+                    .Take(MaxOmittedTitles)
+                    .Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title));
+                yield return $"# and {diffs.Length - index} more: {string.Join(", ", omittedTitles)}";
                 yield break;
             }
 
             yield return $"# {MarkdownText.ToPrintable(diff.Title)}";
-            foreach (var line in diff.Lines.Take(remainingLines))
+            foreach (var line in diff.Lines.Take(lineBudget))
             {
-                yield return MarkdownText.ToPrintable(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
+                var truncatedLine = line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line;
+                yield return MarkdownText.ToPrintable(truncatedLine);
             }
 
-            if (diff.Lines.Length > remainingLines)
+            var omittedLineCount = diff.Lines.Length - lineBudget;
+            if (omittedLineCount > 0)
             {
-                var omitted = diff.Lines.Length - remainingLines;
-                yield return $"# and {Plural.Format(omitted, "more line")}";
+                yield return $"# and {Plural.Format(omittedLineCount, "more line")}";
             }
 
-            remainingLines -= diff.Lines.Length;
+            lineBudget -= diff.Lines.Length;
         }
     }
 
     private static int CountMaxBacktickRun(string line)
     {
-        var maxRun = 0;
-        var run = 0;
+        var maxRunLength = 0;
+        var runLength = 0;
         foreach (var character in line)
         {
-            run = character == '`' ? run + 1 : 0;
-            maxRun = Math.Max(maxRun, run);
+            runLength = character == '`' ? runLength + 1 : 0;
+            maxRunLength = Math.Max(maxRunLength, runLength);
         }
 
-        return maxRun;
+        return maxRunLength;
     }
 }

@@ -41,10 +41,12 @@ public static class Forecast
     /// </summary>
     private const int MaxDecisionsPerMember = 20;
 
+    private const int StepsInLimitError = 4;
+
     /// <param name="advance">
     /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
     /// </param>
-    /// <param name="figures">Returns the values to show before and after a step, such as the quorum size.</param>
+    /// <param name="computeFigures">Returns the values to show before and after a step, such as the quorum size.</param>
     /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
@@ -53,64 +55,70 @@ public static class Forecast
         Func<TLive, Decision<TStep>> decide,
         Func<TLive, TStep, TLive> apply,
         Func<TLive, TLive> advance,
-        Func<TLive, TLive, ImmutableArray<PlanFigure>> figures,
+        Func<TLive, TLive, ImmutableArray<PlanFigure>> computeFigures,
         int size = 0,
         bool isSuspended = false
     )
         where TLive : class
         where TStep : IStep<TLive>
     {
-        var steps = ImmutableArray.CreateBuilder<PlannedStep>();
+        var plannedSteps = ImmutableArray.CreateBuilder<PlannedStep>();
         var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
-        string? firstWait = null;
-        var limit = MaxDecisions + (MaxDecisionsPerMember * size);
-        for (var decisions = 0; decisions < limit; decisions++)
+        string? firstAwaitedEvent = null;
+        var decisionLimit = MaxDecisions + (MaxDecisionsPerMember * size);
+        for (var decisionCount = 0; decisionCount < decisionLimit; decisionCount++)
         {
-            switch (decide(live))
+            var decision = decide(live);
+            if (decision is Decision<TStep>.Act { Step: var step })
             {
-                case Decision<TStep>.Act { Step: var step }:
-                    var after = apply(live, step);
-                    steps.Add(PlannedStep.FromStep(step, live, figures(live, after)));
-                    trace.Add(new(live, step));
-                    live = after;
-                    break;
-                case Decision<TStep>.Progress progress when ReferenceEquals(advance(live), live):
-                    return CreateForecast(PlanVerdict.Waits, CreateWaitBlocker(progress.Expected));
-                case Decision<TStep>.Progress progress:
-                    firstWait ??= progress.Expected;
-                    live = advance(live);
-                    break;
-                case Decision<TStep>.Blocked blocked:
-                    return CreateForecast(ClassifyBlocker(blocked.Cause, isSuspended), blocked.Cause);
-                case Decision<TStep>.Refused refused:
-                    return CreateForecast(PlanVerdict.Refused, refused.Cause);
-                case Decision<TStep>.Converged:
-                    // The simulated cluster may converge without any step, just by waiting. In that case, the plan must report that the
-                    // operator is waiting, because the real cluster has not converged yet.
-                    if (steps.Count > 0)
-                    {
-                        return CreateForecast(PlanVerdict.Changes, null);
-                    }
-
-                    return firstWait is null
-                        ? CreateForecast(PlanVerdict.NothingToDo, null)
-                        : CreateForecast(PlanVerdict.Waits, CreateWaitBlocker(firstWait));
-                default:
-                    throw new InvalidOperationException("Unknown decision type");
+                var liveAfterStep = apply(live, step);
+                plannedSteps.Add(PlannedStep.FromStep(step, live, computeFigures(live, liveAfterStep)));
+                trace.Add(new(live, step));
+                live = liveAfterStep;
+            }
+            else if (decision is Decision<TStep>.Progress progress && ChangesWithoutOperator(live, advance))
+            {
+                firstAwaitedEvent ??= progress.Expected;
+                live = advance(live);
+            }
+            else
+            {
+                var (verdict, stop) = ClassifyFinalDecision(decision, hasSteps: plannedSteps.Count > 0, firstAwaitedEvent, isSuspended);
+                var actions = trace.Select(simulatedStep => (TStep)simulatedStep.Step).ToImmutableArray();
+                return new(plannedSteps.ToImmutable(), actions, live, verdict, stop) { Trace = trace.ToImmutable() };
             }
         }
 
         throw new InvalidOperationException(
-            $"The plan for {cluster} did not finish after {limit} decisions. This is a bug in the planner. Last steps: "
-                + string.Join("; ", steps.TakeLast(4).Select(step => step.Sentence))
+            $"The plan for {cluster} did not finish after {decisionLimit} decisions. This is a bug in the planner. Last steps: "
+                + string.Join("; ", plannedSteps.TakeLast(StepsInLimitError).Select(step => step.Sentence))
         );
-
-        static Blocker CreateWaitBlocker(string expected) =>
-            new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
-
-        Forecast<TLive, TStep> CreateForecast(PlanVerdict verdict, Blocker? blocker) =>
-            new(steps.ToImmutable(), [.. trace.Select(entry => (TStep)entry.Step)], live, verdict, blocker) { Trace = trace.ToImmutable() };
     }
+
+    private static bool ChangesWithoutOperator<TLive>(TLive live, Func<TLive, TLive> advance)
+        where TLive : class => !ReferenceEquals(advance(live), live);
+
+    private static PlanEnding ClassifyFinalDecision<TStep>(
+        Decision<TStep> decision,
+        bool hasSteps,
+        string? firstAwaitedEvent,
+        bool isSuspended
+    ) =>
+        decision switch
+        {
+            Decision<TStep>.Progress progress => new(PlanVerdict.Waits, CreateWaitBlocker(progress.Expected)),
+            Decision<TStep>.Blocked blocked => new(ClassifyBlocker(blocked.Cause, isSuspended), blocked.Cause),
+            Decision<TStep>.Refused refused => new(PlanVerdict.Refused, refused.Cause),
+            Decision<TStep>.Converged when hasSteps => new(PlanVerdict.Changes, Stop: null),
+            // The simulated cluster may converge without any step, just by waiting. In that case, the plan must report that the
+            // operator is waiting, because the real cluster has not converged yet.
+            Decision<TStep>.Converged when firstAwaitedEvent is not null => new(PlanVerdict.Waits, CreateWaitBlocker(firstAwaitedEvent)),
+            Decision<TStep>.Converged => new(PlanVerdict.NothingToDo, Stop: null),
+            _ => throw new InvalidOperationException("Unknown decision type"),
+        };
+
+    private static Blocker CreateWaitBlocker(string awaitedEvent) =>
+        new(ReconcileBlockers.Waiting, $"waiting for {awaitedEvent}", "The operator resumes automatically");
 
     /// <summary>Distinguishes a stop that the user requested from a stop at which the change waits for an external condition.</summary>
     private static PlanVerdict ClassifyBlocker(Blocker blocker, bool isSuspended)
@@ -122,4 +130,6 @@ public static class Forecast
 
         return blocker.Kind == ReconcileBlockers.ReportOnly ? PlanVerdict.ReportOnly : PlanVerdict.Waits;
     }
+
+    private readonly record struct PlanEnding(PlanVerdict Verdict, Blocker? Stop);
 }

@@ -64,14 +64,18 @@ public sealed record PlanForecast(
     /// older commit, those steps are kept. Otherwise, the plan reports that the cluster is waiting, instead of reporting that no changes
     /// are needed.
     /// </summary>
-    internal PlanForecast WithPendingCommit(Blocker hold)
+    internal PlanForecast WithPendingCommit(Blocker holdReason)
     {
-        var isIdle = Steps.IsEmpty && Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly;
-        var warning = $"a newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
+        var isIdle = Steps.IsEmpty && (Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly);
 
         // Steps for selected resources must not hide that the spec needs an approval.
-        var endsAtApproval = hold.Kind == ReconcileBlockers.NeedsApproval && Verdict == PlanVerdict.Changes;
-        return isIdle || endsAtApproval ? this with { Verdict = PlanVerdict.Waits, Stop = hold } : WithWarning(warning);
+        var endsAtApproval = holdReason.Kind == ReconcileBlockers.NeedsApproval && Verdict == PlanVerdict.Changes;
+        if (isIdle || endsAtApproval)
+        {
+            return this with { Verdict = PlanVerdict.Waits, Stop = holdReason };
+        }
+
+        return WithWarning($"a newer commit has not been applied yet: {holdReason.Reason}. {holdReason.Remediation}");
     }
 
     /// <summary>
@@ -102,7 +106,11 @@ public sealed record PlanForecast(
 
     /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
     internal PlanForecast WithoutChanges() =>
-        new(Cluster, Source, Commit, [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = Noun, Skipped = Skipped };
+        new(Cluster, Source, Commit, Change: [], Steps: [], Summary: default, Assumptions: [], PlanVerdict.NothingToDo, Stop: null)
+        {
+            Noun = Noun,
+            Skipped = Skipped,
+        };
 
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }
@@ -110,9 +118,11 @@ public sealed record PlanForecast(
 public readonly record struct PlanSummary(int Add, int Remove, int Replace, int Restart)
 {
     /// <param name="noun">The noun for the counted items, such as <c>member</c>.</param>
-    public string Describe(string noun) =>
-        $"{Plural.Format(Add, noun)} to add, {Remove} to remove, {Replace} to "
-        + $"replace{(Restart > 0 ? $", {Restart} to restart" : "")}";
+    public string Describe(string noun)
+    {
+        var restartSuffix = Restart > 0 ? $", {Restart} to restart" : "";
+        return $"{Plural.Format(Add, noun)} to add, {Remove} to remove, {Replace} to replace{restartSuffix}";
+    }
 }
 
 /// <summary>The way a plan ends. The operator sends the numeric value to the CLI, so add new values at the end.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
@@ -16,64 +17,61 @@ public static class PlanJson
     };
 
     /// <summary>Renders the result for a cluster that has no plan because its manifest was removed.</summary>
-    public static string WriteUnmanaged(ClusterKey cluster) =>
-        JsonSerializer.Serialize(
-            new
-            {
-                cluster = new
-                {
-                    cluster.Domain,
-                    cluster.Namespace,
-                    cluster.Name,
-                },
-                verdict = "unmanaged",
-            },
-            Options
-        ) + "\n";
+    public static string WriteUnmanaged(ClusterKey cluster) => Serialize(new { cluster = ToJsonModel(cluster), verdict = "unmanaged" });
 
-    public static string Write(PlanForecast plan) =>
-        JsonSerializer.Serialize(
-            new
-            {
-                cluster = new
-                {
-                    plan.Cluster.Domain,
-                    plan.Cluster.Namespace,
-                    plan.Cluster.Name,
-                },
-                plan.Source,
-                plan.Commit,
-                plan.Verdict,
-                plan.Change,
-                plan.Summary,
-                steps = plan.Steps.Select(step => new
-                {
-                    step.Kind,
-                    step.Subject,
-                    step.Sentence,
-                    symbol = step.Symbol.ToString(),
-                    figures = step.Figures.ToDictionary(figure => figure.Name, figure => new { figure.Before, figure.After }),
-                    step.ClientImpact,
-                    step.Risk,
-                    step.Reversible,
-                    WayBack = step.Rollback,
-                    step.Minor,
-                }),
-                plan.Warnings,
-                plan.Diffs,
-                plan.Outline,
-                plan.Assumptions,
-                plan.Faults,
-                stop = plan.Stop is { } stop
-                    ? new
-                    {
-                        stop.Rule,
-                        stop.Reason,
-                        stop.Remediation,
-                        wayOut = stop.Remediation,
-                    }
-                    : null,
-            },
-            Options
-        ) + "\n";
+    public static string Write(PlanForecast plan)
+    {
+        var stop = plan.Stop is null ? null : ToJsonModel(plan.Stop);
+        var planModel = new
+        {
+            cluster = ToJsonModel(plan.Cluster),
+            plan.Source,
+            plan.Commit,
+            plan.Verdict,
+            plan.Change,
+            plan.Summary,
+            steps = plan.Steps.Select(ToJsonModel),
+            plan.Warnings,
+            plan.Diffs,
+            plan.Outline,
+            plan.Assumptions,
+            plan.Faults,
+            stop,
+        };
+        return Serialize(planModel);
+    }
+
+    private static string Serialize<T>(T model) => JsonSerializer.Serialize(model, Options) + "\n";
+
+    private static object ToJsonModel(ClusterKey cluster) =>
+        new
+        {
+            cluster.Domain,
+            cluster.Namespace,
+            cluster.Name,
+        };
+
+    private static object ToJsonModel(PlannedStep step) =>
+        new
+        {
+            step.Kind,
+            step.Subject,
+            step.Sentence,
+            symbol = step.Symbol.ToString(),
+            figures = step.Figures.ToDictionary(figure => figure.Name, figure => new { figure.Before, figure.After }),
+            step.ClientImpact,
+            step.Risk,
+            step.Reversible,
+            WayBack = step.Rollback,
+            step.Minor,
+        };
+
+    private static object ToJsonModel(Blocker blocker) =>
+        new
+        {
+            blocker.Rule,
+            blocker.Reason,
+            blocker.Remediation,
+            wayOut = blocker.Remediation,
+        };
 }

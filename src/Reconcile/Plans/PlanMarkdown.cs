@@ -28,18 +28,18 @@ public static class PlanMarkdown
 
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = PlanText.GetStopLabels(plan);
-            text.Append($"\n**{state}** `{stop.Rule}`: {Escape(stop.Reason)}.\n{fix}: {Escape(stop.Remediation)}.\n");
+            var (reasonLabel, remediationLabel) = PlanText.GetStopLabels(plan);
+            text.Append($"\n**{reasonLabel}** `{stop.Rule}`: {Escape(stop.Reason)}.\n{remediationLabel}: {Escape(stop.Remediation)}.\n");
         }
 
         return text.Append($"\n**{Escape(PlanText.FormatSummary(plan))}**\n").ToString();
     }
 
-    private static void WriteList(StringBuilder text, string heading, ImmutableArray<string> items)
+    private static void WriteList(StringBuilder text, string heading, ImmutableArray<string> lines)
     {
-        if (!items.IsEmpty)
+        if (!lines.IsEmpty)
         {
-            text.Append(heading).AppendJoin("", items.Select(item => $"- {Escape(item)}\n"));
+            text.Append(heading).AppendJoin("", lines.Select(line => $"- {Escape(line)}\n"));
         }
     }
 }

@@ -32,8 +32,9 @@ public static class PlanText
 
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = GetStopLabels(plan);
-            text.Append($"\n{state} [{stop.Rule}]: {ToPrintable(stop.Reason)}.\n  {fix}: {ToPrintable(stop.Remediation)}.\n");
+            var (reasonLabel, remediationLabel) = GetStopLabels(plan);
+            text.Append($"\n{reasonLabel} [{stop.Rule}]: {ToPrintable(stop.Reason)}.\n");
+            text.Append($"  {remediationLabel}: {ToPrintable(stop.Remediation)}.\n");
         }
 
         return text.Append($"\n{FormatSummary(plan)}\n").ToString();
@@ -57,14 +58,14 @@ public static class PlanText
     internal static string FormatOrigin(PlanForecast plan) => $"{plan.Source} at {ShortenCommit(plan.Commit)}".TrimStart();
 
     /// <summary>Returns the labels for the reason and the remediation of <see cref="PlanForecast.Stop"/>.</summary>
-    internal static (string State, string Fix) GetStopLabels(PlanForecast plan) =>
+    internal static StopLabels GetStopLabels(PlanForecast plan) =>
         plan.Verdict switch
         {
-            PlanVerdict.Refused => ("Refused", "Remediation"),
-            PlanVerdict.Suspended => ("Suspended", "To resume"),
-            PlanVerdict.ReportOnly => ("Not corrected", "To correct the drift"),
-            PlanVerdict.Unknown => ("Unknown", "Remediation"),
-            _ => ("Waiting", "Remediation"),
+            PlanVerdict.Refused => new("Refused", "Remediation"),
+            PlanVerdict.Suspended => new("Suspended", "To resume"),
+            PlanVerdict.ReportOnly => new("Not corrected", "To correct the drift"),
+            PlanVerdict.Unknown => new("Unknown", "Remediation"),
+            _ => new("Waiting", "Remediation"),
         };
 
     /// <summary>Sanitizes untrusted text, such as names and server responses, while preserving its line breaks.</summary>
@@ -80,8 +81,8 @@ public static class PlanText
             _ => "",
         };
 
-    private static void WriteList(StringBuilder text, string prefix, ImmutableArray<string> items) =>
-        text.AppendJoin("", items.Select(item => $"{prefix}{ToPrintable(item)}\n"));
+    private static void WriteList(StringBuilder text, string prefix, ImmutableArray<string> lines) =>
+        text.AppendJoin("", lines.Select(line => $"{prefix}{ToPrintable(line)}\n"));
 
     private static void WriteSteps(StringBuilder text, PlanForecast plan)
     {
@@ -91,39 +92,56 @@ public static class PlanText
             text.Append('\n');
         }
 
-        var number = 0;
-        foreach (var step in majorSteps)
+        foreach (var (index, step) in majorSteps.Index())
         {
-            text.Append($"  {step.Symbol} {++number, 2}. {ToPrintable(step.Sentence)}\n");
-            // If the step changes any figure, such as the quorum size, show all figures before and after the step. Users can therefore also
-            // see which figures are unaffected.
-            var hasChanges = step.Figures.Any(figure => figure.Before != figure.After);
-            var figures = step.Figures.Select(figure =>
-                hasChanges ? $"{figure.Name} {figure.Before} -> {figure.After}" : $"{figure.Name} {figure.Before}"
-            );
-            text.Append($"        {string.Join(", ", figures)}\n");
-            if (step.ClientImpact.Length > 0)
-            {
-                text.Append($"        clients: {ToPrintable(step.ClientImpact)}\n");
-            }
-
-            if (!step.Reversible)
-            {
-                text.Append("        cannot be undone\n");
-            }
+            WriteStep(text, step, stepNumber: index + 1);
         }
 
-        var minorCount = plan.Steps.Length - majorSteps.Length;
-        if (minorCount > 0)
+        var minorStepCount = plan.Steps.Length - majorSteps.Length;
+        if (minorStepCount > 0)
         {
-            text.Append($"  {(majorSteps.Length > 0 ? "  and" : "~")} {Plural.Format(minorCount, "bookkeeping step")}\n");
+            var prefix = majorSteps.Length > 0 ? "  and" : "~";
+            text.Append($"  {prefix} {Plural.Format(minorStepCount, "bookkeeping step")}\n");
         }
+    }
+
+    private static void WriteStep(StringBuilder text, PlannedStep step, int stepNumber)
+    {
+        text.Append($"  {step.Symbol} {stepNumber, 2}. {ToPrintable(step.Sentence)}\n");
+        text.Append($"        {FormatFigures(step.Figures)}\n");
+        if (step.ClientImpact.Length > 0)
+        {
+            text.Append($"        clients: {ToPrintable(step.ClientImpact)}\n");
+        }
+
+        if (!step.Reversible)
+        {
+            text.Append("        cannot be undone\n");
+        }
+    }
+
+    private static string FormatFigures(ImmutableArray<PlanFigure> figures)
+    {
+        // If the step changes any figure, such as the quorum size, show all figures before and after the step. Users can therefore also
+        // see which figures are unaffected.
+        if (figures.Any(figure => figure.Before != figure.After))
+        {
+            return string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Before} -> {figure.After}"));
+        }
+
+        return string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Before}"));
     }
 
     /// <summary>
     /// Shortens a commit hash to eight characters. If the text contains a space, it is a description rather than a hash and is returned in
     /// full.
     /// </summary>
-    public static string ShortenCommit(string commit) =>
-        commit.Length > 8 && !commit.Contains(' ', StringComparison.Ordinal) ? commit[..8] : commit;
+    public static string ShortenCommit(string commit)
+    {
+        const int ShortHashLength = 8;
+        var isLongHash = commit.Length > ShortHashLength && !commit.Contains(' ', StringComparison.Ordinal);
+        return isLongHash ? commit[..ShortHashLength] : commit;
+    }
+
+    internal readonly record struct StopLabels(string ReasonLabel, string RemediationLabel);
 }

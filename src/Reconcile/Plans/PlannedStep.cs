@@ -40,14 +40,15 @@ public sealed record PlannedStep(
     public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive before, ImmutableArray<PlanFigure> figures)
     {
         var description = step.Describe(before);
+        var symbol = description.Symbol switch
+        {
+            StepSymbol.Add => '+',
+            StepSymbol.Change => '~',
+            StepSymbol.Remove => '-',
+            _ => throw new ArgumentOutOfRangeException(nameof(step), description.Symbol, "Unknown step symbol"),
+        };
         return new(
-            description.Symbol switch
-            {
-                StepSymbol.Add => '+',
-                StepSymbol.Change => '~',
-                StepSymbol.Remove => '-',
-                _ => throw new ArgumentOutOfRangeException(nameof(step), description.Symbol, "Unknown step symbol"),
-            },
+            symbol,
             StepKind.GetName(step),
             description.Subject,
             description.Sentence,

@@ -15,13 +15,16 @@ public sealed record SkippedResource(string Message)
     public bool KeepsLastKnownGood { get; init; }
 
     /// <param name="location">The file and line in Git, or a note that the resource exists only in the cluster.</param>
-    public static SkippedResource Create(string location, string name, string error, bool keepsLastKnownGood = false) =>
-        new($"{location}: {name} {(keepsLastKnownGood ? "keeps its last known good version" : "is skipped")}: {error}")
+    public static SkippedResource Create(string location, string name, string error, bool keepsLastKnownGood = false)
+    {
+        var consequence = keepsLastKnownGood ? "keeps its last known good version" : "is skipped";
+        return new($"{location}: {name} {consequence}: {error}")
         {
             Name = name,
             Error = error,
             KeepsLastKnownGood = keepsLastKnownGood,
         };
+    }
 
     public override string ToString() => Message;
 }

@@ -12,18 +12,19 @@ public static class StepTable
             return;
         }
 
-        var figures = steps[0].Figures.Select(figure => figure.Name).ToArray();
-        text.Append($"\n| # | | step | {string.Join(" | ", figures)} | clients | undo |\n");
-        text.Append($"|--:|---|---|{string.Concat(figures.Select(_ => "---|"))}---|---|\n");
-        var number = 0;
-        foreach (var step in steps)
+        var figureNames = steps[0].Figures.Select(figure => figure.Name).ToArray();
+        var figureSeparators = string.Concat(Enumerable.Repeat("---|", figureNames.Length));
+        text.Append($"\n| # | | step | {string.Join(" | ", figureNames)} | clients | undo |\n");
+        text.Append($"|--:|---|---|{figureSeparators}---|---|\n");
+        foreach (var (index, step) in steps.Index())
         {
-            var cells = step.Figures.Select(figure =>
-                figure.Before == figure.After ? $"{figure.Before}" : $"{figure.Before} → {figure.After}"
-            );
-            var undo = step.Rollback is { } rollback ? Escape(rollback) : "**no**";
-            text.Append($"| {++number} | `{step.Symbol}` | {Escape(step.Sentence)} | {string.Join(" | ", cells)} ");
-            text.Append($"| {Escape(step.ClientImpact)} | {undo} |\n");
+            var figureCells = string.Join(" | ", step.Figures.Select(FormatFigure));
+            var undoCell = step.Rollback is { } rollback ? Escape(rollback) : "**no**";
+            text.Append($"| {index + 1} | `{step.Symbol}` | {Escape(step.Sentence)} | {figureCells} ");
+            text.Append($"| {Escape(step.ClientImpact)} | {undoCell} |\n");
         }
     }
+
+    private static string FormatFigure(PlanFigure figure) =>
+        figure.Before == figure.After ? $"{figure.Before}" : $"{figure.Before} → {figure.After}";
 }
