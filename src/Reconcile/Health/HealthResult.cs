@@ -39,15 +39,27 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
 
     /// <summary>Describes how a check that was observable before a change fails without any problem, or returns null.</summary>
     /// <param name="hadMoreWork">True if <see cref="KindsOfWork"/> was higher before the change.</param>
-    public string? FindUnreportedLoss(bool hadMoreWork) =>
-        this switch
+    public string? FindUnreportedLoss(bool hadMoreWork)
+    {
+        if (IsPending || IsAssumed)
         {
-            { IsPending: true } or { IsAssumed: true } => null,
-            { IsObserved: false } or { HasVerdict: false } => $"the operator can no longer check {Check.Type}",
-            _ when !hadMoreWork => null,
-            { Working.IsEmpty: true } => $"nothing that passed {Check.Type} before the change is still running",
-            _ => "all monitors of one kind have lost their targets or are no longer selected",
-        };
+            return null;
+        }
+
+        if (!IsObserved || !HasVerdict)
+        {
+            return $"the operator can no longer check {Check.Type}";
+        }
+
+        if (!hadMoreWork)
+        {
+            return null;
+        }
+
+        return Working.IsEmpty
+            ? $"nothing that passed {Check.Type} before the change is still running"
+            : "all monitors of one kind have lost their targets or are no longer selected";
+    }
 
     /// <summary>Returns the result that a plan expects after waiting: no suspected problem is confirmed.</summary>
     public HealthResult AssumeSettled() =>
@@ -55,14 +67,11 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
         {
             IsSettling = false,
             IsAssumed = true,
-
-            Problems =
-            [
-                .. Problems.Select(problem =>
-                    problem.State == ProblemState.Suspected ? problem with { State = ProblemState.Dormant } : problem
-                ),
-            ],
+            Problems = [.. Problems.Select(MarkDormantIfSuspected)],
         };
+
+    private static HealthProblem MarkDormantIfSuspected(HealthProblem problem) =>
+        problem.State == ProblemState.Suspected ? problem with { State = ProblemState.Dormant } : problem;
 
     public bool Equals(HealthResult? other) =>
         other is not null

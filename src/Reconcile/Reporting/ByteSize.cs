@@ -9,13 +9,15 @@ public static class ByteSize
     public static string Format(long bytes)
     {
         var size = (double)bytes;
-        var unit = 0;
-        while (size >= 1024 && unit < Units.Length - 1)
+        var unitIndex = 0;
+        while (size >= 1024 && unitIndex < Units.Length - 1)
         {
             size /= 1024;
-            unit++;
+            unitIndex++;
         }
 
-        return size.ToString(size < 10 && unit > 0 ? "0.#" : "0", CultureInfo.InvariantCulture) + Units[unit];
+        var showsDecimal = size < 10 && unitIndex > 0;
+        var numberFormat = showsDecimal ? "0.#" : "0";
+        return size.ToString(numberFormat, CultureInfo.InvariantCulture) + Units[unitIndex];
     }
 }

@@ -14,17 +14,11 @@ public static class CertificateValidity
             return [];
         }
 
-        var earliest = certificates.MinBy(certificate => certificate.Expires)!;
-        var expires = earliest.Expires.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
-        return
-        [
-            new(
-                "CertificatesValid",
-                true,
-                "Renewed",
-                $"Certificates are valid until {expires} UTC ({earliest.Name}). The operator renews them automatically. "
-                    + "If they expire while the operator is down, peer and client connections will fail"
-            ),
-        ];
+        var firstToExpire = certificates.MinBy(certificate => certificate.Expires)!;
+        var expiryText = firstToExpire.Expires.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+        var message =
+            $"Certificates are valid until {expiryText} UTC ({firstToExpire.Name}). The operator renews them automatically. "
+            + "If they expire while the operator is down, peer and client connections will fail";
+        return [new Condition("CertificatesValid", Status: true, Reason: "Renewed", message)];
     }
 }

@@ -24,10 +24,8 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
             return;
         }
 
-        Entries =
-        [
-            .. Entries.Append(new(time.GetUtcNow(), clusterEvent.IsWarning, clusterEvent.Reason, clusterEvent.Text)).TakeLast(MaxEntries),
-        ];
+        var newEntry = new HistoryEntry(time.GetUtcNow(), clusterEvent.IsWarning, clusterEvent.Reason, clusterEvent.Text);
+        Entries = [.. Entries.Append(newEntry).TakeLast(MaxEntries)];
         notify(clusterEvent);
     }
 
@@ -41,14 +39,15 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
 
             // Skip a blocker that is the same as the last history entry. A blocker repeats when a problem clears briefly and returns, as in
             // a crash loop. It also repeats when a previous operator process already reported the problem.
-            ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var lastEntry]
-                && IsSameEvent(lastEntry, clusterEvent),
+            ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => RepeatsLastEntry(clusterEvent),
 
             // Check the whole history for a duplicate, not just the last entry. The cluster keeps producing other events while its newest
             // manifest is rejected.
             ClusterEventKind.DocumentRefused => Entries.Any(entry => IsSameEvent(entry, clusterEvent)),
             _ => false,
         };
+
+    private bool RepeatsLastEntry(ClusterEvent clusterEvent) => Entries is [.., var lastEntry] && IsSameEvent(lastEntry, clusterEvent);
 
     private static bool IsSameEvent(HistoryEntry entry, ClusterEvent clusterEvent) =>
         entry.Reason == clusterEvent.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, clusterEvent.Text);

@@ -65,17 +65,28 @@ public sealed record ClusterReport
         where check is not null
         select (check, condition);
 
-    public IEnumerable<(HealthCheck Check, Condition Condition)> FailedChecks => Checks.Where(entry => entry.Condition.Status == false);
+    public IEnumerable<(HealthCheck Check, Condition Condition)> FailedChecks => Checks.Where(outcome => outcome.Condition.Status == false);
 
     /// <summary>The condition of a failed check that is not advisory. Null if there is none, or if the cluster has not converged.</summary>
     public Condition? Degradation =>
-        Phase == ClusterPhase.Converged ? FailedChecks.FirstOrDefault(entry => !entry.Check.IsAdvisory).Condition : null;
+        Phase == ClusterPhase.Converged ? FailedChecks.FirstOrDefault(failure => !failure.Check.IsAdvisory).Condition : null;
 
     /// <summary>The condition of a cluster that should be serving and is not, or null if no outage is known.</summary>
     public Condition? Outage => Conditions.FirstOrDefault(condition => condition is { Type: Condition.Unavailable, Status: true });
 
     /// <summary>The phase as it is shown to people. An outage or a failed health check takes precedence.</summary>
-    public string PhaseText => Outage?.Type ?? (Degradation is null ? Phase.ToString() : "Degraded");
+    public string PhaseText
+    {
+        get
+        {
+            if (Outage is { } outage)
+            {
+                return outage.Type;
+            }
+
+            return Degradation is null ? Phase.ToString() : "Degraded";
+        }
+    }
 
     /// <summary>The time when <see cref="PhaseText"/> last changed.</summary>
     public DateTimeOffset? PhaseTextSince => (Outage ?? Degradation)?.Since ?? Since;
@@ -171,7 +182,12 @@ public sealed record ClusterReport
                 return $"{blocker.Rule}: {blocker.Reason}";
             }
 
-            return CurrentStep is { } step && Progress is { } progress ? $"{progress}: {step}" : CurrentStep ?? "";
+            if (CurrentStep is null)
+            {
+                return "";
+            }
+
+            return Progress is null ? CurrentStep : $"{Progress}: {CurrentStep}";
         }
     }
 
@@ -195,8 +211,10 @@ public sealed record ClusterReport
     /// observation.
     /// </summary>
     public bool EqualsIgnoringFigures(ClusterReport? other) =>
-        other is not null
-        && Conditions.SequenceEqual(other.Conditions)
+        other is not null && HasEqualListsIgnoringFigures(other) && EqualsIgnoringLists(other);
+
+    private bool HasEqualListsIgnoringFigures(ClusterReport other) =>
+        Conditions.SequenceEqual(other.Conditions)
         && Members.Select(WithoutFigures).SequenceEqual(other.Members.Select(WithoutFigures))
         && Health.SequenceEqual(other.Health)
         && SelectedResources.SequenceEqual(other.SelectedResources)
@@ -205,9 +223,12 @@ public sealed record ClusterReport
         && History.SequenceEqual(other.History)
         && Drifts.SequenceEqual(other.Drifts)
         && Findings.SequenceEqual(other.Findings)
-        && Skipped.SequenceEqual(other.Skipped)
+        && Skipped.SequenceEqual(other.Skipped);
+
+    private bool EqualsIgnoringLists(ClusterReport other)
+    {
         // Immutable arrays compare by reference, so copy the arrays from the other report before comparing the remaining fields.
-        && this with
+        var reportWithSharedLists = this with
         {
             Conditions = other.Conditions,
             Members = other.Members,
@@ -220,7 +241,9 @@ public sealed record ClusterReport
             Findings = other.Findings,
             FindingDetails = other.FindingDetails,
             Skipped = other.Skipped,
-        } == other;
+        };
+        return reportWithSharedLists == other;
+    }
 
     private static MemberReport WithoutFigures(MemberReport member) => member with { Figures = [] };
 
@@ -239,8 +262,8 @@ public sealed record ClusterReport
             [
                 new(
                     "Accepted",
-                    false,
-                    "Orphaned",
+                    Status: false,
+                    Reason: "Orphaned",
                     "The manifest was removed from Git. If you restore the manifest, "
                         + "the operator resumes managing the cluster from its current state"
                 ),
@@ -259,85 +282,97 @@ public sealed record ClusterReport
             Desired = "as defined in the manifest",
             Phase = ClusterPhase.Blocked,
             Summary = UnobservedSummary,
-            Conditions = [new("Ready", null, "NotSeen", "The operator has not been able to observe the cluster yet")],
+            Conditions = [new("Ready", Status: null, "NotSeen", "The operator has not been able to observe the cluster yet")],
         };
 
-    public ClusterReport WithFailure(Exception error) =>
-        WithBlocker(
-            (error as MissingSpecException)?.Blocker
-                ?? new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff")
-        );
+    public ClusterReport WithFailure(Exception error)
+    {
+        if (error is MissingSpecException missingSpec)
+        {
+            return WithBlocker(missingSpec.Blocker);
+        }
+
+        return WithBlocker(new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff"));
+    }
 
     /// <summary>Returns the report for a cluster that the operator is not observing. The report keeps the last observed state.</summary>
-    public ClusterReport WithBlocker(Blocker blocker) =>
-        WithRefusal(blocker) with
+    public ClusterReport WithBlocker(Blocker blocker)
+    {
+        var report = WithConditionIfRejected(blocker);
+        return report with
         {
             Phase = ClusterPhase.Blocked,
             CurrentStep = null,
             Remaining = [],
-            Conditions = WithRefusal(blocker).IdleConditions.RemoveAll(condition => condition.Type == UpToDate),
+            Conditions = report.ListConditionsAsBlocked().RemoveAll(condition => condition.Type == UpToDate),
             Blocker = blocker,
         };
+    }
 
     /// <summary>
     /// Returns the report for a cluster that still uses an older commit because the newest commit is postponed. The report shows the
     /// postponement as the blocker if the older commit is fully applied. If the cluster has another blocker, the newest commit may be its
     /// fix, so the remediation explains the postponement. A cluster without a blocker shows the postponement as a condition.
     /// </summary>
-    public ClusterReport WithPendingCommit(Blocker hold)
+    public ClusterReport WithPendingCommit(Blocker holdReason)
     {
-        var report = WithRefusal(hold);
+        var report = WithConditionIfRejected(holdReason);
         if (IsAtRest)
         {
-            return report with { Phase = ClusterPhase.Blocked, Conditions = report.IdleConditions, Blocker = hold };
+            return report with { Phase = ClusterPhase.Blocked, Conditions = report.ListConditionsAsBlocked(), Blocker = holdReason };
         }
 
-        if (Blocker?.Kind == hold.Kind)
+        if (Blocker?.Kind == holdReason.Kind)
         {
-            return report with { Blocker = Blocker with { Approval = Blocker.Approval ?? hold.Approval } };
+            var blockerWithApproval = Blocker with { Approval = Blocker.Approval ?? holdReason.Approval };
+            return report with { Blocker = blockerWithApproval };
         }
 
-        if (hold.RefusesManifest || hold.Kind == ReconcileBlockers.ManifestUnread)
-        {
-            return report;
-        }
+        var hasUsableNewerManifest = !holdReason.RefusesManifest && holdReason.Kind != ReconcileBlockers.ManifestUnread;
+        return hasUsableNewerManifest ? report.WithNewerCommitNote(holdReason) : report;
+    }
 
-        var note = $"A newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
+    private ClusterReport WithNewerCommitNote(Blocker holdReason)
+    {
+        var note = $"A newer commit has not been applied yet: {holdReason.Reason}. {holdReason.Remediation}";
         if (Blocker is { } blocker)
         {
-            return report with { Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" } };
+            return this with { Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" } };
         }
 
-        var outdated = new Condition(UpToDate, false, ConditionReason.FromRule(hold.Rule), note);
-        return report with { Conditions = Conditions.Add(outdated) };
+        var outdatedCondition = new Condition(UpToDate, Status: false, ConditionReason.FromRule(holdReason.Rule), note);
+        return this with { Conditions = Conditions.Add(outdatedCondition) };
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
-    private ClusterReport WithRefusal(Blocker blocker) =>
-        blocker.RefusesManifest
-            ? this with
-            {
-                Conditions =
-                [
-                    .. Conditions.Where(condition => condition.Type != "Accepted"),
-                    new("Accepted", false, blocker.Rule, $"{blocker.Reason}. {blocker.Remediation}"),
-                ],
-            }
-            : this;
+    private ClusterReport WithConditionIfRejected(Blocker blocker)
+    {
+        if (!blocker.RefusesManifest)
+        {
+            return this;
+        }
 
-    private ImmutableArray<Condition> IdleConditions =>
-        [
-            .. Conditions.Select(condition =>
-                condition.Type == "Progressing"
-                    ? condition with
-                    {
-                        Status = false,
-                        Reason = nameof(ClusterPhase.Blocked),
-                        Message = "No changes are in progress",
-                    }
-                    : condition
-            ),
-        ];
+        var otherConditions = Conditions.Where(condition => condition.Type != "Accepted");
+        var rejectedCondition = new Condition("Accepted", Status: false, blocker.Rule, $"{blocker.Reason}. {blocker.Remediation}");
+        return this with { Conditions = [.. otherConditions, rejectedCondition] };
+    }
+
+    private ImmutableArray<Condition> ListConditionsAsBlocked() => [.. Conditions.Select(MarkProgressAsBlocked)];
+
+    private static Condition MarkProgressAsBlocked(Condition condition)
+    {
+        if (condition.Type != "Progressing")
+        {
+            return condition;
+        }
+
+        return condition with
+        {
+            Status = false,
+            Reason = nameof(ClusterPhase.Blocked),
+            Message = "No changes are in progress",
+        };
+    }
 
     /// <summary>Returns the drift entries. If the cluster was not observed, an additional entry states that nothing was compared.</summary>
     public ImmutableArray<DriftEntry> ListDriftResults()
@@ -356,21 +391,23 @@ public sealed record ClusterReport
     /// <summary>Returns the number of open drift entries, or null if none is known and a comparison did not run.</summary>
     public int? CountDrift()
     {
-        var count = Drifts.Count(entry => entry.IsOpen);
-        return count == 0 && ListDriftResults().Any(entry => entry.Fact.IsNotChecked) ? null : count;
+        var openDriftCount = Drifts.Count(drift => drift.IsOpen);
+        var isCountUnknown = openDriftCount == 0 && ListDriftResults().Any(drift => drift.Fact.IsNotChecked);
+        return isCountUnknown ? null : openDriftCount;
     }
 
     /// <param name="pauseReason">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? pauseReason)
     {
-        var reason = pauseReason ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null);
-        return reason is null ? entries : [.. entries.Select(entry => WithUncorrectedReason(entry, reason))];
+        var reportModeReason = mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null;
+        var reason = pauseReason ?? reportModeReason;
+        return reason is null ? entries : [.. entries.Select(drift => WithUncorrectedReason(drift, reason))];
     }
 
-    private static DriftEntry WithUncorrectedReason(DriftEntry entry, string reason)
+    private static DriftEntry WithUncorrectedReason(DriftEntry drift, string reason)
     {
-        var isCorrectable = entry is { ResolvedAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } };
-        return isCorrectable ? entry with { Action = reason, When = null } : entry;
+        var isCorrectable = drift is { ResolvedAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } };
+        return isCorrectable ? drift with { Action = reason, When = null } : drift;
     }
 
     /// <summary>

@@ -10,9 +10,9 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>
     /// The members that the operator has deliberately stopped during the current change. These members are not reported as lost.
     /// </summary>
-    private readonly HashSet<string> _disrupted = [];
+    private readonly HashSet<string> _disruptedMemberNames = [];
     private volatile ClusterReport? _report;
-    private Blocker? _refusal;
+    private Blocker? _lastHoldReason;
 
     /// <summary>The last report that a previous operator process wrote to Git.</summary>
     private volatile ClusterReport? _storedReport;
@@ -20,7 +20,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>The last report. Null before the first reconcile pass.</summary>
     public ClusterReport? Report => _report;
 
-    private HealthFailures Health => field ??= new(_history.Add);
+    private HealthFailures HealthFailures => field ??= new(_history.Add);
 
     /// <summary>
     /// The last report from this operator process or a previous process. If no reconcile pass succeeds, new reports are based on this
@@ -40,7 +40,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         }
 
         _history.Restore(storedReport.History);
-        Health.Restore(storedReport);
+        HealthFailures.Restore(storedReport);
 
         // Drop the old validation findings, because this process validates the manifests again.
         _storedReport = storedReport with
@@ -51,47 +51,55 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         if (storedReport.Phase == ClusterPhase.Progressing)
         {
             // The previous operator process was in the middle of a change and may have stopped any member.
-            _disrupted.UnionWith(storedReport.Members.Select(member => member.Name));
+            _disruptedMemberNames.UnionWith(storedReport.Members.Select(member => member.Name));
         }
     }
 
     public void AddEvent(ClusterEvent clusterEvent) => _history.Add(clusterEvent);
 
     /// <summary>Adds a history event if the operator rejected the newest manifest. The event is not repeated for the same reason.</summary>
-    /// <param name="hold">The reason why the newest manifest is not active, or null if it is active.</param>
-    public void RecordRefusal(Blocker? hold)
+    /// <param name="holdReason">The reason why the newest manifest is not active, or null if it is active.</param>
+    public void RecordRefusal(Blocker? holdReason)
     {
-        if (hold is { RefusesManifest: true } && hold != _refusal)
+        if (holdReason is { RefusesManifest: true } && holdReason != _lastHoldReason)
         {
-            var text = $"manifest rejected: {hold.Reason}. {hold.Remediation}";
-            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(hold.Rule), text));
+            var message = $"manifest rejected: {holdReason.Reason}. {holdReason.Remediation}";
+            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(holdReason.Rule), message));
         }
 
-        _refusal = hold;
+        _lastHoldReason = holdReason;
     }
 
     /// <summary>Records that the operator is stopping a member, so that the member is not reported as lost.</summary>
     /// <param name="subject">The name of the member. If no member has this name, all members in the report are recorded as stopped.</param>
     public void RecordDisruption(string subject, ClusterReport report)
     {
-        var members = report.Members.Select(member => member.Name).ToList();
-        _disrupted.UnionWith(members.Contains(subject) ? [subject] : members);
+        var memberNames = report.Members.Select(member => member.Name).ToList();
+        if (memberNames.Contains(subject))
+        {
+            _disruptedMemberNames.Add(subject);
+        }
+        else
+        {
+            _disruptedMemberNames.UnionWith(memberNames);
+        }
     }
 
     /// <summary>Records that all members are serving again. A member that stops after this call is reported as lost.</summary>
-    public void EndDisruption() => _disrupted.Clear();
+    public void EndDisruption() => _disruptedMemberNames.Clear();
 
     /// <summary>Publishes the report of a reconcile pass. If a member was lost or has recovered, also publishes an event.</summary>
     public void Publish(ClusterReport report)
     {
-        var before = _report ?? _storedReport;
-        report = ReportTimes.CarryOver(Health.Update(report), before, _disrupted, time.GetUtcNow());
-        if (report.LastIncident is { } incident && incident != before?.LastIncident)
+        var previousReport = _report ?? _storedReport;
+        report = HealthFailures.Update(report);
+        report = ReportTimes.CarryOver(report, previousReport, _disruptedMemberNames, time.GetUtcNow());
+        if (report.LastIncident is { } incident && incident != previousReport?.LastIncident)
         {
-            _history.Add(CreateEvent(incident));
+            _history.Add(CreateIncidentEvent(incident));
         }
 
-        if (report.DataRisk is { } risk && before?.DataRisk is null)
+        if (report.DataRisk is { } risk && previousReport?.DataRisk is null)
         {
             _history.Add(new(cluster, ClusterEventKind.DataAtRisk, risk.Type, risk.Message));
         }
@@ -103,8 +111,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>Publishes a report for a failed reconcile pass. The report keeps the last observed state.</summary>
     /// <param name="commit">The last commit that changed the cluster's manifest, as of the failed pass.</param>
     /// <param name="isNewManifest">Whether the last report describes an earlier manifest.</param>
-    /// <param name="hold">The reason why the newest manifest is not active, or null if it is active.</param>
-    public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? hold = null)
+    /// <param name="holdReason">The reason why the newest manifest is not active, or null if it is active.</param>
+    public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? holdReason = null)
     {
         var report = LastReport.WithFailure(error) with { Revision = commit };
         if (isNewManifest)
@@ -116,7 +124,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
             };
         }
 
-        Publish(hold is null ? report : report.WithPendingCommit(hold));
+        Publish(holdReason is null ? report : report.WithPendingCommit(holdReason));
     }
 
     public void PublishMissingManifest(Blocker blocker)
@@ -125,7 +133,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         Publish(LastReport.WithBlocker(blocker));
     }
 
-    private ClusterEvent CreateEvent(Incident incident) =>
+    private ClusterEvent CreateIncidentEvent(Incident incident) =>
         incident.Ended is null
             ? new(cluster, ClusterEventKind.MemberLost, "MemberLost", $"{incident.Member} is lost: {incident.Because}")
             : new(cluster, ClusterEventKind.MemberRecovered, "MemberRecovered", $"{incident.Member}: {incident.Outcome}");

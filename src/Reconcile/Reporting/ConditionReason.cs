@@ -5,9 +5,11 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public static class ConditionReason
 {
-    public static string FromRule(string rule) =>
-        string.Concat(
-            rule.Split('-', StringSplitOptions.RemoveEmptyEntries)
-                .Select(word => string.Concat(word[..1].ToUpperInvariant(), word.AsSpan(1)))
-        );
+    public static string FromRule(string rule)
+    {
+        var words = rule.Split('-', StringSplitOptions.RemoveEmptyEntries);
+        return string.Concat(words.Select(Capitalize));
+    }
+
+    private static string Capitalize(string word) => string.Concat(word[..1].ToUpperInvariant(), word.AsSpan(1));
 }

@@ -54,11 +54,11 @@ public static class CustomResourceRenderer
             ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, before, now))]),
         };
         var versions = report.Members.Select(member => member.Version).Where(version => version is not ("" or "unknown")).Distinct();
-        AddText(status, "version", string.Join(", ", versions.Order(StringComparer.Ordinal)));
-        AddText(status, "revision", report.Revision);
-        AddText(status, "since", DriftTime.ToText(report.Since));
-        AddText(status, "currentStep", report.CurrentStep);
-        AddText(status, "progress", report.Progress?.ToString());
+        SetIfNotEmpty(status, "version", string.Join(", ", versions.Order(StringComparer.Ordinal)));
+        SetIfNotEmpty(status, "revision", report.Revision);
+        SetIfNotEmpty(status, "since", DriftTime.ToText(report.Since));
+        SetIfNotEmpty(status, "currentStep", report.CurrentStep);
+        SetIfNotEmpty(status, "progress", report.Progress?.ToString());
         if (report.LastIncident is { } incident)
         {
             status["lastIncident"] = RenderIncident(incident);
@@ -71,9 +71,10 @@ public static class CustomResourceRenderer
 
         if (report.Blocker is { } blocker)
         {
-            status["blocked"] = RenderBlocker(blocker, "remediation");
-            AddText(status["blocked"]!.AsObject(), "since", DriftTime.ToText(report.BlockedSince));
-            status["refusal"] = RenderBlocker(blocker, "wayOut");
+            var blockerJson = RenderBlocker(blocker, remediationField: "remediation");
+            SetIfNotEmpty(blockerJson, "since", DriftTime.ToText(report.BlockedSince));
+            status["blocked"] = blockerJson;
+            status["refusal"] = RenderBlocker(blocker, remediationField: "wayOut");
         }
 
         return status;
@@ -87,7 +88,7 @@ public static class CustomResourceRenderer
             ["observedGeneration"] = live.Metadata.Generation ?? 0,
             ["phase"] = "Unmanaged",
             ["summary"] = "ignored, because this resource was created manually and is not defined in Git",
-            ["conditions"] = new JsonArray(RenderCondition(new("Ready", false, "NotFromGit", message), live, now)),
+            ["conditions"] = new JsonArray(RenderCondition(new("Ready", Status: false, "NotFromGit", message), live, now)),
         };
 
     private static JsonObject RenderBlocker(Blocker blocker, string remediationField) =>
@@ -107,29 +108,41 @@ public static class CustomResourceRenderer
     /// </param>
     public static ImmutableArray<DriftFact> FindManualEdits(CustomObject desired, CustomObject live, JsonObject? storedSpec)
     {
-        const string Response = "reverted: this object only mirrors Git, so editing it does not affect the cluster";
-        var differences = ObjectDrift.Compare(WithoutStatus(desired, storedSpec ?? desired.Spec), WithoutStatus(live, live.Spec));
-        bool IsProvenEdit(DriftFact fact) => fact.Actor is not null || storedSpec is not null;
-        var edits = differences.Where(fact => fact.Class != DriftClass.Foreign && IsProvenEdit(fact));
-        return [.. edits.Select(fact => fact with { Class = DriftClass.Drift, Reverts = true, Action = Response })];
+        const string RevertMessage = "reverted: this object only mirrors Git, so editing it does not affect the cluster";
+        var expectedObject = WithoutStatus(desired, storedSpec ?? desired.Spec);
+        var manualEdits = ImmutableArray.CreateBuilder<DriftFact>();
+        foreach (var difference in ObjectDrift.Compare(expectedObject, WithoutStatus(live, live.Spec)))
+        {
+            var isProvenEdit = difference.Actor is not null || storedSpec is not null;
+            if (isProvenEdit && difference.Class != DriftClass.Foreign)
+            {
+                manualEdits.Add(difference with { Class = DriftClass.Drift, Reverts = true, Action = RevertMessage });
+            }
+        }
+
+        return manualEdits.ToImmutable();
     }
 
-    private static IEnumerable<Condition> ListConditions(ClusterReport report)
+    private static IEnumerable<Condition> ListConditions(ClusterReport report) => report.Conditions.Append(CreateDriftCondition(report));
+
+    private static Condition CreateDriftCondition(ClusterReport report)
     {
-        var drifts = report.Drifts.Where(entry => entry.IsOpen).ToList();
-        if (drifts.Count == 0 && report.ListDriftResults().FirstOrDefault(entry => entry.Fact.IsNotChecked) is { Fact: var uncheckedFact })
+        const int MaxLocations = 3;
+        var openDrifts = report.Drifts.Where(drift => drift.IsOpen).ToList();
+        if (openDrifts.Count > 0)
         {
-            return report.Conditions.Append(new("Drifted", null, "NotChecked", $"{uncheckedFact.Location}: {uncheckedFact.Action}"));
+            var locations = string.Join("; ", openDrifts.Take(MaxLocations).Select(drift => drift.Fact.Location));
+            var omittedNote = openDrifts.Count > MaxLocations ? $" and {openDrifts.Count - MaxLocations} more" : "";
+            return new("Drifted", Status: true, "DiffersFromGit", locations + omittedNote);
         }
 
-        if (drifts.Count == 0)
+        var uncheckedFact = report.ListDriftResults().FirstOrDefault(drift => drift.Fact.IsNotChecked)?.Fact;
+        if (uncheckedFact is not null)
         {
-            return report.Conditions.Append(new("Drifted", false, "AsInGit", "The live state matches Git"));
+            return new("Drifted", Status: null, "NotChecked", $"{uncheckedFact.Location}: {uncheckedFact.Action}");
         }
 
-        var locations = string.Join("; ", drifts.Take(3).Select(entry => entry.Fact.Location));
-        var omittedNote = drifts.Count > 3 ? $" and {drifts.Count - 3} more" : "";
-        return report.Conditions.Append(new("Drifted", true, "DiffersFromGit", locations + omittedNote));
+        return new("Drifted", Status: false, "AsInGit", "The live state matches Git");
     }
 
     private static JsonObject RenderMember(MemberReport member)
@@ -142,7 +155,7 @@ public static class CustomResourceRenderer
             ["healthy"] = member.Healthy,
             ["detail"] = member.Detail,
         };
-        AddText(json, "since", DriftTime.ToText(member.Since));
+        SetIfNotEmpty(json, "since", DriftTime.ToText(member.Since));
         return json;
     }
 
@@ -154,46 +167,60 @@ public static class CustomResourceRenderer
             ["lost"] = DriftTime.ToText(incident.Lost),
             ["because"] = incident.Because,
         };
-        AddText(json, "ended", DriftTime.ToText(incident.Ended));
-        AddText(json, "outcome", incident.Outcome);
+        SetIfNotEmpty(json, "ended", DriftTime.ToText(incident.Ended));
+        SetIfNotEmpty(json, "outcome", incident.Outcome);
         return json;
     }
 
-    private static JsonObject RenderCondition(Condition condition, CustomObject before, DateTimeOffset now)
+    private static JsonObject RenderCondition(Condition condition, CustomObject liveObject, DateTimeOffset now)
     {
-        var status = condition.StatusText;
-        var previous = (before.Status?["conditions"] as JsonArray)
-            ?.OfType<JsonObject>()
-            .FirstOrDefault(entry => entry["type"]?.GetValue<string>() == condition.Type && entry["status"]?.GetValue<string>() == status);
-        var liveTime = previous?["lastTransitionTime"]?.GetValue<string>();
+        var transitionTime = GetEarlierTimestamp(FindLiveTransitionTime(condition, liveObject), DriftTime.ToText(condition.Since));
         return new()
         {
             ["type"] = condition.Type,
-            ["status"] = status,
+            ["status"] = condition.StatusText,
             ["reason"] = ConditionReason.FromRule(condition.Reason),
             ["message"] = condition.Message,
-            ["observedGeneration"] = before.Metadata.Generation ?? 0,
-            ["lastTransitionTime"] = GetEarliest(liveTime, DriftTime.ToText(condition.Since)) ?? DriftTime.ToText(now),
+            ["observedGeneration"] = liveObject.Metadata.Generation ?? 0,
+            ["lastTransitionTime"] = transitionTime ?? DriftTime.ToText(now),
         };
+    }
+
+    private static string? FindLiveTransitionTime(Condition condition, CustomObject liveObject)
+    {
+        bool HasSameTypeAndStatus(JsonObject liveCondition) =>
+            liveCondition["type"]?.GetValue<string>() == condition.Type
+            && liveCondition["status"]?.GetValue<string>() == condition.StatusText;
+
+        var liveConditions = liveObject.Status?["conditions"] as JsonArray;
+        var matchingCondition = liveConditions?.OfType<JsonObject>().FirstOrDefault(HasSameTypeAndStatus);
+        return matchingCondition?["lastTransitionTime"]?.GetValue<string>();
     }
 
     /// <summary>
     /// Returns the earlier of two timestamps. Both strings use the same fixed-length format, so they sort chronologically.
     /// </summary>
-    private static string? GetEarliest(string? liveTime, string? reportTime) =>
-        liveTime is null || (reportTime is not null && string.CompareOrdinal(reportTime, liveTime) < 0) ? reportTime : liveTime;
+    private static string? GetEarlierTimestamp(string? liveTime, string? reportTime)
+    {
+        if (liveTime is null || reportTime is null)
+        {
+            return liveTime ?? reportTime;
+        }
+
+        return string.CompareOrdinal(reportTime, liveTime) < 0 ? reportTime : liveTime;
+    }
 
     /// <summary>Returns the object without its status, because the status is not part of the desired state.</summary>
-    private static CustomObject WithoutStatus(CustomObject item, JsonObject? spec) =>
+    private static CustomObject WithoutStatus(CustomObject customObject, JsonObject? spec) =>
         new()
         {
-            ApiVersion = item.ApiVersion,
-            Kind = item.Kind,
-            Metadata = item.Metadata,
+            ApiVersion = customObject.ApiVersion,
+            Kind = customObject.Kind,
+            Metadata = customObject.Metadata,
             Spec = spec,
         };
 
-    private static void AddText(JsonObject node, string name, string? value)
+    private static void SetIfNotEmpty(JsonObject node, string name, string? value)
     {
         if (!string.IsNullOrEmpty(value))
         {

@@ -19,12 +19,12 @@ public static class DecisionReport
     /// <param name="note">The reason why the step is incomplete, or null if it completed.</param>
     public static string? DescribeCurrentStep<TStep>(Decision<TStep> decision, Func<TStep, string> describeStep, string? note)
     {
-        var step = decision switch
+        var stepText = decision switch
         {
             Decision<TStep>.Act act => describeStep(act.Step),
             Decision<TStep>.Progress progress => $"waiting for {progress.Expected}",
             _ => null,
         };
-        return step is not null && note is not null ? $"{step} ({note})" : step;
+        return stepText is not null && note is not null ? $"{stepText} ({note})" : stepText;
     }
 }

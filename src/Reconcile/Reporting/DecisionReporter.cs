@@ -10,27 +10,30 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
 {
     private const int ShortCommitLength = 7;
     private readonly ILogger _logger = logger;
-    private (string Text, string Commit)? _lastReported;
+    private ReportedEvent? _lastEvent;
 
     /// <param name="waitReason">The reason why the step is incomplete, or null if it completed.</param>
-    public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit) =>
-        Report(CreateEvent(decision, describe, waitReason, commit), commit);
+    public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describeStep, string? waitReason, string commit) =>
+        ReportUnlessRepeated(CreateEvent(decision, describeStep, waitReason, commit), commit);
 
     /// <summary>
     /// Reports a failed reconcile pass. The first decision after a failure is always reported, even if it repeats the last decision before
     /// the failure.
     /// </summary>
-    public void ReportFailure(Exception error, string commit) =>
-        Report(new(cluster, ClusterEventKind.Failed, ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id), error.Message), commit);
+    public void ReportFailure(Exception error, string commit)
+    {
+        var reason = ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id);
+        ReportUnlessRepeated(new(cluster, ClusterEventKind.Failed, reason, error.Message), commit);
+    }
 
-    private void Report(ClusterEvent clusterEvent, string commit)
+    private void ReportUnlessRepeated(ClusterEvent clusterEvent, string commit)
     {
         if (RepeatsLastEvent(clusterEvent.Text, commit))
         {
             return;
         }
 
-        _lastReported = (clusterEvent.Text, commit);
+        _lastEvent = new(clusterEvent.Text, commit);
         if (clusterEvent.Kind != ClusterEventKind.Failed)
         {
             LogDecision(cluster, clusterEvent.Text);
@@ -39,14 +42,27 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
         notify(clusterEvent);
     }
 
-    private bool RepeatsLastEvent(string text, string commit) =>
-        _lastReported is { } last
-        && (last.Text == text || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, text)));
+    private bool RepeatsLastEvent(string eventText, string commit)
+    {
+        if (_lastEvent is not { } lastEvent)
+        {
+            return false;
+        }
 
-    private ClusterEvent CreateEvent(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit) =>
+        return lastEvent.Commit == commit
+            ? VolatileText.EqualIgnoringVolatileParts(lastEvent.Text, eventText)
+            : lastEvent.Text == eventText;
+    }
+
+    private ClusterEvent CreateEvent(
+        Decision<TStep> decision,
+        Func<TStep, StepDescription> describeStep,
+        string? waitReason,
+        string commit
+    ) =>
         decision switch
         {
-            Decision<TStep>.Act { Step: var step } => CreateStepEvent(step, describe(step), waitReason),
+            Decision<TStep>.Act { Step: var step } => CreateStepEvent(step, describeStep(step), waitReason),
             Decision<TStep>.Progress progress => new(cluster, ClusterEventKind.Waiting, "Waiting", $"waiting for {progress.Expected}"),
             Decision<TStep>.Blocked { Cause: var blocker } => CreateBlockerEvent(ClusterEventKind.Blocked, "blocked", blocker),
             Decision<TStep>.Refused { Cause: var blocker } => CreateBlockerEvent(ClusterEventKind.Refused, "refused", blocker),
@@ -71,7 +87,8 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
             return new(cluster, ClusterEventKind.Warning, warning.Reason, warning.Text);
         }
 
-        return new(cluster, description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step, stepName, description.Sentence);
+        var eventKind = description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step;
+        return new(cluster, eventKind, stepName, description.Sentence);
     }
 
     private ClusterEvent CreateBlockerEvent(ClusterEventKind kind, string verb, Blocker blocker) =>
@@ -79,4 +96,6 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Cluster}: {Decision}")]
     private partial void LogDecision(ClusterKey cluster, string decision);
+
+    private readonly record struct ReportedEvent(string Text, string Commit);
 }

@@ -10,20 +10,25 @@ namespace GitOpsOperator.Reconcile.Reporting;
 internal sealed class HealthFailures(Action<ClusterEvent> notify)
 {
     /// <summary>The open problems of each failed check. The list is empty if only a previous operator process has seen them.</summary>
-    private readonly Dictionary<HealthCheck, List<HealthProblem>> _failures = [];
+    private readonly Dictionary<HealthCheck, List<HealthProblem>> _openProblemsByCheck = [];
 
     /// <summary>The failed checks whose last verdict had no current problem.</summary>
-    private readonly HashSet<HealthCheck> _awaiting = [];
+    private readonly HashSet<HealthCheck> _checksAwaitingSuccess = [];
 
     /// <summary>The digests of the items that failed in a previous operator process, and have not succeeded since.</summary>
-    private readonly Dictionary<HealthCheck, HashSet<string>> _restoredItems = [];
+    private readonly Dictionary<HealthCheck, HashSet<string>> _restoredDigestsByCheck = [];
 
-    public static IEnumerable<HealthCheck> ListUnrecovered(ClusterReport report) =>
-        report
-            .Checks.Where(entry =>
-                entry.Condition is { Status: false } or { Reason: HealthCheck.AwaitingSuccess } or { FailedItems: not null }
-            )
-            .Select(entry => entry.Check);
+    public static IEnumerable<HealthCheck> ListUnrecovered(ClusterReport report)
+    {
+        foreach (var (check, condition) in report.Checks)
+        {
+            var hasOpenFailure = condition is { Status: false } or { Reason: HealthCheck.AwaitingSuccess } or { FailedItems: not null };
+            if (hasOpenFailure)
+            {
+                yield return check;
+            }
+        }
+    }
 
     /// <summary>Restores the failures that a previous operator process has already reported.</summary>
     public void Restore(ClusterReport storedReport)
@@ -31,8 +36,8 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         foreach (var check in ListUnrecovered(storedReport))
         {
             var condition = storedReport.Conditions.First(candidate => candidate.Type == check.Type);
-            _failures[check] = [];
-            _restoredItems[check] = [.. condition.FailedItems?.Split(' ') ?? []];
+            _openProblemsByCheck[check] = [];
+            _restoredDigestsByCheck[check] = [.. condition.FailedItems?.Split(' ') ?? []];
         }
     }
 
@@ -44,104 +49,145 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
             return report;
         }
 
-        report = HealthCheck.All.Aggregate(report, UpdateCheck);
+        foreach (var check in HealthCheck.All)
+        {
+            report = TrackCheck(report, check);
+        }
         return report with { Conditions = [.. report.Conditions.Select(AddFailedItems)] };
     }
 
     private Condition AddFailedItems(Condition condition)
     {
-        if (_failures.Keys.FirstOrDefault(candidate => candidate.Type == condition.Type) is not { } check)
+        var failedCheck = _openProblemsByCheck.Keys.FirstOrDefault(check => check.Type == condition.Type);
+        if (failedCheck is null)
         {
             return condition;
         }
 
-        var digests = _failures[check].Select(GetProofKey).Select(ComputeDigest).Union(GetRestoredItems(check)).ToList();
-        return digests.Count == 0 ? condition : condition with { FailedItems = string.Join(' ', digests.Order(StringComparer.Ordinal)) };
+        var problemDigests = _openProblemsByCheck[failedCheck].Select(GetProofKey).Select(ComputeDigest);
+        var itemDigests = problemDigests.Union(GetRestoredDigests(failedCheck)).Order(StringComparer.Ordinal).ToList();
+        return itemDigests.Count == 0 ? condition : condition with { FailedItems = string.Join(' ', itemDigests) };
     }
 
-    private ClusterReport UpdateCheck(ClusterReport report, HealthCheck check)
+    private ClusterReport TrackCheck(ClusterReport report, HealthCheck check)
     {
         var condition = report.Conditions.FirstOrDefault(candidate => candidate.Type == check.Type);
-        var result = report.Health.FirstOrDefault(candidate => candidate.Check == check) ?? new(check, []);
-        if (condition is { Status: not null } && result is { IsObserved: true, HasVerdict: true })
+        var checkResult = report.Health.FirstOrDefault(candidate => candidate.Check == check) ?? new(check, Problems: []);
+        if (condition is { Status: not null } && checkResult is { IsObserved: true, HasVerdict: true })
         {
-            GetRestoredItems(check)
-                .IntersectWith(
-                    result.Unproven.Union(result.Problems.Where(problem => !problem.IsExpected).Select(GetProofKey)).Select(ComputeDigest)
-                );
+            DropDigestsOfRecoveredItems(checkResult);
         }
 
         if (condition is { Status: false })
         {
-            RecordFailure(report.Cluster, condition, result);
-            return WithOpenProblems(report, result);
+            RecordFailure(report.Cluster, condition, checkResult);
+            return WithOpenProblems(report, checkResult);
         }
 
-        if (condition is { Status: null } || !_failures.ContainsKey(check))
+        var isStatusUnknown = condition is { Status: null };
+        if (isStatusUnknown || !_openProblemsByCheck.ContainsKey(check))
         {
             return report;
         }
 
-        if (condition is null || (GetRestoredItems(check).Count == 0 && HasRecovered(result)))
+        if (condition is null || HasRecovered(checkResult))
         {
-            _failures.Remove(check);
-            _awaiting.Remove(check);
-            _restoredItems.Remove(check);
-            var text = condition?.Message ?? $"{check.Type} no longer applies to the manifest";
-            notify(new(report.Cluster, ClusterEventKind.HealthRecovered, check.RecoveryReason, text));
+            RecordRecovery(report.Cluster, check, condition?.Message ?? $"{check.Type} no longer applies to the manifest");
             return report;
         }
 
-        _awaiting.Add(check);
-        _failures[check].RemoveAll(problem => !IsOpen(problem, result));
-        var failure = _failures[check].FirstOrDefault()?.Text ?? check.Failure;
-        Condition unknown = new(
-            check.Type,
-            null,
-            HealthCheck.AwaitingSuccess,
-            $"The operator has observed no success since this failure: {failure}. If the item is no longer used, remove it"
-        );
-        return WithOpenProblems(report, result) with { Conditions = report.Conditions.Replace(condition, unknown) };
+        _checksAwaitingSuccess.Add(check);
+        _openProblemsByCheck[check].RemoveAll(problem => !IsProblemOpen(problem, checkResult));
+        var conditions = report.Conditions.Replace(condition, CreateAwaitingSuccessCondition(check));
+        return WithOpenProblems(report, checkResult) with { Conditions = conditions };
     }
 
-    private void RecordFailure(ClusterKey cluster, Condition condition, HealthResult result)
+    private void DropDigestsOfRecoveredItems(HealthResult checkResult)
     {
-        var known = _failures.GetValueOrDefault(result.Check);
-        var wasAwaiting = _awaiting.Remove(result.Check);
-        if (known is null || (wasAwaiting && result.Confirmed.ExceptBy(known.Select(GetKey), GetKey).Any()))
+        var failingKeys = checkResult.Problems.Where(problem => !problem.IsExpected).Select(GetProofKey);
+        var unrecoveredDigests = checkResult.Unproven.Union(failingKeys).Select(ComputeDigest);
+        GetRestoredDigests(checkResult.Check).IntersectWith(unrecoveredDigests);
+    }
+
+    private void RecordRecovery(ClusterKey cluster, HealthCheck check, string message)
+    {
+        _openProblemsByCheck.Remove(check);
+        _checksAwaitingSuccess.Remove(check);
+        _restoredDigestsByCheck.Remove(check);
+        notify(new(cluster, ClusterEventKind.HealthRecovered, check.RecoveryReason, message));
+    }
+
+    private Condition CreateAwaitingSuccessCondition(HealthCheck check)
+    {
+        var failureText = _openProblemsByCheck[check].FirstOrDefault()?.Text ?? check.Failure;
+        var message = $"The operator has observed no success since this failure: {failureText}. If the item is no longer used, remove it";
+        return new(check.Type, Status: null, HealthCheck.AwaitingSuccess, message);
+    }
+
+    private void RecordFailure(ClusterKey cluster, Condition condition, HealthResult checkResult)
+    {
+        var isFirstFailure = !_openProblemsByCheck.ContainsKey(checkResult.Check);
+        var knownProblems = _openProblemsByCheck.GetValueOrDefault(checkResult.Check) ?? [];
+        var wasAwaitingSuccess = _checksAwaitingSuccess.Remove(checkResult.Check);
+        var failsAgainWithNewProblem = wasAwaitingSuccess && ExceptByKey(checkResult.Confirmed, knownProblems).Any();
+        if (isFirstFailure || failsAgainWithNewProblem)
         {
             notify(new(cluster, ClusterEventKind.Warning, condition.Reason, condition.Message));
         }
 
-        var earlier = (known ?? []).ExceptBy(result.Confirmed.Select(GetKey), GetKey);
-        _failures[result.Check] = [.. result.Confirmed, .. earlier.Where(problem => IsOpen(problem, result))];
+        var earlierOpenProblems = ExceptByKey(knownProblems, checkResult.Confirmed).Where(problem => IsProblemOpen(problem, checkResult));
+        _openProblemsByCheck[checkResult.Check] = [.. checkResult.Confirmed, .. earlierOpenProblems];
     }
 
-    private bool HasRecovered(HealthResult result) =>
-        _failures[result.Check] is { Count: > 0 } problems
-            ? !problems.Exists(problem => IsOpen(problem, result))
-            : result.HasSuccess && result.Problems.All(problem => problem.IsExpected);
+    private bool HasRecovered(HealthResult checkResult)
+    {
+        if (GetRestoredDigests(checkResult.Check).Count > 0)
+        {
+            return false;
+        }
+
+        var knownProblems = _openProblemsByCheck[checkResult.Check];
+        if (knownProblems.Count > 0)
+        {
+            return !knownProblems.Exists(problem => IsProblemOpen(problem, checkResult));
+        }
+
+        return checkResult.HasSuccess && checkResult.Problems.All(problem => problem.IsExpected);
+    }
 
     /// <summary>Adds the problems that the servers have forgotten, so that a stopped rollout does not continue without a success.</summary>
-    private ClusterReport WithOpenProblems(ClusterReport report, HealthResult result)
+    private ClusterReport WithOpenProblems(ClusterReport report, HealthResult checkResult)
     {
-        var forgotten = _failures[result.Check].ExceptBy(result.Problems.Select(GetKey), GetKey).ToList();
-        if (result.IsSettling || forgotten.Count == 0)
+        var forgottenProblems = ExceptByKey(_openProblemsByCheck[checkResult.Check], checkResult.Problems).ToList();
+        if (checkResult.IsSettling || forgottenProblems.Count == 0)
         {
             return report;
         }
 
-        var problems = result.Problems.Concat(forgotten.Select(problem => problem with { State = ProblemState.Unresolved }));
-        var completed = result with { Problems = [.. problems.OrderBy(GetKey, StringComparer.Ordinal)] };
-        return report with { Health = report.Health.Replace(result, completed) };
+        var unresolvedProblems = forgottenProblems.Select(problem => problem with { State = ProblemState.Unresolved });
+        var allProblems = checkResult.Problems.Concat(unresolvedProblems).OrderBy(GetKey, StringComparer.Ordinal);
+        var completedResult = checkResult with { Problems = [.. allProblems] };
+        return report with { Health = report.Health.Replace(checkResult, completedResult) };
     }
 
-    private static bool IsOpen(HealthProblem problem, HealthResult result) =>
-        result is { IsObserved: false } or { HasVerdict: false }
-        || result.Unproven.Contains(GetProofKey(problem))
-        || result.Problems.Any(current => !current.IsExpected && problem.IsKnown(key => key == current.Key));
+    private static bool IsProblemOpen(HealthProblem problem, HealthResult checkResult)
+    {
+        var isResultInconclusive = !checkResult.IsObserved || !checkResult.HasVerdict;
+        if (isResultInconclusive || checkResult.Unproven.Contains(GetProofKey(problem)))
+        {
+            return true;
+        }
 
-    private HashSet<string> GetRestoredItems(HealthCheck check) => _restoredItems.GetValueOrDefault(check) ?? [];
+        var unexpectedProblems = checkResult.Problems.Where(currentProblem => !currentProblem.IsExpected);
+        return unexpectedProblems.Any(currentProblem => currentProblem.Key == problem.Key || currentProblem.Key == problem.ParentKey);
+    }
+
+    private static IEnumerable<HealthProblem> ExceptByKey(
+        IEnumerable<HealthProblem> problems,
+        IEnumerable<HealthProblem> excludedProblems
+    ) => problems.ExceptBy(excludedProblems.Select(GetKey), GetKey);
+
+    private HashSet<string> GetRestoredDigests(HealthCheck check) => _restoredDigestsByCheck.GetValueOrDefault(check) ?? [];
 
     private static string ComputeDigest(string key) => ContentDigest.Compute([key]);
 

@@ -12,9 +12,11 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// </summary>
     public static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
 
-    public string Describe(DateTimeOffset now) =>
-        $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
-        + (Ended is { } endedAt ? $" ({Outcome} after {AgeText.Format(endedAt - Lost)})" : "");
+    public string Describe(DateTimeOffset now)
+    {
+        var outcomeNote = Ended is { } endedAt ? $" ({Outcome} after {AgeText.Format(endedAt - Lost)})" : "";
+        return $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}{outcomeNote}";
+    }
 
     /// <summary>
     /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
@@ -24,14 +26,7 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     {
         if (incident is { Ended: null })
         {
-            var replacements = FormatReplacements(incident, members);
-            var outcome = members.FirstOrDefault(member => member.Name == incident.Member) switch
-            {
-                { Healthy: true } => "healthy again",
-                null when replacements.Length > 0 => $"replaced by {replacements}",
-                null when isConverged => "removed",
-                _ => null,
-            };
+            var outcome = FindOutcome(incident, members, isConverged);
             return outcome is null ? incident : incident with { Ended = now, Outcome = outcome };
         }
 
@@ -39,6 +34,24 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
         return lostMember is null ? incident : new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail);
     }
 
-    private static string FormatReplacements(Incident incident, ImmutableArray<MemberReport> members) =>
+    /// <summary>Returns null while the incident is ongoing.</summary>
+    private static string? FindOutcome(Incident incident, ImmutableArray<MemberReport> members, bool isConverged)
+    {
+        var affectedMember = members.FirstOrDefault(member => member.Name == incident.Member);
+        if (affectedMember is not null)
+        {
+            return affectedMember.Healthy ? "healthy again" : null;
+        }
+
+        var replacementNames = FormatReplacementNames(incident, members);
+        if (replacementNames.Length > 0)
+        {
+            return $"replaced by {replacementNames}";
+        }
+
+        return isConverged ? "removed" : null;
+    }
+
+    private static string FormatReplacementNames(Incident incident, ImmutableArray<MemberReport> members) =>
         string.Join(", ", members.Where(member => member.Healthy && member.FirstSeen > incident.Lost).Select(member => member.Name));
 }

@@ -23,97 +23,109 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
     /// <param name="before">The previous report, or null if this is the first report.</param>
     public static ReportChange Find(ClusterReport? before, ClusterReport report)
     {
-        var otherChanges = before is null ? [] : ListRecoveries(before, report).Concat(ListProgress(before, report));
-        return ListProblems(before, report).Concat(otherChanges).MaxBy(change => change.Importance) ?? new(ChangeImportance.None, null);
-    }
-
-    private static IEnumerable<ReportChange> ListProblems(ClusterReport? before, ClusterReport report)
-    {
-        if (report.Outage is { } outage && outage.Message != before?.Outage?.Message)
+        var changes = ListNewProblems(before, report);
+        if (before is not null)
         {
-            yield return new(
-                before?.Outage is null ? ChangeImportance.Outage : ChangeImportance.Failure,
-                $"{outage.Type}: {outage.Message}"
-            );
+            changes = changes.Concat(ListRecoveries(before, report)).Concat(ListProgress(before, report));
         }
 
-        if (report.DataRisk is { } risk && before?.DataRisk is null)
+        return changes.MaxBy(change => change.Importance) ?? new(ChangeImportance.None, Text: null);
+    }
+
+    private static IEnumerable<ReportChange> ListNewProblems(ClusterReport? previousReport, ClusterReport report)
+    {
+        if (report.Outage is { } outage && outage.Message != previousReport?.Outage?.Message)
+        {
+            var importance = previousReport?.Outage is null ? ChangeImportance.Outage : ChangeImportance.Failure;
+            yield return new(importance, $"{outage.Type}: {outage.Message}");
+        }
+
+        if (report.DataRisk is { } risk && previousReport?.DataRisk is null)
         {
             yield return new(ChangeImportance.DataRisk, $"{risk.Type}: {risk.Message}");
         }
 
-        if (before is not null && report.LastIncident is { Ended: null } incident && incident.Lost != before.LastIncident?.Lost)
+        if (
+            previousReport is not null
+            && report.LastIncident is { Ended: null } incident
+            && incident.Lost != previousReport.LastIncident?.Lost
+        )
         {
             yield return new(ChangeImportance.Failure, $"{incident.Member} is lost: {incident.Because}");
         }
 
-        foreach (var (check, condition) in report.FailedChecks.ExceptBy(ListFailedChecks(before), entry => entry.Check))
+        var newlyFailedChecks = report.FailedChecks.ExceptBy(ListFailedChecks(previousReport), failure => failure.Check);
+        foreach (var (check, condition) in newlyFailedChecks)
         {
-            yield return new(check.IsAdvisory ? ChangeImportance.Warning : ChangeImportance.Failure, condition.Message);
+            var importance = check.IsAdvisory ? ChangeImportance.Warning : ChangeImportance.Failure;
+            yield return new(importance, condition.Message);
         }
 
-        if (report.BackupFailure is { } backup && before?.BackupFailure is null)
+        if (report.BackupFailure is { } backupFailure && previousReport?.BackupFailure is null)
         {
-            yield return new(ChangeImportance.Failure, $"not backed up: {backup.Message}");
+            yield return new(ChangeImportance.Failure, $"not backed up: {backupFailure.Message}");
         }
 
-        if (report.Blocker is { } blocker && blocker.Rule != before?.Blocker?.Rule)
+        if (report.Blocker is { } blocker && blocker.Rule != previousReport?.Blocker?.Rule)
         {
             yield return new(ChangeImportance.Blocker, $"{blocker.Rule}: {blocker.Reason}");
         }
 
-        foreach (var resource in report.Skipped.Except(before?.Skipped ?? []).Take(1))
+        var newlySkippedResources = report.Skipped.Except(previousReport?.Skipped ?? []);
+        if (newlySkippedResources.FirstOrDefault() is { } skippedResource)
         {
-            yield return new(ChangeImportance.Warning, resource.Message);
+            yield return new(ChangeImportance.Warning, skippedResource.Message);
         }
     }
 
-    private static IEnumerable<ReportChange> ListRecoveries(ClusterReport before, ClusterReport report)
+    private static IEnumerable<ReportChange> ListRecoveries(ClusterReport previousReport, ClusterReport report)
     {
-        if (before.Outage is not null && report.Conditions.Any(condition => condition is { Type: "Ready", Status: true }))
+        if (previousReport.Outage is not null && report.Conditions.Any(condition => condition is { Type: "Ready", Status: true }))
         {
             yield return new(ChangeImportance.Recovery, "available again");
         }
 
-        if (before.Blocker is { } blocker && report.Blocker is null)
+        if (previousReport.Blocker is { } blocker && report.Blocker is null)
         {
             yield return new(ChangeImportance.Recovery, $"no longer blocked by {blocker.Rule}");
         }
 
-        var passedChecks = report.Checks.Where(entry => entry.Condition.Status == true).Select(entry => entry.Check);
-        foreach (var check in passedChecks.Intersect(HealthFailures.ListUnrecovered(before)))
+        var passedChecks = report.Checks.Where(outcome => outcome.Condition.Status == true).Select(outcome => outcome.Check);
+        foreach (var check in passedChecks.Intersect(HealthFailures.ListUnrecovered(previousReport)))
         {
             yield return new(ChangeImportance.Recovery, $"{check.Type} passes again");
         }
     }
 
-    private static IEnumerable<ReportChange> ListProgress(ClusterReport before, ClusterReport report)
+    private static IEnumerable<ReportChange> ListProgress(ClusterReport previousReport, ClusterReport report)
     {
         foreach (var member in report.Members)
         {
-            var previous = before.Members.FirstOrDefault(other => other.Name == member.Name);
-            if (previous is not null && previous.Healthy != member.Healthy)
+            var previousMember = previousReport.Members.FirstOrDefault(candidate => candidate.Name == member.Name);
+            if (previousMember is not null && previousMember.Healthy != member.Healthy)
             {
-                yield return new(member.Healthy ? ChangeImportance.Recovery : ChangeImportance.Warning, DescribeHealth(previous, member));
+                var importance = member.Healthy ? ChangeImportance.Recovery : ChangeImportance.Warning;
+                yield return new(importance, DescribeHealthChange(previousMember, member));
             }
         }
 
-        var newStep = report.CurrentStep != before.CurrentStep ? report.CurrentStep : null;
-        if (report.Drifts.Except(before.Drifts).Any(entry => entry.IsOpen || entry.ResolvedAt is not null))
+        var newStep = report.CurrentStep != previousReport.CurrentStep ? report.CurrentStep : null;
+        var changedDrifts = report.Drifts.Except(previousReport.Drifts);
+        if (changedDrifts.Any(drift => drift.IsOpen || drift.ResolvedAt is not null))
         {
             yield return new(ChangeImportance.Drift, newStep);
         }
 
-        if (newStep is not null || report.Summary != before.Summary)
+        if (newStep is not null || report.Summary != previousReport.Summary)
         {
             yield return new(ChangeImportance.Progress, newStep);
         }
     }
 
     private static IEnumerable<HealthCheck> ListFailedChecks(ClusterReport? report) =>
-        report?.FailedChecks.Select(entry => entry.Check) ?? [];
+        report?.FailedChecks.Select(failure => failure.Check) ?? [];
 
-    private static string DescribeHealth(MemberReport before, MemberReport member)
+    private static string DescribeHealthChange(MemberReport previousMember, MemberReport member)
     {
         if (!member.Healthy)
         {
@@ -121,7 +133,7 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
         }
 
         // If a member's health has never changed, the member is new. Do not describe a new member as healthy "again".
-        var isNew = before.Since == before.FirstSeen;
+        var isNew = previousMember.Since == previousMember.FirstSeen;
         return isNew ? $"{member.Name} is healthy" : $"{member.Name} is healthy again";
     }
 }

@@ -17,13 +17,18 @@ public static class ReportOrder
         ClusterPhase.Converged,
     ];
 
-    private static readonly Dictionary<ClusterPhase, int> Rank = Phases.Index().ToDictionary(entry => entry.Item, entry => entry.Index);
+    private static readonly Dictionary<ClusterPhase, int> RanksByPhase = Phases
+        .Index()
+        .ToDictionary(rankedPhase => rankedPhase.Item, rankedPhase => rankedPhase.Index);
 
-    private static (int Phase, int Health, int Documents, int Drift) GetSortKey(ClusterReport report) =>
-        (
-            report.Outage is null ? Rank[report.Phase] : -1,
-            report.Degradation is not null || report.Members.Any(member => !member.Healthy) ? 0 : 1,
-            report.Findings.IsEmpty ? 1 : 0,
-            report.Drifts.Any(drift => drift.IsOpen) ? 0 : 1
-        );
+    private static (int PhaseRank, bool IsHealthy, bool HasNoFindings, bool HasNoDrift) GetSortKey(ClusterReport report)
+    {
+        const int OutageRank = -1;
+        var phaseRank = report.Outage is null ? RanksByPhase[report.Phase] : OutageRank;
+        var isHealthy = report.Degradation is null && report.Members.All(member => member.Healthy);
+        var hasNoDrift = !report.Drifts.Any(drift => drift.IsOpen);
+
+        // False sorts before true.
+        return (phaseRank, isHealthy, HasNoFindings: report.Findings.IsEmpty, hasNoDrift);
+    }
 }

@@ -9,30 +9,38 @@ public static class ReportTimes
     /// <param name="before">
     /// The cluster's last report, which may come from a previous operator process. Null if this is the first report.
     /// </param>
-    /// <param name="disrupted">The members that the operator has deliberately stopped during the current change.</param>
-    public static ClusterReport CarryOver(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disrupted, DateTimeOffset now)
+    /// <param name="disruptedMemberNames">The members that the operator has deliberately stopped during the current change.</param>
+    public static ClusterReport CarryOver(
+        ClusterReport report,
+        ClusterReport? before,
+        IReadOnlySet<string> disruptedMemberNames,
+        DateTimeOffset now
+    )
     {
-        var timestamp = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
+        var nowInWholeSeconds = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
         var stabilizer = new TextStabilizer(IsEnabled: report.Revision == before?.Revision);
-        ImmutableArray<MemberReport> members =
-        [
-            .. report.Members.Select(member => CarryOver(member, before, stabilizer, disrupted.Contains(member.Name), timestamp)),
-        ];
+        var members = report
+            .Members.Select(member =>
+                CarryOverMember(member, before, stabilizer, disruptedMemberNames.Contains(member.Name), nowInWholeSeconds)
+            )
+            .ToImmutableArray();
         var phaseSince = report.Phase == before?.Phase ? before.Since : null;
-        var withBlocker = CarryOverBlocker(report, before, stabilizer, timestamp);
-        return CarryOverStep(withBlocker, before, stabilizer, timestamp) with
+        var isConverged = report.Phase == ClusterPhase.Converged;
+        var updatedReport = CarryOverBlocker(report, before, stabilizer, nowInWholeSeconds);
+        updatedReport = CarryOverStep(updatedReport, before, stabilizer, nowInWholeSeconds);
+        return updatedReport with
         {
-            Since = phaseSince ?? timestamp,
-            Conditions = [.. report.Conditions.Select(condition => CarryOver(condition, before, stabilizer, timestamp))],
+            Since = phaseSince ?? nowInWholeSeconds,
+            Conditions = [.. report.Conditions.Select(condition => CarryOverCondition(condition, before, stabilizer, nowInWholeSeconds))],
             Members = members,
             Progress = StepProgress.Compute(before, report),
-            LastIncident = Incident.Update(before?.LastIncident, members, report.Phase == ClusterPhase.Converged, timestamp),
+            LastIncident = Incident.Update(before?.LastIncident, members, isConverged, nowInWholeSeconds),
         };
     }
 
     private static ClusterReport CarryOverBlocker(
         ClusterReport report,
-        ClusterReport? before,
+        ClusterReport? previousReport,
         TextStabilizer stabilizer,
         DateTimeOffset now
     )
@@ -42,72 +50,86 @@ public static class ReportTimes
             return report with { BlockedSince = null };
         }
 
-        if (before?.Blocker is not { } previous || previous.Rule != blocker.Rule)
+        if (previousReport?.Blocker is null || previousReport.Blocker.Rule != blocker.Rule)
         {
             return report with { BlockedSince = now };
         }
 
         return report with
         {
-            Blocker = blocker with { Reason = stabilizer.Stabilize(previous.Reason, blocker.Reason) },
-            BlockedSince = before.BlockedSince,
+            Blocker = blocker with { Reason = stabilizer.Stabilize(previousReport.Blocker.Reason, blocker.Reason) },
+            BlockedSince = previousReport.BlockedSince,
         };
     }
 
-    private static ClusterReport CarryOverStep(ClusterReport report, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now)
+    private static ClusterReport CarryOverStep(
+        ClusterReport report,
+        ClusterReport? previousReport,
+        TextStabilizer stabilizer,
+        DateTimeOffset now
+    )
     {
-        if (report.CurrentStep is not { } current)
+        if (report.CurrentStep is not { } currentStep)
         {
             return report with { StepSince = null };
         }
 
-        var step = stabilizer.Stabilize(before?.CurrentStep, current);
-        return report with { CurrentStep = step, StepSince = step == before?.CurrentStep ? before.StepSince : now };
+        var stabilizedStep = stabilizer.Stabilize(previousReport?.CurrentStep, currentStep);
+        var stepSince = stabilizedStep == previousReport?.CurrentStep ? previousReport.StepSince : now;
+        return report with { CurrentStep = stabilizedStep, StepSince = stepSince };
     }
 
-    private static Condition CarryOver(Condition condition, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now)
+    private static Condition CarryOverCondition(
+        Condition condition,
+        ClusterReport? previousReport,
+        TextStabilizer stabilizer,
+        DateTimeOffset now
+    )
     {
-        var previous = before?.Conditions.FirstOrDefault(other => other.Type == condition.Type && other.Status == condition.Status);
-        if (previous is null)
+        var previousCondition = previousReport?.Conditions.FirstOrDefault(candidate =>
+            candidate.Type == condition.Type && candidate.Status == condition.Status
+        );
+        if (previousCondition is null)
         {
             return condition with { Since = now };
         }
 
         return condition with
         {
-            Since = previous.Since,
-            Message = stabilizer.Stabilize(previous.Message, condition.Message),
+            Since = previousCondition.Since,
+            Message = stabilizer.Stabilize(previousCondition.Message, condition.Message),
         };
     }
 
-    private static MemberReport CarryOver(
+    private static MemberReport CarryOverMember(
         MemberReport member,
-        ClusterReport? before,
+        ClusterReport? previousReport,
         TextStabilizer stabilizer,
         bool isDisrupted,
         DateTimeOffset now
     )
     {
-        if (before?.Members.FirstOrDefault(previous => previous.Name == member.Name) is not { } previous)
+        var previousMember = previousReport?.Members.FirstOrDefault(candidate => candidate.Name == member.Name);
+        if (previousMember is null)
         {
             return member with { Since = now, FirstSeen = now };
         }
 
-        member = member with { FirstSeen = previous.FirstSeen };
+        member = member with { FirstSeen = previousMember.FirstSeen };
 
         // A member that was already unhealthy counts as lost from the time it stops responding.
-        var wasResponsive = previous.Healthy || previous.IsResponsive;
+        var wasResponsive = previousMember.Healthy || previousMember.IsResponsive;
         var becameUnresponsive = wasResponsive && !member.Healthy && !member.IsResponsive;
-        if (previous.Healthy != member.Healthy || becameUnresponsive)
+        if (previousMember.Healthy != member.Healthy || becameUnresponsive)
         {
             return member with { Since = now, IsLost = becameUnresponsive && !isDisrupted };
         }
 
         return member with
         {
-            Since = previous.Since,
-            IsLost = previous.IsLost,
-            Detail = stabilizer.Stabilize(previous.Detail, member.Detail),
+            Since = previousMember.Since,
+            IsLost = previousMember.IsLost,
+            Detail = stabilizer.Stabilize(previousMember.Detail, member.Detail),
         };
     }
 
@@ -117,7 +139,14 @@ public static class ReportTimes
     /// </param>
     private sealed record TextStabilizer(bool IsEnabled)
     {
-        public string Stabilize(string? before, string after) =>
-            IsEnabled && before is not null && VolatileText.EqualIgnoringVolatileParts(before, after) ? before : after;
+        public string Stabilize(string? previousText, string newText)
+        {
+            if (!IsEnabled || previousText is null)
+            {
+                return newText;
+            }
+
+            return VolatileText.EqualIgnoringVolatileParts(previousText, newText) ? previousText : newText;
+        }
     }
 }

@@ -16,9 +16,12 @@ public sealed record StepProgress(int Done, int Total)
             return null;
         }
 
-        var doneCount = before is { Phase: ClusterPhase.Progressing, Progress: { } previous }
-            ? previous.Done + Math.Max(0, before.Remaining.Length - report.Remaining.Length)
-            : 0;
+        var doneCount = 0;
+        if (before is { Phase: ClusterPhase.Progressing, Progress: { } previousProgress })
+        {
+            var newlyDoneCount = Math.Max(0, before.Remaining.Length - report.Remaining.Length);
+            doneCount = previousProgress.Done + newlyDoneCount;
+        }
         return new(doneCount, doneCount + report.Remaining.Length);
     }
 }

@@ -14,21 +14,25 @@ public sealed class StepTimes(TimeProvider time)
     private const int MaxSamples = 9;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<ClusterKey, (string Kind, string Subject, long Since)> _inProgress = [];
-    private readonly Dictionary<string, List<TimeSpan>> _durations = new(StringComparer.Ordinal);
+    private readonly Dictionary<ClusterKey, Measurement> _measurementsByCluster = [];
+    private readonly Dictionary<string, List<TimeSpan>> _durationsByStepKind = new(StringComparer.Ordinal);
 
     /// <summary>Starts a measurement for a step that was executed. Repeating the same step does not restart the measurement.</summary>
     public void StartMeasurement(ClusterKey cluster, string kind, string subject)
     {
         lock (_gate)
         {
-            if (_inProgress.TryGetValue(cluster, out var before) && (before.Kind, before.Subject) == (kind, subject))
+            var isRepeatedStep =
+                _measurementsByCluster.TryGetValue(cluster, out var measurement)
+                && measurement.Kind == kind
+                && measurement.Subject == subject;
+            if (isRepeatedStep)
             {
                 return;
             }
 
-            RecordDuration(cluster);
-            _inProgress[cluster] = (kind, subject, time.GetTimestamp());
+            FinishMeasurement(cluster);
+            _measurementsByCluster[cluster] = new(kind, subject, time.GetTimestamp());
         }
     }
 
@@ -37,7 +41,7 @@ public sealed class StepTimes(TimeProvider time)
     {
         lock (_gate)
         {
-            RecordDuration(cluster);
+            FinishMeasurement(cluster);
         }
     }
 
@@ -46,7 +50,7 @@ public sealed class StepTimes(TimeProvider time)
     {
         lock (_gate)
         {
-            _inProgress.Remove(cluster);
+            _measurementsByCluster.Remove(cluster);
         }
     }
 
@@ -55,30 +59,38 @@ public sealed class StepTimes(TimeProvider time)
     {
         lock (_gate)
         {
-            return plan with { Steps = [.. plan.Steps.Select(step => step with { Duration = step.Minor ? null : GetMedian(step.Kind) })] };
+            return plan with { Steps = [.. plan.Steps.Select(WithEstimate)] };
         }
     }
 
-    private TimeSpan? GetMedian(string kind) =>
-        _durations.TryGetValue(kind, out var times) ? times.Order().ElementAt(times.Count / 2) : null;
-
-    private void RecordDuration(ClusterKey cluster)
+    private PlannedStep WithEstimate(PlannedStep step)
     {
-        if (!_inProgress.Remove(cluster, out var measurement))
+        var duration = step.Minor ? null : GetMedianDuration(step.Kind);
+        return step with { Duration = duration };
+    }
+
+    private TimeSpan? GetMedianDuration(string kind) =>
+        _durationsByStepKind.TryGetValue(kind, out var durations) ? durations.Order().ElementAt(durations.Count / 2) : null;
+
+    private void FinishMeasurement(ClusterKey cluster)
+    {
+        if (!_measurementsByCluster.Remove(cluster, out var measurement))
         {
             return;
         }
 
-        if (!_durations.TryGetValue(measurement.Kind, out var times))
+        if (!_durationsByStepKind.TryGetValue(measurement.Kind, out var durations))
         {
-            times = [];
-            _durations[measurement.Kind] = times;
+            durations = [];
+            _durationsByStepKind[measurement.Kind] = durations;
         }
 
-        times.Add(time.GetElapsedTime(measurement.Since));
-        if (times.Count > MaxSamples)
+        durations.Add(time.GetElapsedTime(measurement.StartedAt));
+        if (durations.Count > MaxSamples)
         {
-            times.RemoveAt(0);
+            durations.RemoveAt(0);
         }
     }
+
+    private readonly record struct Measurement(string Kind, string Subject, long StartedAt);
 }

@@ -10,8 +10,15 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public static partial class VolatileText
 {
-    public static bool EqualIgnoringVolatileParts(string? left, string? right) =>
-        left == right || (left is not null && right is not null && MaskVolatileParts(left) == MaskVolatileParts(right));
+    public static bool EqualIgnoringVolatileParts(string? left, string? right)
+    {
+        if (left == right)
+        {
+            return true;
+        }
+
+        return left is not null && right is not null && MaskVolatileParts(left) == MaskVolatileParts(right);
+    }
 
     private static string MaskVolatileParts(string text) =>
         VolatilePartRegex().Replace(text.Replace("ErrImagePull", "ImagePullBackOff", StringComparison.Ordinal), "…");
