@@ -6,20 +6,22 @@ namespace GitOpsOperator.Reconcile.Approvals;
 public static class ApprovalAdvice
 {
     /// <param name="existing">The approvals that the manifest already has.</param>
-    /// <param name="manifest">A phrase such as "the manifest in orders.yaml", or null if the message has named the manifest.</param>
-    public static Remedy Describe(BlockerFix approval, ImmutableArray<string> existing, string? manifest = null)
+    /// <param name="manifestPhrase">A phrase such as "the manifest in orders.yaml", or null if the message has named the manifest.</param>
+    public static Remedy Describe(BlockerFix approval, ImmutableArray<string> existing, string? manifestPhrase = null)
     {
         if (existing.IsEmpty)
         {
-            return $"add the annotation {approval}{(manifest is null ? "" : $" to {manifest}")}";
+            var destinationSuffix = manifestPhrase is null ? "" : $" to {manifestPhrase}";
+            return $"add the annotation {approval}{destinationSuffix}";
         }
 
-        return $"replace the approval annotation{(manifest is null ? "" : $" of {manifest}")} with {approval} "
+        var ownerSuffix = manifestPhrase is null ? "" : $" of {manifestPhrase}";
+        return $"replace the approval annotation{ownerSuffix} with {approval} "
             + $"(keep the digests of unfinished changes, separated by commas)";
     }
 
-    public static string Describe(string digest, ClusterManifest document, string? manifest = null) =>
-        Describe(new BlockerFix.Approve(digest), document.Approvals, manifest).ToString();
+    public static string Describe(string digest, ClusterManifest manifest, string? manifestPhrase = null) =>
+        Describe(new BlockerFix.Approve(digest), manifest.Approvals, manifestPhrase).ToString();
 
     public static string DescribeForRepository(string digest) =>
         $"add the annotation {new BlockerFix.Approve(digest)} to any manifest in the repository, "

@@ -20,15 +20,20 @@ public sealed record DataEffect(string Name, string Before, string Loss);
 /// </summary>
 public static class ApprovalDigest
 {
-    /// <param name="incarnation">The UIDs of the Kubernetes objects that store the cluster's data.</param>
+    /// <param name="storageUids">The UIDs of the Kubernetes objects that store the cluster's data.</param>
     /// <param name="usedApprovals">The number of data loss approvals that the cluster has already used.</param>
-    public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int usedApprovals) =>
-        ContentDigest.Compute([
-            cluster.ToString(),
-            .. incarnation.Order(StringComparer.Ordinal),
-            .. effects.OrderBy(effect => effect.Name, StringComparer.Ordinal).SelectMany(effect => new[] { effect.Before, effect.Name }),
-            usedApprovals.ToString(System.Globalization.CultureInfo.InvariantCulture),
-        ]);
+    public static string Compute(ClusterKey cluster, IEnumerable<string> storageUids, IEnumerable<DataEffect> effects, int usedApprovals)
+    {
+        List<string> digestParts = [cluster.ToString(), .. storageUids.Order(StringComparer.Ordinal)];
+        foreach (var effect in effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))
+        {
+            digestParts.Add(effect.Before);
+            digestParts.Add(effect.Name);
+        }
+
+        digestParts.Add(usedApprovals.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        return ContentDigest.Compute(digestParts);
+    }
 }
 
 public static class ApprovalRules

@@ -12,11 +12,13 @@ public static class HealthApproval
         !manifest.Approvals.IsEmpty && manifest.Approvals.Contains(Compute(manifest));
 
     public static string Compute(ClusterManifest manifest) =>
-        ContentDigest.Compute(["health", $"{manifest.Key}", .. manifest.DesiredFields.Select(entry => $"{entry.Key}={entry.Value}")]);
+        ContentDigest.Compute(["health", $"{manifest.Key}", .. manifest.DesiredFields.Select(field => $"{field.Key}={field.Value}")]);
 
     /// <summary>Returns the instructions for ending a check's failure and for giving the approval, without a trailing period.</summary>
-    public static string Describe(ClusterManifest manifest, HealthCheck? check = null) =>
-        (check?.RecoveryHint is { } hint ? $"{hint}. " : "")
-        + "If the problem is expected, "
-        + ApprovalAdvice.Describe(Compute(manifest), manifest, $"the manifest of {manifest.Key}");
+    public static string Describe(ClusterManifest manifest, HealthCheck? check = null)
+    {
+        var hintPrefix = check?.RecoveryHint is { } hint ? $"{hint}. " : "";
+        var approvalAdvice = ApprovalAdvice.Describe(Compute(manifest), manifest, $"the manifest of {manifest.Key}");
+        return $"{hintPrefix}If the problem is expected, {approvalAdvice}";
+    }
 }

@@ -7,51 +7,68 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Attempt> _attemptsByKey = new(StringComparer.Ordinal);
 
     /// <param name="requestAsync">Must have its own deadline.</param>
     /// <param name="maxWait">Counts from the start of the request, so that one request does not delay several calls in a row.</param>
     /// <param name="pending">The value to return while there is no result.</param>
     public async Task<T> GetAsync(string key, Func<Task<T>> requestAsync, TimeSpan maxWait, T pending, CancellationToken cancellationToken)
     {
-        var attempt = FindOrStart(key, requestAsync);
-        var remaining = maxWait - time.GetElapsedTime(attempt.StartedAt);
+        var attempt = FindOrStartAttempt(key, requestAsync);
+        var remainingWait = maxWait - time.GetElapsedTime(attempt.StartedAt);
+        var timeout = remainingWait > TimeSpan.Zero ? remainingWait : TimeSpan.Zero;
         try
         {
-            return (await attempt.Request.WaitAsync(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, time, cancellationToken)).Value;
+            var timedResult = await attempt.Request.WaitAsync(timeout, time, cancellationToken);
+            return timedResult.Value;
         }
         catch (TimeoutException) when (!attempt.Request.IsFaulted)
         {
             // A server that is always slow must not make the status alternate. A server that has become slower may be failing.
-            return attempt.Previous is { } previous && time.GetElapsedTime(attempt.StartedAt) < 2 * previous.Duration
-                ? previous.Value
-                : pending;
+            if (attempt.Previous is not { } previousResult)
+            {
+                return pending;
+            }
+
+            var hasSlowedDown = time.GetElapsedTime(attempt.StartedAt) >= 2 * previousResult.Duration;
+            return hasSlowedDown ? pending : previousResult.Value;
         }
     }
 
-    private Attempt FindOrStart(string key, Func<Task<T>> requestAsync)
+    private Attempt FindOrStartAttempt(string key, Func<Task<T>> requestAsync)
     {
         lock (_lock)
         {
-            foreach (var unused in _attempts.Where(entry => HasExpired(entry.Value, Retention)).ToList())
+            var unusedKeys = _attemptsByKey.Keys.Where(attemptKey => HasExpired(_attemptsByKey[attemptKey], Retention)).ToList();
+            foreach (var unusedKey in unusedKeys)
             {
-                _attempts.Remove(unused.Key);
+                _attemptsByKey.Remove(unusedKey);
             }
 
-            if (_attempts.TryGetValue(key, out var last) && !HasExpired(last, lifetime))
+            if (_attemptsByKey.TryGetValue(key, out var lastAttempt) && !HasExpired(lastAttempt, lifetime))
             {
-                return last;
+                return lastAttempt;
             }
 
             var startedAt = time.GetTimestamp();
-            return _attempts[key] = new(MeasureAsync(requestAsync, startedAt), startedAt, last?.Result);
+            var newAttempt = new Attempt(RunTimedRequestAsync(requestAsync, startedAt), startedAt, lastAttempt?.Result);
+            _attemptsByKey[key] = newAttempt;
+            return newAttempt;
         }
     }
 
-    private bool HasExpired(Attempt attempt, TimeSpan age) =>
-        attempt.Request.IsCompleted && time.GetElapsedTime(attempt.StartedAt) > (attempt.Result?.Duration ?? TimeSpan.Zero) + age;
+    private bool HasExpired(Attempt attempt, TimeSpan maxAge)
+    {
+        if (!attempt.Request.IsCompleted)
+        {
+            return false;
+        }
 
-    private async Task<Result> MeasureAsync(Func<Task<T>> requestAsync, long startedAt) =>
+        var requestDuration = attempt.Result?.Duration ?? TimeSpan.Zero;
+        return time.GetElapsedTime(attempt.StartedAt) > requestDuration + maxAge;
+    }
+
+    private async Task<Result> RunTimedRequestAsync(Func<Task<T>> requestAsync, long startedAt) =>
         new(await requestAsync(), time.GetElapsedTime(startedAt));
 
     private sealed record Result(T Value, TimeSpan Duration);

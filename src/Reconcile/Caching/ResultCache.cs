@@ -14,41 +14,42 @@ public sealed class ResultCache(bool verifiesHits = false)
     private const int MaxEntries = 256;
 
     private static readonly bool IsUnderTest = Environment.GetEnvironmentVariable("TEST_VERIFY_CACHES") == "1";
-    private static readonly ConditionalWeakTable<object, ResultCache> ByOwner = [];
+    private static readonly ConditionalWeakTable<object, ResultCache> CachesByOwner = [];
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<object, Entry> _entries = [];
+    private readonly Dictionary<object, Entry> _entriesByKey = [];
 
     /// <summary>Returns the cache that is released together with an object, such as a manifest.</summary>
-    public static ResultCache For(object owner) => ByOwner.GetValue(owner, _ => new(IsUnderTest));
+    public static ResultCache For(object owner) => CachesByOwner.GetValue(owner, _ => new(IsUnderTest));
 
     /// <param name="inputs">Everything that the result depends on, except the key and the cache's owner.</param>
     public T GetOrCompute<T>(object key, object? inputs, Func<T> compute)
     {
-        if (Find(key, inputs) is not { Result: T cached })
+        if (FindEntry(key, inputs) is { Result: T cachedResult })
         {
-            return Store(key, inputs, compute());
+            return verifiesHits ? EnsureSameResult(key, cachedResult, compute()) : cachedResult;
         }
 
-        return verifiesHits ? Verify(key, cached, compute()) : cached;
+        return Store(key, inputs, compute());
     }
 
     /// <param name="isCurrentAsync">Checks the inputs that only the computation itself discovers, such as referenced Secrets.</param>
     public async Task<T> GetOrComputeAsync<T>(object key, object? inputs, Func<Task<T>> computeAsync, Func<T, Task<bool>> isCurrentAsync)
     {
-        if (Find(key, inputs) is not { Result: T cached } || !await isCurrentAsync(cached))
+        if (FindEntry(key, inputs) is { Result: T cachedResult } && await isCurrentAsync(cachedResult))
         {
-            return Store(key, inputs, await computeAsync());
+            return verifiesHits ? EnsureSameResult(key, cachedResult, await computeAsync()) : cachedResult;
         }
 
-        return verifiesHits ? Verify(key, cached, await computeAsync()) : cached;
+        var freshResult = await computeAsync();
+        return Store(key, inputs, freshResult);
     }
 
-    private Entry? Find(object key, object? inputs)
+    private Entry? FindEntry(object key, object? inputs)
     {
         lock (_lock)
         {
-            return _entries.TryGetValue(key, out var entry) && Equals(entry.Inputs, inputs) ? entry : null;
+            return _entriesByKey.TryGetValue(key, out var entry) && Equals(entry.Inputs, inputs) ? entry : null;
         }
     }
 
@@ -56,19 +57,19 @@ public sealed class ResultCache(bool verifiesHits = false)
     {
         lock (_lock)
         {
-            if (_entries.Count >= MaxEntries)
+            if (_entriesByKey.Count >= MaxEntries)
             {
-                _entries.Clear();
+                _entriesByKey.Clear();
             }
 
-            _entries[key] = new(inputs, result);
+            _entriesByKey[key] = new(inputs, result);
             return result;
         }
     }
 
-    private static T Verify<T>(object key, T cached, T fresh) =>
-        StructuralComparisons.StructuralEqualityComparer.Equals(cached, fresh)
-            ? cached
+    private static T EnsureSameResult<T>(object key, T cachedResult, T freshResult) =>
+        StructuralComparisons.StructuralEqualityComparer.Equals(cachedResult, freshResult)
+            ? cachedResult
             : throw new InvalidOperationException($"The cached result for {key} is outdated. Add the missing value to its inputs");
 
     private readonly record struct Entry(object? Inputs, object? Result);

@@ -17,20 +17,20 @@ public static class PassParts
     /// when the state stops changing.
     /// </summary>
     /// <param name="advance">Returns the next state, or the same instance if the state does not change.</param>
-    /// <param name="rounds">The maximum number of states to return.</param>
-    public static IEnumerable<TLive> SimulateIdleStates<TLive>(TLive live, Func<TLive, TLive> advance, int rounds)
+    /// <param name="maxStateCount">The maximum number of states to return.</param>
+    public static IEnumerable<TLive> SimulateIdleStates<TLive>(TLive live, Func<TLive, TLive> advance, int maxStateCount)
         where TLive : class
     {
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < maxStateCount; round++)
         {
             yield return live;
-            var next = advance(live);
-            if (ReferenceEquals(next, live))
+            var nextState = advance(live);
+            if (ReferenceEquals(nextState, live))
             {
                 yield break;
             }
 
-            live = next;
+            live = nextState;
         }
     }
 }

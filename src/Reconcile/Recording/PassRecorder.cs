@@ -38,7 +38,12 @@ public sealed partial class PassRecorder : IDisposable
     /// Creates a recorder that appends to a file. The file is opened when the first reconcile pass is recorded. If a write fails, the
     /// recorder logs the error and stops recording.
     /// </summary>
-    public PassRecorder(string path, TimeProvider time, ILogger<PassRecorder> logger) => (_path, _time, _logger) = (path, time, logger);
+    public PassRecorder(string path, TimeProvider time, ILogger<PassRecorder> logger)
+    {
+        _path = path;
+        _time = time;
+        _logger = logger;
+    }
 
     /// <param name="decision">The decision as text, starting with the rule ID.</param>
     public void Record<TFacts>(ClusterKey cluster, string decision, TFacts facts)
@@ -52,24 +57,30 @@ public sealed partial class PassRecorder : IDisposable
                 return;
             }
 
-            try
-            {
-                // Disable buffering, so that a line is complete even if the process is killed right after the write.
-                _file ??= new(_path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
-                if (_file.Length + line.Length <= MaxBytes)
-                {
-                    _file.Write(line);
-                    return;
-                }
+            var isWritten = TryAppendLine(line);
+            _isStopped = !isWritten;
+        }
+    }
 
-                LogSizeLimitReached(_path, MaxBytes / (1024 * 1024));
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+    private bool TryAppendLine(byte[] line)
+    {
+        try
+        {
+            // Disable buffering, so that a line is complete even if the process is killed right after the write.
+            _file ??= new(_path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
+            if (_file.Length + line.Length > MaxBytes)
             {
-                LogWriteFailed(_path, exception.Message);
+                LogSizeLimitReached(_path, megabytes: MaxBytes / (1024 * 1024));
+                return false;
             }
 
-            _isStopped = true;
+            _file.Write(line);
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogWriteFailed(_path, exception.Message);
+            return false;
         }
     }
 

@@ -6,13 +6,15 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <summary>Renders the "Next steps" of a cluster in a review.</summary>
 internal static class AdviceMessages
 {
-    private const string Recomputes = "recomputes the plan from the live state and runs one step at a time.";
+    private const int MaxErrorLength = 500;
+    private const string RecomputesPlanPhrase = "recomputes the plan from the live state and runs one step at a time.";
 
     /// <param name="overall">The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.</param>
     public static string Describe(ClusterReview cluster, ReviewVerdict overall)
     {
-        var advice = overall.AllowsMerge() || cluster.Verdict == overall ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overall);
-        return $"{advice} {Explain(cluster)}".Trim();
+        var canFollowClusterVerdict = overall.AllowsMerge() || cluster.Verdict == overall;
+        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overall);
+        return $"{advice} {ExplainConsequenceOrFix(cluster)}".Trim();
     }
 
     private static string AdviseOnPullRequest(ReviewVerdict overall) =>
@@ -25,9 +27,10 @@ internal static class AdviceMessages
         {
             ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
             ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
-            ReviewVerdict.Safe or ReviewVerdict.Outage => $"To apply the change, merge this pull request. The operator then {Recomputes}",
+            ReviewVerdict.Safe or ReviewVerdict.Outage =>
+                $"To apply the change, merge this pull request. The operator then {RecomputesPlanPhrase}",
             ReviewVerdict.Irreversible => "Review the irreversible steps carefully, because merging this pull request approves them. "
-                + $"After the merge, the operator {Recomputes}",
+                + $"After the merge, the operator {RecomputesPlanPhrase}",
             ReviewVerdict.Waits => "If you merge now, the operator runs only the steps shown and then waits.",
             ReviewVerdict.NeedsApproval => "Without an approval, this change will not be applied.",
             ReviewVerdict.Refused => "Do not merge this change in its current form.",
@@ -35,7 +38,7 @@ internal static class AdviceMessages
         };
 
     /// <summary>Returns the consequence or the fix for one cluster. The text does not recommend whether to merge.</summary>
-    private static string Explain(ClusterReview cluster) =>
+    private static string ExplainConsequenceOrFix(ClusterReview cluster) =>
         cluster.Verdict switch
         {
             ReviewVerdict.LetsGo => "After the merge, the cluster keeps running and keeps its data, but the operator no longer manages it. "
@@ -46,10 +49,10 @@ internal static class AdviceMessages
             ReviewVerdict.Unplanned =>
                 "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
             ReviewVerdict.Unknown when cluster.Plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure } =>
-                $"Cannot compute the plan: {Escape(failure.Reason, 500)}. "
+                $"Cannot compute the plan: {Escape(failure.Reason, MaxErrorLength)}. "
                     + $"{Escape(failure.Remediation)}. If an administrator merges without a plan, the change is applied like a direct "
                     + "push, unless an earlier review showed a plan for the same manifest.",
-            ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? "", 500)}. "
+            ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? "", MaxErrorLength)}. "
                 + "The operator retries automatically.",
             ReviewVerdict.Refused when !cluster.IsForbidden => "Correct the skipped manifests that are listed under Warnings.",
             ReviewVerdict.Refused or ReviewVerdict.NeedsApproval or ReviewVerdict.Waits when cluster.Plan?.Stop is { } stop =>

@@ -8,7 +8,7 @@ public static class BoundedText
     /// <returns>The number of appended pieces.</returns>
     public static int AppendWhileFits(this StringBuilder text, int maxLength, IEnumerable<string> pieces)
     {
-        var count = 0;
+        var appendedCount = 0;
         foreach (var piece in pieces)
         {
             if (text.Length + piece.Length > maxLength)
@@ -17,9 +17,9 @@ public static class BoundedText
             }
 
             text.Append(piece);
-            count++;
+            appendedCount++;
         }
 
-        return count;
+        return appendedCount;
     }
 }

@@ -9,11 +9,13 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <summary>Renders one table row and one collapsible section for a group of clusters that have identical changes.</summary>
 internal static class ClusterReviewMarkdown
 {
-    private const int MaxFields = 40;
+    private const int MaxItemsInSection = 40;
     private const int MaxValueLength = 120;
     private const int MaxWarningLength = 600;
-    private const int MaxNamed = 3;
-    private const int MaxListed = 200;
+    private const int MaxPathLengthInRow = 60;
+    private const int MaxValueLengthInRow = 40;
+    private const int MaxItemsInRow = 3;
+    private const int MaxListedClusters = 200;
 
     public static string RenderRow(IdenticalChangeGroup clusters, ReviewLinks links) =>
         $"| {RenderNames(clusters, links)} | {DescribeChange(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
@@ -23,17 +25,16 @@ internal static class ClusterReviewMarkdown
     {
         var review = clusters.First;
         var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {Plural.Format(clusters.Others.Length, "other")}";
-        var text = new StringBuilder(
-            $"\n<details><summary>{EscapeHtml($"{review.Cluster}{othersSuffix}: {Summarize(review)}")}</summary>\n"
-        );
+        var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
+        var text = new StringBuilder($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
         if (clusters.Others.Length > 0)
         {
-            var names = string.Join(", ", clusters.Others.Take(MaxListed).Select(other => other.Cluster.ToString()));
-            var omittedNote = clusters.Others.Length > MaxListed ? $" and {clusters.Others.Length - MaxListed} more" : "";
+            var names = string.Join(", ", clusters.Others.Take(MaxListedClusters).Select(otherReview => otherReview.Cluster.ToString()));
+            var omittedNote = clusters.Others.Length > MaxListedClusters ? $" and {clusters.Others.Length - MaxListedClusters} more" : "";
             text.Append($"\nThe same plan applies to {Escape(names)}{omittedNote}.\n");
         }
 
-        WriteFields(text, review);
+        WriteChangedFields(text, review);
         if (review.Plan is { } plan)
         {
             WriteWarnings(text, plan);
@@ -44,7 +45,7 @@ internal static class ClusterReviewMarkdown
                 text.Append($"\n**Fault analysis:** {Escape(faults.Verdict)}.\n");
             }
 
-            WriteBlockers(text, plan);
+            WriteBlockersAndAssumptions(text, plan);
             WriteApprovedPlan(text, review);
             WriteIrreversibleSteps(text, plan);
             WriteDrift(text, review.Drift);
@@ -57,13 +58,20 @@ internal static class ClusterReviewMarkdown
     {
         if (clusters.Others.IsEmpty)
         {
-            var name = Escape(clusters.First.Cluster.ToString());
-            return clusters.First.Location is { } location && links.File(location) is { } address ? $"[{name}]({address})" : name;
+            return RenderLinkedName(clusters.First, links);
         }
 
         ClusterReview[] reviews = [clusters.First, .. clusters.Others];
-        var names = string.Join(", ", reviews.Take(MaxNamed).Select(review => review.Cluster.ToString()));
-        return $"**{reviews.Length} clusters**: {Escape(names)}" + (reviews.Length > MaxNamed ? " …" : "");
+        var names = string.Join(", ", reviews.Take(MaxItemsInRow).Select(review => review.Cluster.ToString()));
+        var ellipsis = reviews.Length > MaxItemsInRow ? " …" : "";
+        return $"**{reviews.Length} clusters**: {Escape(names)}{ellipsis}";
+    }
+
+    private static string RenderLinkedName(ClusterReview review, ReviewLinks links)
+    {
+        var name = Escape(review.Cluster.ToString());
+        var manifestUrl = review.Location is { } location ? links.File(location) : null;
+        return manifestUrl is null ? name : $"[{name}]({manifestUrl})";
     }
 
     private static string DescribeChange(ClusterReview review) =>
@@ -71,14 +79,16 @@ internal static class ClusterReviewMarkdown
         {
             { Change: ManifestChangeKind.Added } => "new cluster",
             { Change: ManifestChangeKind.Removed } => "removed from Git",
-            { Fields.Length: > 0 and <= MaxNamed } => string.Join(
-                ", ",
-                review.Fields.Select(field =>
-                    $"{Escape(field.Path, 60)} {Escape(field.OldValue ?? "(none)", 40)} → {Escape(field.NewValue ?? "(none)", 40)}"
-                )
-            ),
+            { Fields.Length: > 0 and <= MaxItemsInRow } => string.Join(", ", review.Fields.Select(DescribeFieldChange)),
             _ => $"{review.Fields.Length} fields",
         };
+
+    private static string DescribeFieldChange(FieldChange field)
+    {
+        var oldValue = Escape(field.OldValue ?? "(none)", MaxValueLengthInRow);
+        var newValue = Escape(field.NewValue ?? "(none)", MaxValueLengthInRow);
+        return $"{Escape(field.Path, MaxPathLengthInRow)} {oldValue} → {newValue}";
+    }
 
     private static string Summarize(ClusterReview review) =>
         review switch
@@ -90,7 +100,7 @@ internal static class ClusterReviewMarkdown
             _ => "not planned",
         };
 
-    private static void WriteFields(StringBuilder text, ClusterReview review)
+    private static void WriteChangedFields(StringBuilder text, ClusterReview review)
     {
         if (review.Fields.IsEmpty || FitsInRow(review))
         {
@@ -98,7 +108,7 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append("\n**Changed fields**\n\n| field | current value | after the merge |\n|---|---|---|\n");
-        foreach (var field in review.Fields.Take(MaxFields))
+        foreach (var field in review.Fields.Take(MaxItemsInSection))
         {
             text.Append(
                 $"| {Escape(field.Path, MaxValueLength)} | {Escape(field.OldValue ?? "", MaxValueLength)} | "
@@ -106,16 +116,18 @@ internal static class ClusterReviewMarkdown
             );
         }
 
-        if (review.Fields.Length > MaxFields)
+        if (review.Fields.Length > MaxItemsInSection)
         {
-            text.Append($"| and {review.Fields.Length - MaxFields} more | | |\n");
+            text.Append($"| and {review.Fields.Length - MaxItemsInSection} more | | |\n");
         }
     }
 
     private static bool FitsInRow(ClusterReview review) =>
         review.Change == ManifestChangeKind.Changed
-        && review.Fields.Length <= MaxNamed
-        && review.Fields.All(field => (field.OldValue ?? "").Length <= 40 && (field.NewValue ?? "").Length <= 40);
+        && review.Fields.Length <= MaxItemsInRow
+        && review.Fields.All(field => IsShortValue(field.OldValue) && IsShortValue(field.NewValue));
+
+    private static bool IsShortValue(string? fieldValue) => fieldValue is null || fieldValue.Length <= MaxValueLengthInRow;
 
     private static void WriteWarnings(StringBuilder text, PlanForecast plan)
     {
@@ -125,14 +137,14 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append("\n**Warnings**\n\n");
-        foreach (var warning in plan.Warnings.Take(MaxFields))
+        foreach (var warning in plan.Warnings.Take(MaxItemsInSection))
         {
             text.Append($"- {Escape(warning, MaxWarningLength)}\n");
         }
 
-        if (plan.Warnings.Length > MaxFields)
+        if (plan.Warnings.Length > MaxItemsInSection)
         {
-            text.Append($"- and {plan.Warnings.Length - MaxFields} more\n");
+            text.Append($"- and {plan.Warnings.Length - MaxItemsInSection} more\n");
         }
     }
 
@@ -144,14 +156,14 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append("\n**Resulting changes**\n\n");
-        foreach (var change in plan.Change.Take(MaxFields))
+        foreach (var change in plan.Change.Take(MaxItemsInSection))
         {
             text.Append($"- {Escape(change, MaxValueLength)}\n");
         }
 
-        if (plan.Change.Length > MaxFields)
+        if (plan.Change.Length > MaxItemsInSection)
         {
-            text.Append($"- and {plan.Change.Length - MaxFields} more\n");
+            text.Append($"- and {plan.Change.Length - MaxItemsInSection} more\n");
         }
 
         DiffText.WriteMarkdown(text, plan.Diffs);
@@ -164,38 +176,48 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        ImmutableArray<PlannedStep> steps = [.. plan.MajorSteps];
-        var minorCount = plan.Steps.Length - steps.Length;
+        ImmutableArray<PlannedStep> majorSteps = [.. plan.MajorSteps];
+        var minorStepCount = plan.Steps.Length - majorSteps.Length;
         text.Append("\n**Steps**\n\n");
-        if (steps.IsEmpty)
+        if (majorSteps.IsEmpty)
         {
-            text.Append($"{Plural.Format(minorCount, "bookkeeping step")}.\n");
+            text.Append($"{Plural.Format(minorStepCount, "bookkeeping step")}.\n");
             return;
         }
 
-        var outline = plan.Outline.IsEmpty ? [.. steps.Select(step => step.Sentence)] : plan.Outline;
+        WriteStepOutline(text, plan, majorSteps);
+        var title = majorSteps.Length == 1 ? "Step details" : $"Details of all {majorSteps.Length} steps";
+        text.Append($"\n<details><summary>{title}, including how to roll back</summary>\n");
+        StepTable.Write(text, majorSteps);
+        if (minorStepCount > 0)
+        {
+            text.Append($"\nPlus {Plural.Format(minorStepCount, "bookkeeping step")}.\n");
+        }
+
+        text.Append("\n</details>\n");
+    }
+
+    private static void WriteStepOutline(StringBuilder text, PlanForecast plan, ImmutableArray<PlannedStep> majorSteps)
+    {
+        var outline = plan.Outline.IsEmpty ? [.. majorSteps.Select(step => step.Sentence)] : plan.Outline;
         foreach (var line in outline)
         {
             text.Append($"- {Escape(line)}\n");
         }
 
-        foreach (var impact in steps.Where(step => step.ImpactLevel != ImpactLevel.None).Select(step => step.ClientImpact).Distinct())
+        var clientImpacts = majorSteps.Where(step => step.ImpactLevel != ImpactLevel.None).Select(step => step.ClientImpact).Distinct();
+        foreach (var impact in clientImpacts)
         {
             text.Append($"- client impact: {Escape(impact)}\n");
         }
 
-        if (ApproximateDuration.Describe(steps) is { } duration)
+        if (ApproximateDuration.Describe(majorSteps) is { } duration)
         {
             text.Append($"- estimated duration: {duration}, based on similar recent steps\n");
         }
-
-        var title = steps.Length == 1 ? "Step details" : $"Details of all {steps.Length} steps";
-        text.Append($"\n<details><summary>{title}, including how to roll back</summary>\n");
-        StepTable.Write(text, steps);
-        text.Append(minorCount > 0 ? $"\nPlus {Plural.Format(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n");
     }
 
-    private static void WriteBlockers(StringBuilder text, PlanForecast plan)
+    private static void WriteBlockersAndAssumptions(StringBuilder text, PlanForecast plan)
     {
         var hasAssumptions = !plan.Assumptions.IsEmpty && !plan.Steps.IsEmpty;
         if (plan.Stop is null && !hasAssumptions)
@@ -206,8 +228,8 @@ internal static class ClusterReviewMarkdown
         text.Append(plan.Stop is null ? "\n**Assumptions**\n\n" : "\n**Blockers and assumptions**\n\n");
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = PlanText.GetStopLabels(plan);
-            text.Append($"- **{state}** [{stop.Rule}]: {Escape(stop.Reason)}. {fix}: {Escape(stop.Remediation)}.\n");
+            var (reasonLabel, remediationLabel) = PlanText.GetStopLabels(plan);
+            text.Append($"- **{reasonLabel}** [{stop.Rule}]: {Escape(stop.Reason)}. {remediationLabel}: {Escape(stop.Remediation)}.\n");
         }
 
         if (hasAssumptions)
@@ -254,16 +276,16 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append("\n**Drift found**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
-        foreach (var fact in drift.Take(MaxFields))
+        foreach (var fact in drift.Take(MaxItemsInSection))
         {
-            string[] values = [$"{fact.Target} {fact.Path}".TrimEnd(), fact.Git ?? "absent", fact.Live ?? "absent", fact.ChangedBy];
-            var cells = string.Join(" | ", values.Select(value => Escape(value, MaxValueLength)));
+            string[] cellTexts = [$"{fact.Target} {fact.Path}".TrimEnd(), fact.Git ?? "absent", fact.Live ?? "absent", fact.ChangedBy];
+            var cells = string.Join(" | ", cellTexts.Select(cellText => Escape(cellText, MaxValueLength)));
             text.Append($"| {cells} | {Escape(fact.Action, MaxWarningLength)} |\n");
         }
 
-        if (drift.Length > MaxFields)
+        if (drift.Length > MaxItemsInSection)
         {
-            text.Append($"| and {drift.Length - MaxFields} more | | | | |\n");
+            text.Append($"| and {drift.Length - MaxItemsInSection} more | | | | |\n");
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -16,8 +17,11 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         foreach (var change in changes)
         {
             var outline = change.ComputeOutline(clusterNames);
-            groupsByOutline.TryAdd(outline, []);
-            var candidateGroups = groupsByOutline[outline];
+            if (!groupsByOutline.TryGetValue(outline, out var candidateGroups))
+            {
+                candidateGroups = [];
+                groupsByOutline[outline] = candidateGroups;
+            }
             if (candidateGroups.Find(group => group[0].Matches(change)) is { } matchingGroup)
             {
                 matchingGroup.Add(change);
@@ -30,35 +34,46 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
             }
         }
 
-        return groups.Select(group => new IdenticalChangeGroup(group[0].Review, [.. group.Skip(1).Select(change => change.Review)]));
+        return groups.Select(CreateGroup);
     }
+
+    private static IdenticalChangeGroup CreateGroup(List<ComparedChange> changes) =>
+        new(First: changes[0].Review, Others: [.. changes.Skip(1).Select(change => change.Review)]);
 
     private static string ComputeExactKey(ClusterReview review)
     {
+        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
+        if (needsOwnSection)
+        {
+            return $"alone {review.Cluster}";
+        }
+
         // Field values must be equal. Two clusters that each use an image named after the cluster do not have the same change.
         var fields = review.Fields.Where(field => field.Path != "metadata.name");
-        var steps = (review.Plan?.Steps ?? []).Select(step => (step.Kind, step.Symbol, step.Risk, step.Minor));
-        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
-        return needsOwnSection
-            ? $"alone {review.Cluster}"
-            : $"{review.Cluster.Domain} {review.Change} {review.Verdict} {string.Join(' ', steps)}\n{string.Join('\n', fields)}";
+        var steps = review.Plan?.Steps ?? [];
+        var stepKeys = steps.Select(step => (step.Kind, step.Symbol, step.Risk, step.Minor));
+        return $"{review.Cluster.Domain} {review.Change} {review.Verdict} {string.Join(' ', stepKeys)}\n{string.Join('\n', fields)}";
     }
 
     private static string[] ListWords(ClusterReview review)
     {
-        var steps = (review.Plan?.Steps ?? []).Select(step =>
-            $"{step.Sentence} {step.ClientImpact} {step.Rollback} "
-            + string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"))
-        );
-        string?[] details =
+        var plan = review.Plan;
+        var steps = plan?.Steps ?? [];
+        string?[] planTexts =
         [
             review.Error,
-            $"{review.Plan?.Verdict} {review.Plan?.Stop} {review.Plan?.Faults?.Verdict}",
-            .. review.Plan?.Warnings ?? [],
-            .. review.Plan?.Change ?? [],
-            .. steps,
+            $"{plan?.Verdict} {plan?.Stop} {plan?.Faults?.Verdict}",
+            .. plan?.Warnings ?? [],
+            .. plan?.Change ?? [],
+            .. steps.Select(FormatStep),
         ];
-        return string.Join(" \n ", details).Split(' ');
+        return string.Join(" \n ", planTexts).Split(' ');
+    }
+
+    private static string FormatStep(PlannedStep step)
+    {
+        var figures = string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"));
+        return $"{step.Sentence} {step.ClientImpact} {step.Rollback} {figures}";
     }
 
     private sealed record ComparedChange(ClusterReview Review, string ExactKey, string[] Words)
@@ -74,16 +89,27 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         }
 
         /// <summary>A name such as <c>etcd</c> is also an ordinary word, so it counts as a name only where the two plans differ.</summary>
-        public bool Matches(ComparedChange other) =>
-            ExactKey == other.ExactKey
-            && Words.Length == other.Words.Length
-            && Words
-                .Zip(other.Words)
-                .All(pair =>
-                    pair.First == pair.Second || Rename(pair.First, other) == pair.Second || other.Rename(pair.Second, this) == pair.First
-                );
+        public bool Matches(ComparedChange other)
+        {
+            if (ExactKey != other.ExactKey || Words.Length != other.Words.Length)
+            {
+                return false;
+            }
 
-        private string Rename(string word, ComparedChange target) =>
+            foreach (var (word, otherWord) in Words.Zip(other.Words))
+            {
+                var isEquivalent =
+                    word == otherWord || ReplaceClusterName(word, other) == otherWord || other.ReplaceClusterName(otherWord, this) == word;
+                if (!isEquivalent)
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+
+        private string ReplaceClusterName(string word, ComparedChange target) =>
             word.Replace(Review.Cluster.Name, target.Review.Cluster.Name, StringComparison.Ordinal);
     }
 }

@@ -16,10 +16,10 @@ public static class PlanReview
     public static ReviewedPlan Summarize(PlanForecast plan, string reviewedIn) =>
         new(
             reviewedIn,
-            ReachesDesiredState(plan),
-            GetLowestTolerance(plan),
-            plan.Steps.Any(step => step.Risk == RiskClass.Data),
-            plan.Steps.Count(step => !step.Reversible),
+            Completes: ReachesDesiredState(plan),
+            Tolerates: GetLowestTolerance(plan),
+            LosesData: plan.Steps.Any(step => step.Risk == RiskClass.Data),
+            Irreversible: plan.Steps.Count(step => !step.Reversible),
             plan.Summary.Remove,
             plan.Summary.Replace,
             plan.Summary.Restart
@@ -51,46 +51,87 @@ public static class PlanReview
     /// </summary>
     public static string? FindRegression(ReviewedPlan reviewed, PlanForecast plan)
     {
-        var current = Summarize(plan, reviewed.ReviewedIn);
+        var currentPlan = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            // If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart
-            // does not need a new review.
-            current = current with
-            {
-                Restart = Math.Min(current.Restart, reviewed.Restart),
-                Irreversible = reviewed.Irreversible == 0 ? current.Irreversible : Math.Min(current.Irreversible, reviewed.Irreversible),
-            };
+            currentPlan = IgnoreRestartsOnNewNodes(currentPlan, reviewed);
+        }
+
+        string[] regressions = [.. ListOutcomeRegressions(reviewed, currentPlan, plan), .. ListCountRegressions(reviewed, currentPlan)];
+        return regressions.Length == 0 ? null : string.Join("; ", regressions);
+    }
+
+    /// <summary>
+    /// If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart does not
+    /// need a new review.
+    /// </summary>
+    private static ReviewedPlan IgnoreRestartsOnNewNodes(ReviewedPlan currentPlan, ReviewedPlan reviewedPlan)
+    {
+        var hadIrreversibleSteps = reviewedPlan.Irreversible != 0;
+        var irreversibleCount = hadIrreversibleSteps
+            ? Math.Min(currentPlan.Irreversible, reviewedPlan.Irreversible)
+            : currentPlan.Irreversible;
+        return currentPlan with { Restart = Math.Min(currentPlan.Restart, reviewedPlan.Restart), Irreversible = irreversibleCount };
+    }
+
+    private static IEnumerable<string> ListOutcomeRegressions(
+        ReviewedPlan reviewedPlan,
+        ReviewedPlan currentPlan,
+        PlanForecast currentForecast
+    )
+    {
+        if (reviewedPlan.Completes && !currentPlan.Completes)
+        {
+            var stopReason = currentForecast.Stop?.Reason ?? "no further step is possible";
+            yield return $"the change would stop before completion: {stopReason}";
+        }
+
+        if (currentForecast.Verdict == PlanVerdict.Unknown)
+        {
+            yield return "the current plan is unknown";
+        }
+
+        if (!reviewedPlan.LosesData && currentPlan.LosesData)
+        {
+            yield return "data would be permanently deleted";
+        }
+
+        if (reviewedPlan is { HasOutage: false } && currentPlan is { HasOutage: true })
+        {
+            yield return "clients would have an outage";
+        }
+
+        if (currentPlan.Tolerates < reviewedPlan.Tolerates)
+        {
+            var toleratedFailures = Plural.Format(currentPlan.Tolerates.Value, "member failure");
+            yield return $"the cluster would tolerate {toleratedFailures} instead of {reviewedPlan.Tolerates}";
+        }
+    }
+
+    private static IEnumerable<string> ListCountRegressions(ReviewedPlan reviewedPlan, ReviewedPlan currentPlan)
+    {
+        if (currentPlan.Remove > reviewedPlan.Remove)
+        {
+            yield return $"{Plural.Format(currentPlan.Remove, "removal")} instead of {reviewedPlan.Remove}";
         }
 
         // Reviews by earlier releases counted most replacements as removals.
-        var uncountedReplacements = reviewed.HasOutage is null ? Math.Max(0, reviewed.Remove - current.Remove) : 0;
-        (bool IsWorse, string Text)[] differences =
-        [
-            (
-                reviewed.Completes && !current.Completes,
-                $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"
-            ),
-            (plan.Verdict == PlanVerdict.Unknown, "the current plan is unknown"),
-            (!reviewed.LosesData && current.LosesData, "data would be permanently deleted"),
-            (reviewed.HasOutage == false && current.HasOutage == true, "clients would have an outage"),
-            (
-                current.Tolerates < reviewed.Tolerates,
-                $"the cluster would tolerate {Plural.Format(current.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
-            ),
-            (current.Remove > reviewed.Remove, $"{Plural.Format(current.Remove, "removal")} instead of {reviewed.Remove}"),
-            (
-                current.Replace > reviewed.Replace + uncountedReplacements,
-                $"{Plural.Format(current.Replace, "replacement")} instead of {reviewed.Replace}"
-            ),
-            (current.Restart > reviewed.Restart, $"{Plural.Format(current.Restart, "restart")} instead of {reviewed.Restart}"),
-            (
-                current.Irreversible > reviewed.Irreversible,
-                $"{Plural.Format(current.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
-            ),
-        ];
-        var regressions = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
-        return regressions.Length == 0 ? null : string.Join("; ", regressions);
+        var isFromEarlierRelease = reviewedPlan.HasOutage is null;
+        var uncountedReplacements = isFromEarlierRelease ? Math.Max(0, reviewedPlan.Remove - currentPlan.Remove) : 0;
+        if (currentPlan.Replace > reviewedPlan.Replace + uncountedReplacements)
+        {
+            yield return $"{Plural.Format(currentPlan.Replace, "replacement")} instead of {reviewedPlan.Replace}";
+        }
+
+        if (currentPlan.Restart > reviewedPlan.Restart)
+        {
+            yield return $"{Plural.Format(currentPlan.Restart, "restart")} instead of {reviewedPlan.Restart}";
+        }
+
+        if (currentPlan.Irreversible > reviewedPlan.Irreversible)
+        {
+            yield return $"{Plural.Format(currentPlan.Irreversible, "irreversible step")} instead of {reviewedPlan.Irreversible}";
+        }
     }
 
     private static bool ReachesDesiredState(PlanForecast plan) =>

@@ -14,6 +14,9 @@ public static class ProgressMarkdown
     /// <summary>Long enough for every recovery option of a cluster without quorum, each with its approval annotation.</summary>
     private const int MaxRemediationLength = 2000;
 
+    private const int MaxMessageLength = 600;
+    private const int MaxStepLength = 300;
+    private const int MaxSummaryLength = 200;
     private const int ReservedLength = 300;
 
     private const string DonePrefix = "**Done:";
@@ -48,9 +51,11 @@ public static class ProgressMarkdown
             );
         }
 
-        text.AppendWhileFits(maxLength, clusters[..rowCount].Where(cluster => cluster.Blocker is not null).Select(RenderBlocker));
-        text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape($"{error}", 600)}\n"));
-        if (reviewedPlan is not null && text.Length + DetailsStart.Length + reviewedPlan.Length + DetailsEnd.Length < maxLength)
+        var blockedClusters = clusters[..rowCount].Where(cluster => cluster.Blocker is not null);
+        text.AppendWhileFits(maxLength, blockedClusters.Select(RenderBlocker));
+        text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape(error.ToString(), MaxMessageLength)}\n"));
+        var spaceForPlan = maxLength - text.Length - DetailsStart.Length - DetailsEnd.Length;
+        if (reviewedPlan is not null && reviewedPlan.Length < spaceForPlan)
         {
             text.Append(DetailsStart).Append(reviewedPlan).Append(DetailsEnd).Append('\n');
         }
@@ -63,61 +68,79 @@ public static class ProgressMarkdown
     /// </summary>
     public static string? ExtractReviewedPlan(string text)
     {
-        var start = text.IndexOf(DetailsStart, StringComparison.Ordinal);
-        var end = text.LastIndexOf(DetailsEnd, StringComparison.Ordinal);
-        if (start >= 0 && end >= start + DetailsStart.Length)
+        var detailsStartIndex = text.IndexOf(DetailsStart, StringComparison.Ordinal);
+        var detailsEndIndex = text.LastIndexOf(DetailsEnd, StringComparison.Ordinal);
+        if (detailsStartIndex >= 0 && detailsEndIndex >= detailsStartIndex + DetailsStart.Length)
         {
-            return text[(start + DetailsStart.Length)..end];
+            return text[(detailsStartIndex + DetailsStart.Length)..detailsEndIndex];
         }
 
-        var isProgress = text.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
-        return isProgress ? null : text;
+        var isProgressComment = text.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
+        return isProgressComment ? null : text;
     }
 
     private static string RenderRow(ClusterProgress cluster) =>
         $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | "
-        + $"{Escape(cluster.Summary, 200)} | {FormatStep(cluster)} |\n";
+        + $"{Escape(cluster.Summary, MaxSummaryLength)} | {FormatStep(cluster)} |\n";
 
     private static string RenderBlocker(ClusterProgress cluster)
     {
         var blocker = cluster.Blocker!;
-        var state = cluster.WorseThanReviewed switch
+        var waitPhrase = "is waiting";
+        if (cluster.WorseThanReviewed)
         {
-            true when blocker.Kind == ReconcileBlockers.WorseThanReviewed =>
-                "is waiting because the plan has become riskier since the review",
-            true => "is waiting for a reason that the review did not predict",
-            false => "is waiting",
-        };
-        return $"\n**{Escape(cluster.Cluster.ToString())}** {state} "
-            + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, MaxRemediationLength)}.\n";
+            waitPhrase =
+                blocker.Kind == ReconcileBlockers.WorseThanReviewed
+                    ? "is waiting because the plan has become riskier since the review"
+                    : "is waiting for a reason that the review did not predict";
+        }
+
+        var reason = Escape(blocker.Reason, MaxMessageLength);
+        var remediation = Escape(blocker.Remediation, MaxRemediationLength);
+        return $"\n**{Escape(cluster.Cluster.ToString())}** {waitPhrase} [{blocker.Rule}]: {reason}. Remediation: {remediation}.\n";
     }
 
     private static string Summarize(MergeProgress progress)
     {
-        int CountClusters(ProgressStage stage) => progress.Clusters.Count(cluster => cluster.Stage == stage);
-        string DescribeStage(ProgressStage stage, string label) => CountClusters(stage) == 0 ? "" : $", {CountClusters(stage)} {label}";
-        var done = progress.Clusters.Count(cluster => cluster.IsFinished);
-        var stopped = CountClusters(ProgressStage.Stopped);
-        var clusters = Plural.Format(progress.Clusters.Length, "cluster");
         if (progress.Done)
         {
-            var updated = CountClusters(ProgressStage.Done);
-            return (updated == done ? $" {clusters} updated" : $" {updated} of {clusters} updated")
-                + DescribeStage(ProgressStage.Suspended, "suspended")
-                + DescribeStage(ProgressStage.Unmanaged, "no longer managed")
-                + DescribeStage(ProgressStage.Superseded, "superseded by a later commit")
-                + DescribeStage(ProgressStage.OfAnotherShard, "handled by other operator shards");
+            return SummarizeFinishedRollout(progress);
         }
 
+        var finishedCount = progress.Clusters.Count(cluster => cluster.IsFinished);
+        var totalText = Plural.Format(progress.Clusters.Length, "cluster");
         if (!progress.Errors.IsEmpty)
         {
-            var errors = Plural.Format(progress.Errors.Length, "invalid manifest");
-            return $"Waiting: {errors} must be corrected"
-                + (progress.Clusters.IsEmpty ? "" : $". Other changes continue ({done} of {clusters} done)");
+            var otherChangesNote = progress.Clusters.IsEmpty ? "" : $". Other changes continue ({finishedCount} of {totalText} done)";
+            return $"Waiting: {Plural.Format(progress.Errors.Length, "invalid manifest")} must be corrected{otherChangesNote}";
         }
 
-        return stopped > 0 ? $"Waiting: {stopped} of {clusters} blocked, {done} done" : $"In progress: {done} of {clusters} done";
+        var blockedCount = CountClustersInStage(progress, ProgressStage.Stopped);
+        return blockedCount > 0
+            ? $"Waiting: {blockedCount} of {totalText} blocked, {finishedCount} done"
+            : $"In progress: {finishedCount} of {totalText} done";
     }
+
+    private static string SummarizeFinishedRollout(MergeProgress progress)
+    {
+        string FormatCountIfAny(ProgressStage stage, string label)
+        {
+            var clusterCount = CountClustersInStage(progress, stage);
+            return clusterCount == 0 ? "" : $", {clusterCount} {label}";
+        }
+
+        var totalText = Plural.Format(progress.Clusters.Length, "cluster");
+        var updatedCount = CountClustersInStage(progress, ProgressStage.Done);
+        var updatedText = updatedCount == progress.Clusters.Length ? $" {totalText} updated" : $" {updatedCount} of {totalText} updated";
+        return updatedText
+            + FormatCountIfAny(ProgressStage.Suspended, "suspended")
+            + FormatCountIfAny(ProgressStage.Unmanaged, "no longer managed")
+            + FormatCountIfAny(ProgressStage.Superseded, "superseded by a later commit")
+            + FormatCountIfAny(ProgressStage.OfAnotherShard, "handled by other operator shards");
+    }
+
+    private static int CountClustersInStage(MergeProgress progress, ProgressStage stage) =>
+        progress.Clusters.Count(cluster => cluster.Stage == stage);
 
     private static string FormatStage(ProgressStage stage) =>
         stage switch
@@ -135,6 +158,6 @@ public static class ProgressMarkdown
     private static string FormatStep(ClusterProgress cluster)
     {
         var remainingNote = cluster.Remaining.IsDefaultOrEmpty ? "" : $" ({Plural.Format(cluster.Remaining.Length, "step")} left)";
-        return cluster.Step is { } step ? Escape(step, 300) + remainingNote : "";
+        return cluster.Step is { } step ? Escape(step, MaxStepLength) + remainingNote : "";
     }
 }

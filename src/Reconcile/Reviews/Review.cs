@@ -160,23 +160,34 @@ public readonly record struct FieldChange(string Path, string? OldValue, string?
     }
 
     public static ImmutableArray<FieldChange> Compare(
-        ImmutableSortedDictionary<string, string> before,
-        ImmutableSortedDictionary<string, string> after
-    ) =>
-        [
-            .. before
-                .Keys.Union(after.Keys, StringComparer.Ordinal)
-                .Order(StringComparer.Ordinal)
-                .Select(path => new FieldChange(path, before.GetValueOrDefault(path), after.GetValueOrDefault(path)))
-                .Where(field =>
-                    field.OldValue != field.NewValue
-                    && !IsEmptyParent(field.Path, field.OldValue, after)
-                    && !IsEmptyParent(field.Path, field.NewValue, before)
-                ),
-        ];
+        ImmutableSortedDictionary<string, string> oldValuesByPath,
+        ImmutableSortedDictionary<string, string> newValuesByPath
+    )
+    {
+        var changes = ImmutableArray.CreateBuilder<FieldChange>();
+        var paths = oldValuesByPath.Keys.Union(newValuesByPath.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal);
+        foreach (var path in paths)
+        {
+            var oldValue = oldValuesByPath.GetValueOrDefault(path);
+            var newValue = newValuesByPath.GetValueOrDefault(path);
+            var isChanged =
+                oldValue != newValue && !IsEmptyParent(path, oldValue, newValuesByPath) && !IsEmptyParent(path, newValue, oldValuesByPath);
+            if (isChanged)
+            {
+                changes.Add(new(path, oldValue, newValue));
+            }
+        }
+
+        return changes.ToImmutable();
+    }
 
     /// <summary>An empty map or list that gains its first item has not been removed.</summary>
-    private static bool IsEmptyParent(string path, string? value, ImmutableSortedDictionary<string, string> otherFields) =>
-        value is "{}" or "[]"
-        && otherFields.Keys.Any(key => key.StartsWith(path, StringComparison.Ordinal) && key[path.Length..] is ['.' or '[', ..]);
+    private static bool IsEmptyParent(string path, string? fieldValue, ImmutableSortedDictionary<string, string> otherValuesByPath)
+    {
+        var isEmptyCollection = fieldValue is "{}" or "[]";
+        return isEmptyCollection && otherValuesByPath.Keys.Any(otherPath => IsChildPath(otherPath, path));
+    }
+
+    private static bool IsChildPath(string path, string parentPath) =>
+        path.StartsWith(parentPath, StringComparison.Ordinal) && path[parentPath.Length..] is ['.' or '[', ..];
 }

@@ -19,6 +19,14 @@ public sealed record ReviewHold(ReviewedPlan Reviewed, string Regressions)
         );
 
     /// <summary>Returns null if the change was not reviewed or its current plan is no riskier.</summary>
-    public static ReviewHold? Decide(ReviewedPlan? reviewed, Func<PlanForecast> computePlan) =>
-        reviewed is not null && PlanReview.FindRegression(reviewed, computePlan) is { } regressions ? new(reviewed, regressions) : null;
+    public static ReviewHold? Decide(ReviewedPlan? reviewed, Func<PlanForecast> computePlan)
+    {
+        if (reviewed is null)
+        {
+            return null;
+        }
+
+        var regressions = PlanReview.FindRegression(reviewed, computePlan);
+        return regressions is null ? null : new(reviewed, regressions);
+    }
 }

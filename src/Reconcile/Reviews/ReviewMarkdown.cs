@@ -9,6 +9,10 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ReviewMarkdown
 {
     private const int MaxFindings = 50;
+    private const int MaxFieldLength = 200;
+    private const int MaxPathLength = 300;
+    private const int MaxMessageLength = 500;
+    private const int MaxWaveLength = 1000;
 
     /// <summary>
     /// The prefix of the line that shows the observation time. The operator does not update a comment if only this line has changed.
@@ -31,7 +35,7 @@ public static class ReviewMarkdown
 
         foreach (var skippedCheck in review.NotChecked)
         {
-            text.Append($"\nNot checked: {Escape(skippedCheck, 500)}.\n");
+            text.Append($"\nNot checked: {Escape(skippedCheck, MaxMessageLength)}.\n");
         }
 
         if (review.Blocker is { } blocker)
@@ -44,19 +48,18 @@ public static class ReviewMarkdown
         if (!review.Waves.IsEmpty)
         {
             text.Append("\n**Rollout waves**\n\n");
-            text.AppendWhileFits(maxLength / 2, review.Waves.Select(wave => $"- {Escape(wave, 1000)}\n"));
+            text.AppendWhileFits(maxLength / 2, review.Waves.Select(wave => $"- {Escape(wave, MaxWaveLength)}\n"));
         }
 
         // The advisory preview gets at most a third of the remaining space.
-        text.Append(PreviewMarkdown.Write(review.Alerts, (maxLength - text.Length) / 3, links.File));
+        var maxPreviewLength = (maxLength - text.Length) / 3;
+        text.Append(PreviewMarkdown.Write(review.Alerts, maxPreviewLength, links.File));
         WriteClusters(text, review, maxLength, links);
         if (review.AsOf is { } observedAt && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
-            text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"\n{AsOf}{observedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes."
-                )
-                .Append(links.Page is { } page ? $" [Current status of all clusters]({page})\n" : "\n");
+            var observedAtText = observedAt.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+            var statusLink = links.Page is { } webUiUrl ? $" [Current status of all clusters]({webUiUrl})" : "";
+            text.Append($"\n{AsOf}{observedAtText} UTC. This comment is updated when the plan changes.{statusLink}\n");
         }
 
         return text.ToString();
@@ -64,10 +67,10 @@ public static class ReviewMarkdown
 
     private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)
     {
-        var riskiestFirst = review
+        var clustersByRisk = review
             .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListStepRisks(cluster.Plan).Length))
             .ThenBy(cluster => cluster.Cluster);
-        var groups = IdenticalChangeGroup.Group(riskiestFirst).ToArray();
+        var groups = IdenticalChangeGroup.Group(clustersByRisk).ToArray();
         if (groups.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
@@ -78,20 +81,26 @@ public static class ReviewMarkdown
         var verdict = review.Verdict;
         var details = groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict));
         var detailCount = text.AppendWhileFits(maxLength - ReservedLength, details);
-        if (detailCount == groups.Length)
+        if (detailCount < groups.Length)
         {
-            return;
+            var omittedRowCount = CountClusters(groups[rowCount..]);
+            var omittedDetailCount = CountClusters(groups[detailCount..]);
+            WriteOmissionNote(text, maxLength, review.Clusters.Length, omittedRowCount, omittedDetailCount);
         }
+    }
 
-        var total = review.Clusters.Length;
-        var withoutRow = CountClusters(groups[rowCount..]);
-        var withoutDetails = CountClusters(groups[detailCount..]);
-        text.Append(
-            rowCount < groups.Length
-                ? $"\nA comment is limited to {maxLength} characters, so the table omits {withoutRow} of {total} changed clusters. "
-                    + $"Details are omitted for {withoutDetails} of the {total} clusters. "
-                : $"\nA comment is limited to {maxLength} characters, so details are omitted for {withoutDetails} of {total} clusters. "
-        );
+    private static void WriteOmissionNote(StringBuilder text, int maxLength, int clusterCount, int omittedRowCount, int omittedDetailCount)
+    {
+        text.Append($"\nA comment is limited to {maxLength} characters, so ");
+        if (omittedRowCount > 0)
+        {
+            text.Append($"the table omits {omittedRowCount} of {clusterCount} changed clusters. ");
+            text.Append($"Details are omitted for {omittedDetailCount} of the {clusterCount} clusters. ");
+        }
+        else
+        {
+            text.Append($"details are omitted for {omittedDetailCount} of {clusterCount} clusters. ");
+        }
         text.Append("Only the riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
     }
 
@@ -102,7 +111,7 @@ public static class ReviewMarkdown
         text.Append($"\n{Escape(blocker.Cause.Reason)} [{blocker.Cause.Rule}].\n");
         foreach (var path in blocker.Paths.Take(MaxFindings))
         {
-            text.Append($"- {Escape(path, 300)}\n");
+            text.Append($"- {Escape(path, MaxPathLength)}\n");
         }
 
         if (blocker.Paths.Length > MaxFindings)
@@ -137,7 +146,7 @@ public static class ReviewMarkdown
     private static string RenderFinding(Finding finding, ReviewLinks links)
     {
         var severity = finding.Severity == FindingSeverity.Error ? "**error**" : "warning";
-        var field = finding.Field.Length > 0 ? $"{Escape(finding.Field, 200)}: " : "";
-        return $"- {severity} {links.RenderLink(finding.Location)} {field}{Escape(finding.Message, 500)} [{finding.Rule}]\n";
+        var field = finding.Field.Length > 0 ? $"{Escape(finding.Field, MaxFieldLength)}: " : "";
+        return $"- {severity} {links.RenderLink(finding.Location)} {field}{Escape(finding.Message, MaxMessageLength)} [{finding.Rule}]\n";
     }
 }

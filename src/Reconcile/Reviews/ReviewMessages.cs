@@ -14,8 +14,8 @@ public static class ReviewMessages
     {
         var verdict = review.Verdict;
         var changedCount = review.Clusters.Length;
-        var total = Plural.Format(changedCount, "changed cluster");
-        var affected = review.Clusters.Count(cluster => cluster.Verdict == verdict);
+        var changedClustersText = Plural.Format(changedCount, "changed cluster");
+        var affectedCount = review.Clusters.Count(cluster => cluster.Verdict == verdict);
         return verdict switch
         {
             ReviewVerdict.Invalid when review.Blocker is { } blocker => DescribeBlocker(blocker),
@@ -24,21 +24,25 @@ public static class ReviewMessages
             ReviewVerdict.NothingToDo when changedCount == 0 => "No clusters are affected",
             ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
-                $"Refused: the change is not allowed for {review.Clusters.Count(cluster => cluster.IsForbidden)} of {total}",
+                $"Refused: the change is not allowed for {review.Clusters.Count(cluster => cluster.IsForbidden)} of {changedClustersText}",
             ReviewVerdict.Refused => $"Refused: {DescribeSkipped(review.Skipped.Length)}",
-            ReviewVerdict.Unknown => $"Unknown: cannot compute the plan for {affected} of {total}",
-            ReviewVerdict.Waits => $"Waiting: {affected} of {total} cannot be fully updated yet",
-            ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affected} of {total}",
-            ReviewVerdict.Suspended => $"Suspended: {affected} of {total} will not be updated until resumed{DescribeOtherSteps(review)}",
+            ReviewVerdict.Unknown => $"Unknown: cannot compute the plan for {affectedCount} of {changedClustersText}",
+            ReviewVerdict.Waits => $"Waiting: {affectedCount} of {changedClustersText} cannot be fully updated yet",
+            ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affectedCount} of {changedClustersText}",
+            ReviewVerdict.Suspended => $"Suspended: {affectedCount} of {changedClustersText} will not be updated until resumed"
+                + DescribeOtherSteps(review),
             ReviewVerdict.LetsGo =>
-                $"Stops managing {affected} of {Plural.Format(review.TotalClusters, "cluster")}, which will keep running"
+                $"Stops managing {affectedCount} of {Plural.Format(review.TotalClusters, "cluster")}, which will keep running"
                     + DescribeOtherSteps(review),
             ReviewVerdict.NeedsApproval => "Needs approval: "
-                + (review.HoldReason ?? $"{affected} of {total} would lose data, and the data loss has not been approved"),
+                + (
+                    review.HoldReason
+                    ?? $"{affectedCount} of {changedClustersText} would lose data, and the data loss has not been approved"
+                ),
             ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeSteps(review.Steps.Where(step => step.IsPermanent))}",
             ReviewVerdict.Outage => $"Outage: {SummarizeSteps(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.Safe => $"Safe: {Plural.Format(CountSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
+            ReviewVerdict.Safe => $"Safe: {Plural.Format(CountMajorSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
     }
@@ -48,8 +52,8 @@ public static class ReviewMessages
     private static string DescribeOtherSteps(Review review)
     {
         var verdict = review.Verdict;
-        var steps = CountSteps(review.Clusters.Where(cluster => cluster.Verdict != verdict));
-        return steps > 0 ? $". Also runs {Plural.Format(steps, "step")} on other clusters" : "";
+        var stepCount = CountMajorSteps(review.Clusters.Where(cluster => cluster.Verdict != verdict));
+        return stepCount > 0 ? $". Also runs {Plural.Format(stepCount, "step")} on other clusters" : "";
     }
 
     private static string DescribeBlocker(ReviewBlocker blocker) =>
@@ -74,10 +78,11 @@ public static class ReviewMessages
         {
             [] => throw new ArgumentException("This verdict requires at least one step", nameof(steps)),
             [var step] => step.Sentence,
-            [var first, .. var others] => $"{first.Sentence} (and {Plural.Format(others.Length, "more step")})",
+            [var firstStep, .. var otherSteps] => $"{firstStep.Sentence} (and {Plural.Format(otherSteps.Length, "more step")})",
         };
 
-    private static int CountSteps(IEnumerable<ClusterReview> clusters) => clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
+    private static int CountMajorSteps(IEnumerable<ClusterReview> clusters) =>
+        clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
 
     private static bool IsError(Specs.Finding finding) => finding.Severity == Specs.FindingSeverity.Error;
 }

@@ -72,24 +72,25 @@ public static class ReviewVerdicts
 {
     public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => GetConsequences(verdict).Advice;
 
-    public static Verdict ToCommandVerdict(this ReviewVerdict verdict) => GetConsequences(verdict).ForCommand;
+    public static Verdict ToCommandVerdict(this ReviewVerdict verdict) => GetConsequences(verdict).CommandVerdict;
 
     public static bool AllowsMerge(this ReviewVerdict verdict) => verdict.ToAdvice() is MergeAdvice.Merge or MergeAdvice.MergeWithCare;
 
-    private static (MergeAdvice Advice, Verdict ForCommand) GetConsequences(ReviewVerdict verdict) =>
+    private static Consequences GetConsequences(ReviewVerdict verdict) =>
         verdict switch
         {
-            ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => (MergeAdvice.Merge, Verdict.Done),
-            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => (MergeAdvice.Merge, Verdict.Changes),
-            ReviewVerdict.LetsGo => (MergeAdvice.MergeWithCare, Verdict.Unmanaged),
-            ReviewVerdict.Outage or ReviewVerdict.Irreversible => (MergeAdvice.MergeWithCare, Verdict.Changes),
-
+            ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => new(MergeAdvice.Merge, Verdict.Done),
+            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => new(MergeAdvice.Merge, Verdict.Changes),
+            ReviewVerdict.LetsGo => new(MergeAdvice.MergeWithCare, Verdict.Unmanaged),
+            ReviewVerdict.Outage or ReviewVerdict.Irreversible => new(MergeAdvice.MergeWithCare, Verdict.Changes),
             // A command has this verdict only if the user asked it to skip the plan, so the command does not fail.
-            ReviewVerdict.Unplanned => (MergeAdvice.ActFirst, Verdict.Changes),
-            ReviewVerdict.Waits => (MergeAdvice.Wait, Verdict.Waiting),
-            ReviewVerdict.NeedsApproval => (MergeAdvice.ActFirst, Verdict.Blocked),
-            ReviewVerdict.Unknown => (MergeAdvice.Wait, Verdict.Unknown),
-            ReviewVerdict.Refused or ReviewVerdict.Invalid => (MergeAdvice.DoNotMerge, Verdict.Blocked),
+            ReviewVerdict.Unplanned => new(MergeAdvice.ActFirst, Verdict.Changes),
+            ReviewVerdict.Waits => new(MergeAdvice.Wait, Verdict.Waiting),
+            ReviewVerdict.NeedsApproval => new(MergeAdvice.ActFirst, Verdict.Blocked),
+            ReviewVerdict.Unknown => new(MergeAdvice.Wait, Verdict.Unknown),
+            ReviewVerdict.Refused or ReviewVerdict.Invalid => new(MergeAdvice.DoNotMerge, Verdict.Blocked),
             _ => throw new ArgumentOutOfRangeException(nameof(verdict), verdict, "Unknown review verdict"),
         };
+
+    private readonly record struct Consequences(MergeAdvice Advice, Verdict CommandVerdict);
 }

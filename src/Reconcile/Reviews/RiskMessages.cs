@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Reviews;
 
 internal static class RiskMessages
 {
-    private const int MaxNamed = 3;
+    private const int MaxListedNames = 3;
 
     /// <summary>Renders the risk cell of the review table. Names are the only user-supplied text in the result.</summary>
     public static string Describe(ClusterReview review)
@@ -37,52 +37,66 @@ internal static class RiskMessages
             return [];
         }
 
-        var subjects = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
-        var isIrreversible = plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data);
-        string[] dataLoss = subjects.Length > 0 ? [$"**deletes** the data for {FormatNames(subjects)}"] : [];
-        string[] irreversibility = isIrreversible ? ["**cannot be undone**"] : [];
-        var outages = plan
-            .Steps.Where(step => step.Risk == RiskClass.Outage)
-            .Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}");
-        return [.. dataLoss, .. irreversibility, .. outages.Distinct(), .. DescribeTolerance(plan)];
+        var risks = new List<string>();
+        var dataLossSubjects = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
+        if (dataLossSubjects.Length > 0)
+        {
+            risks.Add($"**deletes** the data for {FormatNames(dataLossSubjects)}");
+        }
+
+        if (plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data))
+        {
+            risks.Add("**cannot be undone**");
+        }
+
+        var outageSteps = plan.Steps.Where(step => step.Risk == RiskClass.Outage);
+        risks.AddRange(outageSteps.Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}").Distinct());
+        risks.AddRange(ListToleranceReductions(plan));
+        return [.. risks];
     }
 
     /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>
-    private static IEnumerable<string> DescribeTolerance(PlanForecast plan)
+    private static IEnumerable<string> ListToleranceReductions(PlanForecast plan)
     {
-        var figures = plan.MajorSteps.SelectMany(step => step.Figures.Where(figure => figure.Name == PlanReview.Tolerates)).ToArray();
-        if (figures.Length == 0)
+        var toleranceFigures = plan.MajorSteps.SelectMany(ListToleranceFigures).ToArray();
+        if (toleranceFigures.Length == 0)
         {
             yield break;
         }
 
-        var before = figures[0].Before;
-        var after = figures[^1].After;
-        var lowest = figures.Min(figure => figure.After);
+        var initialTolerance = toleranceFigures[0].Before;
+        var lowestTolerance = toleranceFigures.Min(figure => figure.After);
 
         // A restart reduces fault tolerance only temporarily, because each restarted member rejoins the cluster.
-        var finalTolerance = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;
-        if (lowest < Math.Min(before, finalTolerance))
+        var onlyRestartsMembers = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 };
+        var finalTolerance = onlyRestartsMembers ? initialTolerance : toleranceFigures[^1].After;
+        if (lowestTolerance < Math.Min(initialTolerance, finalTolerance))
         {
-            var riskySteps = plan.MajorSteps.Where(step =>
-                step.Figures.Any(figure => figure.Name == PlanReview.Tolerates && figure.After < before)
-            );
-            var period = ApproximateDuration.Describe(riskySteps) is { } time
-                ? $"for {time}"
-                : $"during {riskySteps.Count()} of {Plural.Format(figures.Length, "step")}";
-            yield return $"tolerates {DescribeReduction(before, lowest)} {period}";
+            var riskySteps = plan.MajorSteps.Where(step => ReducesToleranceBelow(step, initialTolerance)).ToList();
+            var period = ApproximateDuration.Describe(riskySteps) is { } duration
+                ? $"for {duration}"
+                : $"during {riskySteps.Count} of {Plural.Format(toleranceFigures.Length, "step")}";
+            yield return $"tolerates {DescribeReduction(initialTolerance, lowestTolerance)} {period}";
         }
 
-        if (finalTolerance < before)
+        if (finalTolerance < initialTolerance)
         {
-            yield return $"tolerates {DescribeReduction(before, finalTolerance)} afterwards";
+            yield return $"tolerates {DescribeReduction(initialTolerance, finalTolerance)} afterwards";
         }
     }
 
-    private static string DescribeReduction(int before, int after) =>
-        after == 0 ? "no failures" : Plural.Format(before - after, "fewer failure");
+    private static IEnumerable<PlanFigure> ListToleranceFigures(PlannedStep step) =>
+        step.Figures.Where(figure => figure.Name == PlanReview.Tolerates);
 
-    private static string FormatNames(string[] subjects) =>
-        MarkdownText.Escape(string.Join(", ", subjects.Take(MaxNamed)))
-        + (subjects.Length > MaxNamed ? $" and {subjects.Length - MaxNamed} more" : "");
+    private static bool ReducesToleranceBelow(PlannedStep step, int tolerance) =>
+        ListToleranceFigures(step).Any(figure => figure.After < tolerance);
+
+    private static string DescribeReduction(int oldTolerance, int newTolerance) =>
+        newTolerance == 0 ? "no failures" : Plural.Format(oldTolerance - newTolerance, "fewer failure");
+
+    private static string FormatNames(string[] names)
+    {
+        var omittedNote = names.Length > MaxListedNames ? $" and {names.Length - MaxListedNames} more" : "";
+        return MarkdownText.Escape(string.Join(", ", names.Take(MaxListedNames))) + omittedNote;
+    }
 }

@@ -16,20 +16,26 @@ public static class SkippedByChange
         ImmutableArray<SkippedResource> after
     )
     {
-        var skippedBefore = before.Select(WithoutLocation).ToHashSet();
-        return [.. after.Where(resource => !skippedBefore.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
+        var previousKeys = before.Select(GetKeyWithoutLocation).ToHashSet();
+        var newlySkippedResources = after.Where(resource => !previousKeys.Contains(GetKeyWithoutLocation(resource)));
+        return [.. newlySkippedResources.Union(FindEdited(changes, after))];
     }
 
-    public static ImmutableArray<SkippedResource> FindEdited(ImmutableArray<FieldChange> changes, ImmutableArray<SkippedResource> skipped)
+    public static ImmutableArray<SkippedResource> FindEdited(
+        ImmutableArray<FieldChange> changes,
+        ImmutableArray<SkippedResource> skippedResources
+    )
     {
         var editedNames = changes.Where(field => field.NewValue is not null).Select(field => field.Resource).OfType<string>().ToHashSet();
-        return [.. skipped.Where(resource => resource.Name is { } name && editedNames.Contains(name))];
+        return [.. skippedResources.Where(resource => resource.Name is { } name && editedNames.Contains(name))];
     }
 
     /// <summary>
     /// Returns a key for comparing skipped resources. The key omits the file location, because an unrelated edit can move a resource to
     /// another line.
     /// </summary>
-    private static (string?, string?, bool) WithoutLocation(SkippedResource resource) =>
-        (resource.Name, resource.Error, resource.KeepsLastKnownGood);
+    private static ResourceKey GetKeyWithoutLocation(SkippedResource resource) =>
+        new(resource.Name, resource.Error, resource.KeepsLastKnownGood);
+
+    private readonly record struct ResourceKey(string? Name, string? Error, bool KeepsLastKnownGood);
 }
