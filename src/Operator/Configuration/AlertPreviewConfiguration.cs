@@ -46,9 +46,9 @@ public sealed class AlertPreviewConfiguration
             yield return $"alertPreview.maxQueries: invalid value {MaxQueries}. Use a positive number, or 0 to disable queries";
         }
 
-        foreach (var (option, value) in new[] { ("queryTimeout", QueryTimeout), ("timeout", Timeout) })
+        foreach (var (option, timeout) in new[] { ("queryTimeout", QueryTimeout), ("timeout", Timeout) })
         {
-            if (value < MinTimeout || value > MaxTimeout)
+            if (timeout < MinTimeout || timeout > MaxTimeout)
             {
                 yield return $"alertPreview.{option}: invalid duration. Use a duration from 1s to 10m";
             }

@@ -67,50 +67,63 @@ public sealed class AllowConfiguration
             ImportFrom = ImportFrom is { } servers ? [.. servers] : null,
         };
 
-    internal IEnumerable<string> Validate(string path, ImmutableArray<ManifestKind> kinds)
+    internal IEnumerable<string> Validate(string path, ImmutableArray<ManifestKind> kinds) =>
+        ValidateRequiredLists(path).Concat(ValidateImportSources(path)).Concat(ValidateListEntries(path, kinds));
+
+    private IEnumerable<string> ValidateRequiredLists(string path)
     {
-        (string Name, IList<string>? Allowed)[] lists =
+        (string Option, IList<string>? AllowedValues)[] requiredLists =
         [
             ("namespaces", Namespaces),
             ("kinds", Kinds),
             ("images", Images),
             ("serviceAccounts", ServiceAccounts),
         ];
-        foreach (var (name, values) in lists)
+        foreach (var (option, allowedValues) in requiredLists)
         {
-            if (values is not { Count: > 0 })
+            if (allowedValues is not { Count: > 0 })
             {
-                yield return $"{path}.{name}: an empty list would reject every manifest. To allow all values, omit the option";
+                yield return $"{path}.{option}: an empty list would reject every manifest. To allow all values, omit the option";
             }
-            else if (values.Any(string.IsNullOrWhiteSpace))
+            else if (allowedValues.Any(string.IsNullOrWhiteSpace))
             {
-                yield return $"{path}.{name}: the list contains an empty entry";
+                yield return $"{path}.{option}: the list contains an empty entry";
             }
         }
+    }
 
-        if (ImportFrom?.Any(string.IsNullOrWhiteSpace) == true)
+    private IEnumerable<string> ValidateImportSources(string path)
+    {
+        var servers = ImportFrom ?? [];
+        if (servers.Any(string.IsNullOrWhiteSpace))
         {
             yield return $"{path}.importFrom: the list contains an empty entry";
         }
 
-        foreach (var server in (ImportFrom ?? []).Where(server => server?.Contains('/', StringComparison.Ordinal) == true))
+        foreach (var server in servers.Where(server => server is not null && server.Contains('/', StringComparison.Ordinal)))
         {
             yield return $"{path}.importFrom: '{server}' must not contain '/'. Use HOST or HOST:PORT, such as old-client.shop.svc:2379";
         }
+    }
 
+    private IEnumerable<string> ValidateListEntries(string path, ImmutableArray<ManifestKind> kinds)
+    {
         var validKinds = kinds.Select(kind => kind.Name).Distinct().ToList();
-        foreach (var kind in (Kinds ?? []).Where(kind => !kind.Contains('*', StringComparison.Ordinal) && !validKinds.Contains(kind)))
+        var unknownKinds = (Kinds ?? []).Where(kind => !kind.Contains('*', StringComparison.Ordinal) && !validKinds.Contains(kind));
+        foreach (var kind in unknownKinds)
         {
             yield return $"{path}.kinds: unknown kind '{kind}'. Valid kinds: " + string.Join(", ", validKinds);
         }
 
-        foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))
+        var unknownPrivileges = (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name));
+        foreach (var privilege in unknownPrivileges)
         {
             yield return $"{path}.privileges: unknown privilege '{privilege}'. Valid privileges: "
                 + string.Join(", ", PodPrivileges.Names.Keys);
         }
 
-        foreach (var image in (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal)))
+        var imagesWithWildcard = (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal));
+        foreach (var image in imagesWithWildcard)
         {
             yield return $"{path}.images: '{image}' must not contain '*'. "
                 + "To allow all images under a prefix, specify only the registry or registry path";

@@ -11,10 +11,10 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Sets the properties of the configuration classes from a YAML tree.</summary>
 internal sealed class ConfigurationBinder
 {
-    private static readonly Deserializer Scalars = new();
+    private static readonly Deserializer ScalarDeserializer = new();
 
     /// <summary>Maps option names from other tools to the equivalent options of this operator.</summary>
-    private static readonly Dictionary<string, string> ForeignNames = new()
+    private static readonly Dictionary<string, string> OptionsByForeignName = new()
     {
         ["branch"] = "ref",
         ["revision"] = "ref",
@@ -43,29 +43,35 @@ internal sealed class ConfigurationBinder
 
     public static string ToCamelCase(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
 
-    private object BindSection(YamlNode? node, object section, string field)
+    private object BindSection(YamlNode? node, object section, string optionPath)
     {
-        var options = ListOptions(section.GetType());
-        var workloads = (section as OperatorConfiguration)?.WorkloadSections ?? [];
-        string[] validKeys = [.. options.Keys.Concat(workloads.Keys).Order(StringComparer.Ordinal)];
-        if (node is not (null or YamlMapping) && !IsEmpty(node))
+        var optionsByName = ListOptions(section.GetType());
+        var workloadSectionsByName = (section as OperatorConfiguration)?.WorkloadSections ?? [];
+        string[] validKeys = [.. optionsByName.Keys.Concat(workloadSectionsByName.Keys).Order(StringComparer.Ordinal)];
+        if (node is null || IsEmpty(node))
         {
-            RejectValue(node, field, $"Specify a mapping with any of these keys: {string.Join(", ", validKeys)}");
+            return section;
         }
 
-        foreach (var (key, value) in (node as YamlMapping)?.Entries ?? [])
+        if (node is not YamlMapping mapping)
         {
-            if (workloads.TryGetValue(key.Text, out var workload))
+            RejectValue(node, optionPath, $"Specify a mapping with any of these keys: {string.Join(", ", validKeys)}");
+            return section;
+        }
+
+        foreach (var (key, valueNode) in mapping.Entries)
+        {
+            if (workloadSectionsByName.TryGetValue(key.Text, out var workloadSection))
             {
-                BindSection(value, workload, key.Text);
+                BindSection(valueNode, workloadSection, key.Text);
             }
-            else if (options.TryGetValue(key.Text, out var option))
+            else if (optionsByName.TryGetValue(key.Text, out var option))
             {
-                BindOption(value, option, section, FindingList.JoinPath(field, key.Text));
+                BindOption(valueNode, option, section, FindingList.JoinPath(optionPath, key.Text));
             }
             else if (_isStrict)
             {
-                var hasEquivalent = ForeignNames.TryGetValue(key.Text, out var equivalent) && options.ContainsKey(equivalent);
+                var hasEquivalent = OptionsByForeignName.TryGetValue(key.Text, out var equivalent) && optionsByName.ContainsKey(equivalent);
                 var hint = hasEquivalent ? $". Use '{equivalent}' instead" : $": {NearestName.FormatHint(key.Text, validKeys)}";
                 _errors.Add($"{key.Location}: unknown option '{DisplayText.Shorten(key.Text)}'{hint}");
             }
@@ -75,20 +81,20 @@ internal sealed class ConfigurationBinder
     }
 
     /// <summary>A key without a value keeps the default. For a numeric limit, 0 would mean "unlimited".</summary>
-    private void BindOption(YamlNode node, PropertyInfo option, object section, string field)
+    private void BindOption(YamlNode node, PropertyInfo option, object section, string optionPath)
     {
         if (IsEmpty(node) && option.IsDefined(typeof(PresentWhenEmptyAttribute)))
         {
             option.SetValue(section, Activator.CreateInstance(option.PropertyType));
         }
-        else if (ReadValue(node, option.PropertyType, field) is { } value)
+        else if (ReadValue(node, option.PropertyType, optionPath) is { } value)
         {
             option.SetValue(section, value);
         }
     }
 
     /// <returns>The value, or null if the node is empty or invalid.</returns>
-    private object? ReadValue(YamlNode node, Type type, string field)
+    private object? ReadValue(YamlNode node, Type type, string optionPath)
     {
         if (IsEmpty(node))
         {
@@ -97,67 +103,75 @@ internal sealed class ConfigurationBinder
 
         if (type.IsValueType || type == typeof(string))
         {
-            return ReadScalar(node, Nullable.GetUnderlyingType(type) ?? type, field);
+            return ReadScalar(node, Nullable.GetUnderlyingType(type) ?? type, optionPath);
         }
 
         if (type == typeof(IDictionary<string, string>))
         {
-            return node is YamlMapping map
-                ? map.Entries.ToDictionary(entry => entry.Key.Text, entry => (string?)ReadValue(entry.Value, typeof(string), field))
-                : RejectValue(node, field, "Specify a mapping of names to values");
+            return ReadStringDictionary(node, optionPath);
         }
 
-        if (!type.IsAssignableTo(typeof(IEnumerable)))
+        if (type.IsAssignableTo(typeof(IEnumerable)))
         {
-            return BindSection(node, Activator.CreateInstance(type)!, field);
+            return node is YamlSequence sequence ? ReadList(sequence, type, optionPath) : RejectValue(node, optionPath, "Specify a list");
         }
 
-        return node is YamlSequence list ? ReadList(list, type, field) : RejectValue(node, field, "Specify a list");
+        return BindSection(node, Activator.CreateInstance(type)!, optionPath);
     }
 
-    private IList ReadList(YamlSequence sequence, Type type, string field)
+    private object? ReadStringDictionary(YamlNode node, string optionPath) =>
+        node is YamlMapping mapping
+            ? mapping.Entries.ToDictionary(entry => entry.Key.Text, entry => (string?)ReadValue(entry.Value, typeof(string), optionPath))
+            : RejectValue(node, optionPath, "Specify a mapping of names to values");
+
+    private IList ReadList(YamlSequence sequence, Type type, string optionPath)
     {
         var itemType = type.GenericTypeArguments[0];
-        var list = (IList)Activator.CreateInstance(type.IsInterface ? typeof(List<>).MakeGenericType(itemType) : type)!;
-        foreach (var (index, item) in sequence.Items.Index())
+        var listType = type.IsInterface ? typeof(List<>).MakeGenericType(itemType) : type;
+        var list = (IList)Activator.CreateInstance(listType)!;
+        foreach (var (index, itemNode) in sequence.Items.Index())
         {
-            if (IsEmpty(item))
+            if (IsEmpty(itemNode))
             {
-                AddError(item, $"{field}[{index}]", "the list entry is empty. Remove the entry or specify a value");
+                AddError(itemNode, $"{optionPath}[{index}]", "the list entry is empty. Remove the entry or specify a value");
             }
 
-            list.Add(ReadValue(item, itemType, $"{field}[{index}]"));
+            list.Add(ReadValue(itemNode, itemType, $"{optionPath}[{index}]"));
         }
 
         return list;
     }
 
-    private object? ReadScalar(YamlNode node, Type type, string field)
+    private object? ReadScalar(YamlNode node, Type type, string optionPath)
     {
         if (node is not YamlScalar { Text: var text })
         {
-            return RejectValue(node, field, DescribeValues(type));
+            return RejectValue(node, optionPath, DescribeValidValues(type));
         }
 
         if (type == typeof(TimeSpan))
         {
             return Duration.TryParse(text, out var duration)
                 ? duration
-                : AddError(node, field, $"invalid duration '{DisplayText.Shorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m");
+                : AddError(
+                    node,
+                    optionPath,
+                    $"invalid duration '{DisplayText.Shorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m"
+                );
         }
 
         try
         {
             // YamlDotNet converts the forms of YAML 1.1, such as "on" and 1_000, which manifests do not allow. JSON quoting is valid YAML.
-            return type == typeof(string) ? text : Scalars.Deserialize(JsonSerializer.Serialize(text), type);
+            return type == typeof(string) ? text : ScalarDeserializer.Deserialize(JsonSerializer.Serialize(text), type);
         }
         catch (YamlException)
         {
-            return RejectValue(node, field, DescribeValues(type));
+            return RejectValue(node, optionPath, DescribeValidValues(type));
         }
     }
 
-    private object? RejectValue(YamlNode node, string field, string advice)
+    private object? RejectValue(YamlNode node, string optionPath, string advice)
     {
         var problem = node switch
         {
@@ -165,17 +179,17 @@ internal sealed class ConfigurationBinder
             YamlSequence => "unexpected list",
             _ => "unexpected mapping",
         };
-        return AddError(node, field, $"{problem}. {advice}");
+        return AddError(node, optionPath, $"{problem}. {advice}");
     }
 
     /// <returns>Always null, which stands for the invalid value.</returns>
-    private object? AddError(YamlNode node, string field, string message)
+    private object? AddError(YamlNode node, string optionPath, string message)
     {
-        _errors.Add(field.Length == 0 ? $"{node.Location}: {message}" : $"{node.Location}: {field}: {message}");
+        _errors.Add(optionPath.Length == 0 ? $"{node.Location}: {message}" : $"{node.Location}: {optionPath}: {message}");
         return null;
     }
 
-    private static string DescribeValues(Type type) =>
+    private static string DescribeValidValues(Type type) =>
         type switch
         {
             _ when type == typeof(bool) => "Specify true or false",

@@ -57,10 +57,15 @@ public static class ConfigurationReader
     )
     {
         // Only the fallback settings may have unknown options, so the file is first checked on its own.
-        var file = path is null ? null : Load(path, modules).FileContent;
-        var fallback = Parse("the operator's settings", settings) as YamlMapping;
-        var merged = file is null || fallback is null ? file ?? fallback : SettingsTree.Merge(file, fallback, differingPaths);
-        var configuration = ConfigurationBinder.Bind(merged, modules, isStrict: false);
+        var fileSettings = path is null ? null : Load(path, modules).FileContent;
+        var fallbackSettings = ParseYaml("the operator's settings", settings) as YamlMapping;
+        var effectiveSettings = fileSettings ?? fallbackSettings;
+        if (fileSettings is not null && fallbackSettings is not null)
+        {
+            effectiveSettings = SettingsTree.Merge(fileSettings, fallbackSettings, differingPaths);
+        }
+
+        var configuration = ConfigurationBinder.Bind(effectiveSettings, modules, isStrict: false);
         if (path is not null && validates)
         {
             return OverrideAndValidate(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
@@ -83,9 +88,10 @@ public static class ConfigurationReader
         ApplyEnvironment(configuration, environment);
         @override(configuration);
 
+        var missingFiles = ReferencedFile.FindMissing(configuration).Where(file => !mayBeMissing(file));
         var errors = ConfigurationValidation
             .Validate(configuration)
-            .Concat(ReferencedFile.FindMissing(configuration).Where(file => !mayBeMissing(file)).Select(file => file.MissingError))
+            .Concat(missingFiles.Select(file => file.MissingError))
             .Select(error => $"{path}: {error}")
             .ToList();
         return errors.Count == 0 ? configuration : throw new ConfigurationException(errors);
@@ -93,18 +99,18 @@ public static class ConfigurationReader
 
     internal static void ApplyEnvironment(OperatorConfiguration configuration, Func<string, string?> environment)
     {
+        string? ReadVariable(string name) => EnvironmentSetting.ToNullIfEmpty(environment(name));
+
         configuration.OperatorId = ReadVariable("GITOPS_OPERATOR_ID") ?? configuration.OperatorId;
         configuration.Kubeconfig = ReadVariable("GITOPS_OPERATOR_KUBECONFIG") ?? configuration.Kubeconfig;
         configuration.StateDirectory = ReadVariable("GITOPS_OPERATOR_STATE_DIRECTORY") ?? configuration.StateDirectory;
         configuration.Http.Address = ReadVariable("GITOPS_OPERATOR_ADDRESS") ?? configuration.Http.Address;
-        if (ReadVariable("GITOPS_OPERATOR_SHARD") is { } text)
+        if (ReadVariable("GITOPS_OPERATOR_SHARD") is { } shardText)
         {
-            configuration.Shard = Shard.TryParse(text, out var shard)
+            configuration.Shard = Shard.TryParse(shardText, out var shard)
                 ? new() { Index = shard.Index, Of = shard.Of }
-                : throw new ConfigurationException([$"GITOPS_OPERATOR_SHARD: invalid value '{text}'. Use INDEX/OF, such as 0/3"]);
+                : throw new ConfigurationException([$"GITOPS_OPERATOR_SHARD: invalid value '{shardText}'. Use INDEX/OF, such as 0/3"]);
         }
-
-        string? ReadVariable(string name) => EnvironmentSetting.ToNullIfEmpty(environment(name));
     }
 
     /// <summary>Reads only the file, without environment variables and without validating the values.</summary>
@@ -122,22 +128,22 @@ public static class ConfigurationReader
             throw new ConfigurationException([$"{path} is too large ({file.Length} bytes). The limit is {MaxFileBytes} bytes"]);
         }
 
-        var root = Parse(path, File.ReadAllText(path));
+        var root = ParseYaml(path, File.ReadAllText(path));
         var configuration = ConfigurationBinder.Bind(root, modules, isStrict: true);
         configuration.FileContent = root as YamlMapping;
         return configuration;
     }
 
-    private static YamlNode? Parse(string path, string text)
+    private static YamlNode? ParseYaml(string path, string yaml)
     {
-        var document = YamlDocument.ReadConfiguration(path, text, Limits);
+        var document = YamlDocument.ReadConfiguration(path, yaml, Limits);
         var errors = document
             .Findings.ListFindings(null, Limits.FindingsPerDocument)
             .Select(finding => $"{finding.Location}: {finding.Message}")
             .ToList();
-        if (DocumentSplitter.Split(text) is [_, var second, ..])
+        if (DocumentSplitter.Split(yaml) is [_, var secondDocument, ..])
         {
-            errors.Add($"{path}:{second.FirstLine}:1: the file has a second YAML document. Put all options into one document");
+            errors.Add($"{path}:{secondDocument.FirstLine}:1: the file has a second YAML document. Put all options into one document");
         }
 
         return errors.Count == 0 ? document.Root : throw new ConfigurationException(errors);

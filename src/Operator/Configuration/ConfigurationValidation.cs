@@ -10,6 +10,9 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Collects all errors in a configuration, so that the user can fix them in one edit.</summary>
 internal static partial class ConfigurationValidation
 {
+    private const long MinLimitBytes = 1 << 20;
+    private const long MaxLimitBytes = 1L << 60;
+
     private static readonly TimeSpan MinSettle = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -27,8 +30,8 @@ internal static partial class ConfigurationValidation
             .Concat(ValidateHttp(configuration))
             .Concat(ValidateLimits(configuration))
             .Concat(configuration.Shard.Validate(configuration))
-            .Concat(Validate(configuration.Timing))
-            .Concat(Validate(configuration.LeaderElection));
+            .Concat(ValidateTiming(configuration.Timing))
+            .Concat(ValidateLeaderElection(configuration.LeaderElection));
 
     private static IEnumerable<string> ValidateIdAndWorkloads(OperatorConfiguration configuration)
     {
@@ -37,11 +40,11 @@ internal static partial class ConfigurationValidation
             yield return $"operatorId: invalid ID '{configuration.OperatorId}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
-        foreach (var domain in configuration.Modules.Select(module => module.Options).OfType<DomainOptions>())
+        foreach (var workloadOptions in configuration.Modules.Select(module => module.Options).OfType<DomainOptions>())
         {
-            foreach (var error in domain.Errors())
+            foreach (var error in workloadOptions.Errors())
             {
-                yield return $"{domain.Section}.{error}";
+                yield return $"{workloadOptions.Section}.{error}";
             }
         }
     }
@@ -53,20 +56,24 @@ internal static partial class ConfigurationValidation
             yield return "repositories: no repository is configured. Add at least one repository with 'name' and 'url'";
         }
 
-        foreach (var name in configuration.Repositories.GroupBy(repository => repository.Name).Where(group => group.Count() > 1))
+        foreach (var (name, count) in configuration.Repositories.CountBy(repository => repository.Name))
         {
-            yield return $"repositories: the name '{name.Key}' is used {name.Count()} times. Repository names must be unique";
+            if (count > 1)
+            {
+                yield return $"repositories: the name '{name}' is used {count} times. Repository names must be unique";
+            }
         }
 
         var branchConflicts = configuration
             .Repositories.Where(repository => repository.WriteBack)
             .GroupBy(repository => (RepositoryUrl.GetIdentity(repository.Url), StatusId: configuration.GetStatusId(repository)))
             .Where(group => group.Count() > 1);
-        foreach (var entries in branchConflicts)
+        foreach (var conflictingRepositories in branchConflicts)
         {
-            yield return $"repositories: {string.Join(" and ", entries.Select(repository => $"'{repository.Name}'"))} refer to the same "
-                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{entries.Key.StatusId}. "
-                + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{entries.Last().Name}";
+            var quotedNames = string.Join(" and ", conflictingRepositories.Select(repository => $"'{repository.Name}'"));
+            yield return $"repositories: {quotedNames} refer to the same "
+                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{conflictingRepositories.Key.StatusId}. "
+                + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{conflictingRepositories.Last().Name}";
         }
     }
 
@@ -77,29 +84,28 @@ internal static partial class ConfigurationValidation
             yield return $"namespaces: invalid namespace name '{name}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
-        foreach (var name in configuration.Namespaces.GroupBy(name => name).Where(group => group.Count() > 1))
+        foreach (var duplicates in configuration.Namespaces.GroupBy(name => name).Where(group => group.Count() > 1))
         {
-            yield return $"namespaces: '{name.Key}' is listed {name.Count()} times";
+            yield return $"namespaces: '{duplicates.Key}' is listed {duplicates.Count()} times";
         }
     }
 
     private static IEnumerable<string> ValidateRepositoryEntries(OperatorConfiguration configuration)
     {
-        var errors = configuration.Repositories.SelectMany(
-            (repository, index) =>
-                RepositoryValidation
-                    .Validate(repository, $"repositories[{index}]", configuration.Modules)
-                    .Concat(repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [])
-        );
-        foreach (var error in errors)
+        foreach (var (index, repository) in configuration.Repositories.Index())
         {
-            yield return error;
+            var repositoryErrors = RepositoryValidation.Validate(repository, $"repositories[{index}]", configuration.Modules);
+            var webhookErrors = repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [];
+            foreach (var error in repositoryErrors.Concat(webhookErrors))
+            {
+                yield return error;
+            }
         }
 
-        var statusBranchFollowers = configuration.Repositories.Where(repository =>
+        var repositoriesTrackingStatusBranch = configuration.Repositories.Where(repository =>
             repository.WriteBack && repository.Ref.EndsWith($"gitops-status/{configuration.OperatorId}", StringComparison.Ordinal)
         );
-        foreach (var repository in statusBranchFollowers)
+        foreach (var repository in repositoriesTrackingStatusBranch)
         {
             yield return $"repositories: {repository.Name} tracks {repository.Ref}, which is the operator's status branch. "
                 + "Set ref to a different branch";
@@ -114,9 +120,9 @@ internal static partial class ConfigurationValidation
                 + "or *:8080";
         }
 
-        if (configuration.Http.PageUrl is { Length: > 0 } page && !IsFullHttpUrl(page))
+        if (configuration.Http.PageUrl is { Length: > 0 } pageUrl && !IsFullHttpUrl(pageUrl))
         {
-            yield return $"http.pageUrl: invalid URL '{page}'. Specify the full URL of the web UI, such as https://gitops.example.com/";
+            yield return $"http.pageUrl: invalid URL '{pageUrl}'. Specify the full URL of the web UI, such as https://gitops.example.com/";
         }
 
         if (configuration.Http is { Endpoint: { } endpoint, HealthEndpoint: null })
@@ -131,8 +137,9 @@ internal static partial class ConfigurationValidation
                 + "Set http.listen to an address such as *:8080";
         }
 
+        var repositoryNames = configuration.Repositories.Select(repository => repository.Name);
         var viewerErrors = configuration.Http.Viewers.SelectMany(
-            (viewer, index) => viewer.Validate($"http.viewers[{index}]", configuration.Repositories.Select(repository => repository.Name))
+            (viewer, index) => viewer.Validate($"http.viewers[{index}]", repositoryNames)
         );
         foreach (var error in viewerErrors)
         {
@@ -162,14 +169,15 @@ internal static partial class ConfigurationValidation
         var byteLimits = new[] { ("diskBytes", configuration.Limits.DiskBytes), ("memoryBytes", configuration.Limits.MemoryBytes) };
         foreach (var (option, bytes) in byteLimits)
         {
-            if (bytes is not (0 or (>= 1 << 20 and <= 1L << 60)))
+            var isInRange = bytes is >= MinLimitBytes and <= MaxLimitBytes;
+            if (bytes != 0 && !isInRange)
             {
                 yield return $"limits.{option}: {bytes} is out of range. Specify at least 1048576 bytes, or 0 to use the pod's limit";
             }
         }
     }
 
-    private static IEnumerable<string> Validate(TimingConfiguration timing) =>
+    private static IEnumerable<string> ValidateTiming(TimingConfiguration timing) =>
         [
             .. ValidateMinimum("timing.statusWindow", timing.StatusWindow, TimeSpan.Zero),
             .. ValidateMinimum("timing.grace", timing.Grace, MinSettle),
@@ -178,33 +186,35 @@ internal static partial class ConfigurationValidation
             .. ValidateMinimum("timing.resync", timing.Resync, TimeSpan.FromSeconds(1)),
         ];
 
-    private static IEnumerable<string> Validate(LeaderElectionConfiguration election) =>
+    private static IEnumerable<string> ValidateLeaderElection(LeaderElectionConfiguration election) =>
         [
-            .. ValidateName("leaderElection.namespace", election.Namespace),
-            .. ValidateName("leaderElection.name", election.Name),
+            .. ValidateOptionalName("leaderElection.namespace", election.Namespace),
+            .. ValidateOptionalName("leaderElection.name", election.Name),
             .. ValidateMinimum("leaderElection.renewDeadline", election.RenewDeadline, TimeSpan.FromSeconds(2)),
             .. ValidateMinimum("leaderElection.retryPeriod", election.RetryPeriod, TimeSpan.FromMilliseconds(100)),
-            .. election.LeaseDuration - election.RenewDeadline >= LeaseOptions.MinMargin
-                ? (string[])[]
-                :
-                [
-                    $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. The duration must be at least "
-                        + $"{LeaseOptions.MinMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
-                        + "so that in-flight requests can finish before the Lease expires",
-                ],
-            .. election.RetryPeriod <= election.MaxRetryPeriod
-                ? (string[])[]
-                :
-                [
-                    $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. The period must not exceed half of "
-                        + $"renewDeadline ({election.RenewDeadline.TotalSeconds} s)",
-                ],
+            .. ValidateLeaseTiming(election),
         ];
 
-    private static IEnumerable<string> ValidateName(string path, string value) =>
-        value.Length == 0 || IsValidName(value)
+    private static IEnumerable<string> ValidateLeaseTiming(LeaderElectionConfiguration election)
+    {
+        if (election.LeaseDuration - election.RenewDeadline < LeaseOptions.MinMargin)
+        {
+            yield return $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. "
+                + $"The duration must be at least {LeaseOptions.MinMargin.TotalSeconds} s longer than renewDeadline "
+                + $"({election.RenewDeadline.TotalSeconds} s), so that in-flight requests can finish before the Lease expires";
+        }
+
+        if (election.RetryPeriod > election.MaxRetryPeriod)
+        {
+            yield return $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. "
+                + $"The period must not exceed half of renewDeadline ({election.RenewDeadline.TotalSeconds} s)";
+        }
+    }
+
+    private static IEnumerable<string> ValidateOptionalName(string path, string name) =>
+        name.Length == 0 || IsValidName(name)
             ? []
-            : [$"{path}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
+            : [$"{path}: invalid name '{name}'. Use at most 63 lowercase letters, digits or hyphens"];
 
     internal static IEnumerable<string> ValidateMinimum(string path, TimeSpan value, TimeSpan minimum) =>
         value >= minimum ? [] : [$"{path}: {value.TotalSeconds} s is too short. The minimum is {minimum.TotalSeconds} s"];

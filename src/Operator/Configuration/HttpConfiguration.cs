@@ -49,9 +49,9 @@ public sealed class HttpConfiguration
     {
         get
         {
-            var withoutWildcard = Listen is ['*', .. var port] ? port : Listen;
-            var isPortOnly = withoutWildcard is [':', >= '0' and <= '9', ..];
-            var address = isPortOnly ? "[::]" + withoutWildcard : Listen;
+            var listenWithoutWildcard = Listen.StartsWith('*') ? Listen[1..] : Listen;
+            var isPortOnly = listenWithoutWildcard is [':', >= '0' and <= '9', ..];
+            var address = isPortOnly ? "[::]" + listenWithoutWildcard : Listen;
             return IPEndPoint.TryParse(address, out var endpoint) && Listen.Contains(':', StringComparison.Ordinal) ? endpoint : null;
         }
     }
@@ -64,14 +64,20 @@ public sealed class HttpConfiguration
     {
         get
         {
-            if (Endpoint is not { } endpoint || (HealthPort != 0 && HealthPort == endpoint.Port))
+            if (Endpoint is not { } mainEndpoint)
             {
                 return null;
             }
 
-            var defaultPort = endpoint.Port == 0 ? 0 : endpoint.Port + 1;
+            var collidesWithMainPort = HealthPort != 0 && HealthPort == mainEndpoint.Port;
+            if (collidesWithMainPort)
+            {
+                return null;
+            }
+
+            var defaultPort = mainEndpoint.Port == 0 ? 0 : mainEndpoint.Port + 1;
             var port = HealthPort != 0 ? HealthPort : defaultPort;
-            return port is >= 0 and <= IPEndPoint.MaxPort ? new(endpoint.Address, port) : null;
+            return port is >= 0 and <= IPEndPoint.MaxPort ? new(mainEndpoint.Address, port) : null;
         }
     }
 
@@ -80,8 +86,8 @@ public sealed class HttpConfiguration
     internal Uri? GetPageUrl(Uri boundUrl)
     {
         var host = Address.Length > 0 ? Address : boundUrl.Host.Trim('[', ']');
-        return IPAddress.TryParse(host, out var address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
-            ? new UriBuilder(Uri.UriSchemeHttp, host, boundUrl.Port).Uri
-            : null;
+        var isSpecificAddress =
+            IPAddress.TryParse(host, out var address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
+        return isSpecificAddress ? new UriBuilder(Uri.UriSchemeHttp, host, boundUrl.Port).Uri : null;
     }
 }

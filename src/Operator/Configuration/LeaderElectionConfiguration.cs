@@ -50,11 +50,13 @@ public sealed class LeaderElectionConfiguration
     /// namespace and name.
     /// </summary>
     /// <param name="shard">The shard that the replicas manage. Null selects the objects that all shards share.</param>
-    internal (string Namespace, string Name) GetLeaseKey(string operatorId, string kubeconfig, Shard? shard = null) =>
-        (
-            Namespace.Length > 0 ? Namespace : FindPodNamespace(kubeconfig) ?? "default",
-            (shard ?? Shard.Unsharded).GetInstanceName(Name.Length > 0 ? Name : $"gitops-operator-{operatorId}")
-        );
+    internal (string Namespace, string Name) GetLeaseKey(string operatorId, string kubeconfig, Shard? shard = null)
+    {
+        var leaseNamespace = Namespace.Length > 0 ? Namespace : FindPodNamespace(kubeconfig);
+        var baseName = Name.Length > 0 ? Name : $"gitops-operator-{operatorId}";
+        var leaseName = (shard ?? Shard.Unsharded).GetInstanceName(baseName);
+        return (leaseNamespace ?? "default", leaseName);
+    }
 
     internal bool IsEnabled(string kubeconfig) => Enabled ?? IsInPod(kubeconfig);
 
@@ -67,14 +69,8 @@ public sealed class LeaderElectionConfiguration
         }
 
         var (@namespace, name) = GetLeaseKey(operatorId, kubeconfig, shard);
-        return new(
-            @namespace,
-            name,
-            $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}",
-            LeaseDuration,
-            RenewDeadline,
-            RetryPeriod
-        )
+        var holderIdentity = $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        return new(@namespace, name, holderIdentity, LeaseDuration, RenewDeadline, RetryPeriod)
         {
             PodNamespace = FindPodNamespace(kubeconfig),
         };

@@ -41,19 +41,26 @@ internal static class PlanSettings
         "statusBranch",
     ];
 
-    /// <param name="isVisible">Returns whether the viewer may see the repository with the given name.</param>
-    /// <param name="namespaces">The namespaces in which the viewer can see clusters. Null if the viewer can see all repositories.</param>
-    public static string Write(OperatorConfiguration configuration, Predicate<string> isVisible, IReadOnlySet<string>? namespaces = null)
+    /// <param name="isRepositoryVisible">Returns whether the viewer may see the repository with the given name.</param>
+    /// <param name="viewerNamespaces">The namespaces in which the viewer sees clusters. Null if the viewer sees all repositories.</param>
+    public static string Write(
+        OperatorConfiguration configuration,
+        Predicate<string> isRepositoryVisible,
+        IReadOnlySet<string>? viewerNamespaces = null
+    )
     {
-        var repositories = configuration.Repositories.Where(repository => isVisible(repository.Name)).ToList();
+        var visibleRepositories = configuration.Repositories.Where(repository => isRepositoryVisible(repository.Name)).ToList();
+        var visibleNamespaces = configuration.Namespaces.Where(name =>
+            viewerNamespaces is null || viewerNamespaces.Contains(name) || IsExplicitlyAllowed(visibleRepositories, name)
+        );
         var visibleSettings = new OperatorConfiguration(configuration.Modules)
         {
             OperatorId = configuration.OperatorId,
-            Namespaces = [.. configuration.Namespaces.Where(IsNamespaceVisible)],
+            Namespaces = [.. visibleNamespaces],
             Timing = configuration.Timing,
             Limits = configuration.Limits,
             AlertPreview = configuration.AlertPreview,
-            Repositories = repositories,
+            Repositories = visibleRepositories,
 
             // These options locate the ConfigMap in which the operator records its rollouts.
             LeaderElection = new() { Namespace = configuration.LeaseKey.Namespace, Name = configuration.LeaderElection.Name },
@@ -65,19 +72,18 @@ internal static class PlanSettings
         }
 
         return ConfigWriter.Write(root);
-
-        bool IsNamespaceVisible(string name) =>
-            namespaces is null || namespaces.Contains(name) || repositories.Any(repository => IsExplicitlyAllowed(repository, name));
     }
 
     /// <summary>
-    /// Returns true if a pattern in the repository's <c>allow.namespaces</c> matches the namespace. The catch-all pattern <c>*</c> is
+    /// Returns true if a pattern in the <c>allow.namespaces</c> of any repository matches the namespace. The catch-all pattern <c>*</c> is
     /// ignored.
     /// </summary>
-    private static bool IsExplicitlyAllowed(RepositoryConfiguration repository, string @namespace) =>
-        repository.Allow.Namespaces.Any(pattern =>
-            pattern.Trim('*').Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, @namespace, ignoreCase: false)
-        );
+    private static bool IsExplicitlyAllowed(List<RepositoryConfiguration> repositories, string @namespace)
+    {
+        var patterns = repositories.SelectMany(repository => repository.Allow.Namespaces);
+        var specificPatterns = patterns.Where(pattern => pattern.Trim('*').Length > 0);
+        return specificPatterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, @namespace, ignoreCase: false));
+    }
 
     private static ConfigMapping ExportSection(object section)
     {

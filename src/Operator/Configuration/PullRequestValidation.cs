@@ -14,10 +14,11 @@ internal static class PullRequestValidation
         IReadOnlyList<IForgeKind> kinds
     )
     {
-        if (FindProvider(settings, kinds) is not { } kind)
+        var providerNames = string.Join(", ", kinds.Select(provider => provider.Name));
+        var kind = FindProvider(settings, kinds);
+        if (kind is null)
         {
-            yield return $"{path}.forge: unknown Git provider '{settings.Forge}'. Supported providers: "
-                + string.Join(", ", kinds.Select(entry => entry.Name));
+            yield return $"{path}.forge: unknown Git provider '{settings.Forge}'. Supported providers: {providerNames}";
 
             // The configured Git provider is invalid. Continue with the first supported provider, so that the remaining options are
             // validated in the same run.
@@ -30,40 +31,21 @@ internal static class PullRequestValidation
                 + "Specify a branch such as refs/heads/main";
         }
 
-        if (CreateOptions(repository, settings, kind) is not { } options)
+        if (CreateOptions(repository, settings, kind) is { } options)
         {
-            yield return $"{path}: cannot derive the {kind.Name} API address from the repository URL. "
-                + $"Set 'api' (for example, {kind.ApiExample}) and 'repository' ({kind.RepositoryForm}). "
-                + $"If you use a different Git provider, set 'forge' to one of: {string.Join(", ", kinds.Select(entry => entry.Name))}";
+            foreach (var error in ValidateApiAccess(options, settings, kind, path))
+            {
+                yield return error;
+            }
         }
         else
         {
-            if (!IsSafeForToken(options.Api))
-            {
-                yield return $"{path}.api: cannot safely send a token to '{settings.Api}'. Specify an https:// URL without credentials "
-                    + "or a query string. Plain http:// is allowed only for localhost";
-            }
-
-            if (!kind.IsRepository(options.Repository))
-            {
-                yield return $"{path}.repository: invalid repository name '{options.Repository}'. Use {kind.RepositoryForm}";
-            }
-
-            if (options.App is { } app)
-            {
-                foreach (var error in kind.ValidateApp(app))
-                {
-                    yield return $"{path}.app.{error}";
-                }
-            }
-            else if (options.TokenFile.Length == 0)
-            {
-                yield return $"{path}.tokenFile: missing token file. The operator needs a token to comment on pull requests. "
-                    + "Set tokenFile here or on the repository";
-            }
+            yield return $"{path}: cannot derive the {kind.Name} API address from the repository URL. "
+                + $"Set 'api' (for example, {kind.ApiExample}) and 'repository' ({kind.RepositoryForm}). "
+                + $"If you use a different Git provider, set 'forge' to one of: {providerNames}";
         }
 
-        if (settings.App is { UseForGit: true } && ValidateAppForGit(repository) is { } gitError)
+        if (settings.App is { UseForGit: true } && FindAppForGitError(repository) is { } gitError)
         {
             yield return $"{path}.app.useForGit: {gitError}";
         }
@@ -71,6 +53,38 @@ internal static class PullRequestValidation
         foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.interval", settings.Interval, TimeSpan.FromSeconds(1)))
         {
             yield return error;
+        }
+    }
+
+    private static IEnumerable<string> ValidateApiAccess(
+        ForgeOptions options,
+        PullRequestConfiguration settings,
+        IForgeKind kind,
+        string path
+    )
+    {
+        if (!IsSafeForToken(options.Api))
+        {
+            yield return $"{path}.api: cannot safely send a token to '{settings.Api}'. Specify an https:// URL without credentials "
+                + "or a query string. Plain http:// is allowed only for localhost";
+        }
+
+        if (!kind.IsRepository(options.Repository))
+        {
+            yield return $"{path}.repository: invalid repository name '{options.Repository}'. Use {kind.RepositoryForm}";
+        }
+
+        if (options.App is { } app)
+        {
+            foreach (var error in kind.ValidateApp(app))
+            {
+                yield return $"{path}.app.{error}";
+            }
+        }
+        else if (options.TokenFile.Length == 0)
+        {
+            yield return $"{path}.tokenFile: missing token file. The operator needs a token to comment on pull requests. "
+                + "Set tokenFile here or on the repository";
         }
     }
 
@@ -87,10 +101,10 @@ internal static class PullRequestValidation
 
     internal static ForgeOptions? CreateOptions(RepositoryConfiguration repository, PullRequestConfiguration settings, IForgeKind kind)
     {
-        var defaults = ParseUrl(repository.Url) is { } url ? kind.InferEndpoint(url) : null;
-        var api = settings.Api.Length == 0 ? defaults?.Api : ParseUrl(settings.Api);
-        var name = settings.Repository.Length == 0 ? defaults?.Repository : settings.Repository;
-        if (api is null || name is null)
+        var inferredEndpoint = ParseUrl(repository.Url) is { } url ? kind.InferEndpoint(url) : null;
+        var api = settings.Api.Length == 0 ? inferredEndpoint?.Api : ParseUrl(settings.Api);
+        var repositoryName = settings.Repository.Length == 0 ? inferredEndpoint?.Repository : settings.Repository;
+        if (api is null || repositoryName is null)
         {
             return null;
         }
@@ -99,7 +113,7 @@ internal static class PullRequestValidation
         {
             Kind = settings.Forge,
             Api = api,
-            Repository = name,
+            Repository = repositoryName,
             TokenFile = settings.TokenFile.Length > 0 ? settings.TokenFile : repository.TokenFile,
             App = settings.App is { } app ? new(app.Id, app.Installation, app.PrivateKeyFile) : null,
             Login = settings.Login,
@@ -113,7 +127,7 @@ internal static class PullRequestValidation
     private static IForgeKind? FindProvider(PullRequestConfiguration settings, IReadOnlyList<IForgeKind> kinds) =>
         kinds.FirstOrDefault(kind => kind.Name == settings.Forge);
 
-    private static string? ValidateAppForGit(RepositoryConfiguration repository)
+    private static string? FindAppForGitError(RepositoryConfiguration repository)
     {
         if (repository.TokenFile.Length > 0)
         {

@@ -190,13 +190,15 @@ public sealed class RepositoryConfiguration
     /// Returns the connection options from <see cref="Remote"/>. If <c>useForGit</c> is set, the returned options authenticate with a token
     /// from the GitHub App.
     /// </summary>
-    internal RepositoryOptions OpenRemote(TimeProvider time) =>
-        PullRequests is { App.UseForGit: true } settings && PullRequestValidation.CreateOptions(this, settings) is { } forge
-            ? Remote with
-            {
-                Tokens = ForgeFactory.OpenAppTokens(forge, time),
-            }
-            : Remote;
+    internal RepositoryOptions OpenRemote(TimeProvider time)
+    {
+        if (PullRequests is { App.UseForGit: true } && PullRequestValidation.CreateOptions(this, PullRequests) is { } forgeOptions)
+        {
+            return Remote with { Tokens = ForgeFactory.OpenAppTokens(forgeOptions, time) };
+        }
+
+        return Remote;
+    }
 
     /// <summary>The options for connecting to the repository and selecting the content to read.</summary>
     internal RepositoryOptions Remote =>

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Configuration;
 internal static class RepositoryValidation
 {
     public static IEnumerable<string> Validate(RepositoryConfiguration repository, string path, ImmutableArray<IDomainModule> modules) =>
-        ValidateIdentity(repository, path)
+        ValidateNamesAndRemote(repository, path)
             .Concat(ValidatePullRequests(repository, $"{path}.pullRequests"))
             .Concat(repository.Allow.Validate($"{path}.allow", Modules.ListKinds(modules)))
             .Concat(ValidateApiGroups(repository, path, Modules.ListForeignGroups(modules)))
@@ -15,7 +15,7 @@ internal static class RepositoryValidation
             .Concat(ConfigurationValidation.ValidateMinimum($"{path}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
             .Concat(ConfigurationValidation.ValidateMinimum($"{path}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)));
 
-    private static IEnumerable<string> ValidateIdentity(RepositoryConfiguration repository, string path)
+    private static IEnumerable<string> ValidateNamesAndRemote(RepositoryConfiguration repository, string path)
     {
         if (!ConfigurationValidation.IsValidName(repository.Name))
         {
@@ -56,11 +56,15 @@ internal static class RepositoryValidation
     private static IEnumerable<string> ValidatePullRequests(RepositoryConfiguration repository, string path) =>
         repository.PullRequests is { } settings ? PullRequestValidation.Validate(repository, settings, path) : [];
 
-    private static IEnumerable<string> ValidateApiGroups(RepositoryConfiguration repository, string path, ImmutableArray<string> groups)
+    private static IEnumerable<string> ValidateApiGroups(
+        RepositoryConfiguration repository,
+        string path,
+        ImmutableArray<string> supportedGroups
+    )
     {
-        foreach (var group in repository.AlsoRead.Where(group => !groups.Contains(group)))
+        foreach (var group in repository.AlsoRead.Where(group => !supportedGroups.Contains(group)))
         {
-            yield return $"{path}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", groups)}";
+            yield return $"{path}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", supportedGroups)}";
         }
     }
 
@@ -71,9 +75,9 @@ internal static class RepositoryValidation
             yield return error;
         }
 
-        foreach (var waves in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
+        foreach (var sameNameWaves in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
         {
-            yield return $"{path}.waves: the name '{waves.Key}' is used {waves.Count()} times. Wave names must be unique";
+            yield return $"{path}.waves: the name '{sameNameWaves.Key}' is used {sameNameWaves.Count()} times. Wave names must be unique";
         }
 
         if (repository.StopAfterFailures < 1)

@@ -9,10 +9,10 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 internal static class SettingsTree
 {
-    private const string Repositories = "repositories";
-    private const string Name = "name";
-    private const string Url = "url";
-    private const string FormerUrls = "formerUrls";
+    private const string RepositoriesKey = "repositories";
+    private const string NameKey = "name";
+    private const string UrlKey = "url";
+    private const string FormerUrlsKey = "formerUrls";
 
     /// <summary>Returns true if the given option has a non-empty value in the given section.</summary>
     public static bool HasOption(YamlMapping? root, string section, string option) =>
@@ -21,44 +21,43 @@ internal static class SettingsTree
     /// <param name="differingPaths">Receives the paths of the options whose values differ between the file and the operator.</param>
     public static YamlMapping Merge(YamlMapping file, YamlMapping fallback, ICollection<string> differingPaths)
     {
-        var merged = Merge(file, fallback, "", differingPaths);
-        if (file[Repositories] is YamlSequence fileEntries)
+        var merged = MergeSection(file, fallback, pathPrefix: "", differingPaths);
+        if (file[RepositoriesKey] is YamlSequence fileRepositories)
         {
-            var operatorEntries = GetItems(fallback, Repositories).OfType<YamlMapping>().ToList();
-            SetList(
-                merged,
-                Repositories,
-                fileEntries.Items.OfType<YamlMapping>().Select(repository => MergeRepository(repository, operatorEntries, differingPaths))
-            );
+            var operatorRepositories = GetItems(fallback, RepositoriesKey).OfType<YamlMapping>().ToList();
+            var mergedRepositories = fileRepositories
+                .Items.OfType<YamlMapping>()
+                .Select(repository => MergeRepository(repository, operatorRepositories, differingPaths));
+            SetList(merged, RepositoriesKey, mergedRepositories);
         }
 
         return merged;
     }
 
-    private static YamlMapping Merge(YamlMapping file, YamlMapping fallback, string prefix, ICollection<string> differingPaths)
+    private static YamlMapping MergeSection(YamlMapping file, YamlMapping fallback, string pathPrefix, ICollection<string> differingPaths)
     {
         var merged = new YamlMapping(file.Location);
         merged.Entries.AddRange(fallback.Entries);
-        foreach (var (key, value) in file.Entries)
+        foreach (var (key, fileValue) in file.Entries)
         {
-            var path = $"{prefix}{key.Text}";
+            var path = $"{pathPrefix}{key.Text}";
             var fallbackValue = fallback[key.Text];
-            if (value is YamlMapping section && fallbackValue is YamlMapping fallbackSection)
+            if (fileValue is YamlMapping fileSection && fallbackValue is YamlMapping fallbackSection)
             {
-                SetEntry(merged, key.Text, Merge(section, fallbackSection, $"{path}.", differingPaths));
-                continue;
+                SetEntry(merged, key.Text, MergeSection(fileSection, fallbackSection, $"{path}.", differingPaths));
             }
-
-            // An empty value in the file counts as omitted, so the running operator's value is kept.
-            if (value is YamlScalar { Text: "" } && fallbackValue is not null)
+            else if (fallbackValue is null)
             {
-                continue;
+                SetEntry(merged, key.Text, fileValue);
             }
-
-            SetEntry(merged, key.Text, value);
-            if (path != Repositories && fallbackValue is not null && !AreEqual(fallbackValue, value))
+            else if (fileValue is not YamlScalar { Text: "" })
             {
-                differingPaths.Add(path);
+                // An empty value in the file counts as omitted, so only other values replace the running operator's value.
+                SetEntry(merged, key.Text, fileValue);
+                if (path != RepositoriesKey && !AreEqual(fallbackValue, fileValue))
+                {
+                    differingPaths.Add(path);
+                }
             }
         }
 
@@ -66,33 +65,39 @@ internal static class SettingsTree
     }
 
     private static YamlMapping MergeRepository(
-        YamlMapping repository,
-        List<YamlMapping> operatorEntries,
+        YamlMapping fileRepository,
+        List<YamlMapping> operatorRepositories,
         ICollection<string> differingPaths
     )
     {
-        if (FindMatchingRepository(repository, operatorEntries) is not { } match)
+        if (FindMatchingRepository(fileRepository, operatorRepositories) is not { } operatorRepository)
         {
-            if (operatorEntries.Find(other => HasSameName(other, repository)) is { } sameName)
+            if (operatorRepositories.Find(candidate => HasSameName(candidate, fileRepository)) is { } sameNameRepository)
             {
                 differingPaths.Add(
-                    $"{Repositories}.{GetText(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
-                        + $"are not used. If both URLs refer to the same repository, add {GetText(sameName, Url)} to {FormerUrls})"
+                    $"{RepositoriesKey}.{GetText(fileRepository, NameKey)}.{UrlKey} (the URLs differ, so the operator's settings for "
+                        + "this repository are not used. If both URLs refer to the same repository, "
+                        + $"add {GetText(sameNameRepository, UrlKey)} to {FormerUrlsKey})"
                 );
             }
 
-            return repository;
+            return fileRepository;
         }
 
-        var merged = Merge(repository, match, $"{Repositories}.", []);
-        if (GetIdentity(match) != GetIdentity(merged))
+        var merged = MergeSection(fileRepository, operatorRepository, $"{RepositoriesKey}.", differingPaths: []);
+        if (GetNormalizedUrl(operatorRepository) != GetNormalizedUrl(merged))
         {
-            differingPaths.Add($"{Repositories}.{GetText(merged, Name)}.{Url}");
+            differingPaths.Add($"{RepositoriesKey}.{GetText(merged, NameKey)}.{UrlKey}");
 
             // Running clusters are annotated with the repository URL from the operator's settings. Add that URL to formerUrls so that the
             // clusters still belong to this repository.
-            YamlNode?[] formerUrls = [match[Url], .. GetItems(match, FormerUrls), .. GetItems(repository, FormerUrls)];
-            SetList(merged, FormerUrls, formerUrls.OfType<YamlScalar>().DistinctBy(url => url.Text));
+            YamlNode?[] formerUrls =
+            [
+                operatorRepository[UrlKey],
+                .. GetItems(operatorRepository, FormerUrlsKey),
+                .. GetItems(fileRepository, FormerUrlsKey),
+            ];
+            SetList(merged, FormerUrlsKey, formerUrls.OfType<YamlScalar>().DistinctBy(url => url.Text));
         }
 
         return merged;
@@ -102,56 +107,65 @@ internal static class SettingsTree
     /// For a repository in the configuration file, finds the matching repository in the running operator's settings. Repositories are
     /// matched by URL, because different repositories may have the same name. An entry without a URL is matched by name.
     /// </summary>
-    private static YamlMapping? FindMatchingRepository(YamlMapping repository, List<YamlMapping> operatorEntries)
+    private static YamlMapping? FindMatchingRepository(YamlMapping fileRepository, List<YamlMapping> operatorRepositories)
     {
-        if (repository[Url] is null)
+        var nameMatches = operatorRepositories.Where(candidate => HasSameName(candidate, fileRepository));
+        if (fileRepository[UrlKey] is null)
         {
-            return operatorEntries.Find(other => HasSameName(other, repository));
+            return nameMatches.FirstOrDefault();
         }
 
-        var sameUrl = operatorEntries.Where(other => GetIdentity(other) == GetIdentity(repository)).ToList();
-        if (sameUrl.Count == 0)
+        var urlMatches = operatorRepositories.FindAll(candidate => GetNormalizedUrl(candidate) == GetNormalizedUrl(fileRepository));
+        if (urlMatches.Count == 0)
         {
-            sameUrl = [.. operatorEntries.Where(other => ListIdentities(other).Intersect(ListIdentities(repository)).Any())];
+            urlMatches = operatorRepositories.FindAll(candidate =>
+                ListCurrentAndFormerUrls(candidate).Intersect(ListCurrentAndFormerUrls(fileRepository)).Any()
+            );
         }
 
-        var onlyMatch = sameUrl.Count == 1 ? sameUrl[0] : null;
-        return sameUrl.Find(other => HasSameName(other, repository))
-            ?? onlyMatch
-            ?? operatorEntries.Find(other => HasSameName(other, repository) && IsMirror(GetIdentity(other), GetIdentity(repository)));
+        if (urlMatches.Count == 1)
+        {
+            return urlMatches[0];
+        }
+
+        return urlMatches.Find(candidate => HasSameName(candidate, fileRepository))
+            ?? nameMatches.FirstOrDefault(candidate =>
+                HaveSamePathOnDifferentHosts(GetNormalizedUrl(candidate), GetNormalizedUrl(fileRepository))
+            );
     }
 
     /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>
-    private static bool IsMirror(string first, string other)
+    private static bool HaveSamePathOnDifferentHosts(string firstUrl, string secondUrl)
     {
-        var (host, path) = SplitIdentity(first);
-        var (otherHost, otherPath) = SplitIdentity(other);
-        return host != otherHost
-            && (path.EndsWith(otherPath, StringComparison.Ordinal) || otherPath.EndsWith(path, StringComparison.Ordinal));
-
-        static (string Host, string Path) SplitIdentity(string identity)
+        static (string Host, string Path) SplitHostAndPath(string url)
         {
-            var slash = identity.IndexOf('/', StringComparison.Ordinal);
-            return (identity[..slash], identity[slash..]);
+            var slashIndex = url.IndexOf('/', StringComparison.Ordinal);
+            return (url[..slashIndex], url[slashIndex..]);
         }
+
+        var (firstHost, firstPath) = SplitHostAndPath(firstUrl);
+        var (secondHost, secondPath) = SplitHostAndPath(secondUrl);
+        var haveSamePathSuffix =
+            firstPath.EndsWith(secondPath, StringComparison.Ordinal) || secondPath.EndsWith(firstPath, StringComparison.Ordinal);
+        return firstHost != secondHost && haveSamePathSuffix;
     }
 
-    private static bool HasSameName(YamlMapping first, YamlMapping other) =>
-        GetText(first, Name) is { } name && name == GetText(other, Name);
+    private static bool HasSameName(YamlMapping first, YamlMapping second) =>
+        GetText(first, NameKey) is { } name && name == GetText(second, NameKey);
 
-    private static string GetIdentity(YamlMapping repository) =>
-        GetText(repository, Url) is { Length: > 0 } url ? RepositoryUrl.GetIdentity(url) : "/";
+    private static string GetNormalizedUrl(YamlMapping repository) =>
+        GetText(repository, UrlKey) is { Length: > 0 } url ? RepositoryUrl.GetIdentity(url) : "/";
 
     /// <summary>Returns a repository's current and former URLs in normalized form.</summary>
-    private static IEnumerable<string> ListIdentities(YamlMapping repository) =>
-        GetItems(repository, FormerUrls)
+    private static IEnumerable<string> ListCurrentAndFormerUrls(YamlMapping repository) =>
+        GetItems(repository, FormerUrlsKey)
             .OfType<YamlScalar>()
             .Select(url => RepositoryUrl.GetIdentity(url.Text))
-            .Append(GetIdentity(repository));
+            .Append(GetNormalizedUrl(repository));
 
     /// <summary>Compares scalars and lists of scalars. No other values occur outside the list of repositories.</summary>
-    private static bool AreEqual(YamlNode first, YamlNode other) =>
-        (first, other) switch
+    private static bool AreEqual(YamlNode first, YamlNode second) =>
+        (first, second) switch
         {
             (YamlScalar left, YamlScalar right) => left.Text == right.Text,
             (YamlSequence left, YamlSequence right) => left.Items.Count == right.Items.Count

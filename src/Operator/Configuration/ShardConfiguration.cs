@@ -24,15 +24,21 @@ public sealed class ShardConfiguration
             yield return $"shard.index: {Index} is out of range. When shard.of is {Of}, the index must be between 0 and {Of - 1}";
         }
 
-        if (Of > 1 && configuration.LeaderElection.Enabled == false)
+        var isSharded = Of > 1;
+        if (!isSharded)
+        {
+            yield break;
+        }
+
+        if (configuration.LeaderElection.Enabled is false)
         {
             yield return "leaderElection.enabled: sharding requires leader election. Otherwise, two operators could manage the same "
                 + "cluster when the number of shards changes. Remove this option";
         }
 
-        for (var index = 0; Of > 1 && index < configuration.Repositories.Count; index++)
+        foreach (var (index, repository) in configuration.Repositories.Index())
         {
-            if (configuration.Repositories[index].Waves.Count > 0)
+            if (repository.Waves.Count > 0)
             {
                 yield return $"repositories[{index}].waves: cannot use waves with sharding, because a shard cannot wait for clusters "
                     + "in other shards. Manage this repository with a separate, unsharded operator that has its own operatorId";

@@ -21,14 +21,14 @@ public sealed class ViewerConfiguration
 
     internal Viewer Viewer => new(TokenFile, Repositories is null ? null : [.. Repositories]);
 
-    internal IEnumerable<string> Validate(string path, IEnumerable<string> repositories)
+    internal IEnumerable<string> Validate(string path, IEnumerable<string> configuredRepositoryNames)
     {
         if (TokenFile.Length == 0)
         {
             yield return $"{path}.tokenFile: missing token file. Each viewer needs a token to access the web UI";
         }
 
-        foreach (var unknownName in (Repositories ?? []).Except(repositories))
+        foreach (var unknownName in (Repositories ?? []).Except(configuredRepositoryNames))
         {
             yield return $"{path}.repositories: unknown repository '{unknownName}'. Specify the name of a configured repository, "
                 + "or omit the option to allow all repositories";

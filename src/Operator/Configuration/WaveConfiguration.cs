@@ -39,8 +39,9 @@ public sealed class WaveConfiguration
     {
         if (string.IsNullOrWhiteSpace(Name) || Name == Waves.Rest || Name.Any(char.IsControl))
         {
-            yield return $"{path}.name: invalid wave name '{Name}'. Specify a name such as canary"
-                + (Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "");
+            var reservedNameHint =
+                Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "";
+            yield return $"{path}.name: invalid wave name '{Name}'. Specify a name such as canary{reservedNameHint}";
         }
 
         if (Clusters is not { Count: > 0 })

@@ -29,7 +29,7 @@ public sealed class WebhookConfiguration
 
     internal IEnumerable<string> Validate(string path, HttpConfiguration http)
     {
-        if (Forge.Length > 0 && FindSignatureScheme(null) is null)
+        if (Forge.Length > 0 && FindSignatureScheme(pullRequests: null) is null)
         {
             yield return $"{path}.forge: unknown Git provider '{Forge}'. Supported providers: "
                 + string.Join(", ", WebhookSignature.All.Select(signature => signature.Forge));

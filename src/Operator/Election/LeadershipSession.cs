@@ -6,11 +6,11 @@ internal sealed class LeadershipSession : IAsyncDisposable
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ImmutableArray<LeaseElection> _elections;
-    private readonly CancellationTokenSource _stop;
+    private readonly CancellationTokenSource _stopSource;
     private int _disposed;
 
-    private LeadershipSession(ImmutableArray<LeaseElection> elections, Task leaseLost, CancellationTokenSource stop) =>
-        (_elections, Lost, _stop) = (elections, leaseLost, stop);
+    private LeadershipSession(ImmutableArray<LeaseElection> elections, Task leaseLost, CancellationTokenSource stopSource) =>
+        (_elections, Lost, _stopSource) = (elections, leaseLost, stopSource);
 
     /// <summary>
     /// A task that completes when another process acquires one of the Leases. The task is canceled when this process releases the Leases.
@@ -22,15 +22,17 @@ internal sealed class LeadershipSession : IAsyncDisposable
     /// </param>
     public static async Task<LeadershipSession> AcquireAsync(ImmutableArray<LeaseElection> elections, CancellationToken cancellationToken)
     {
-        var stop = new CancellationTokenSource();
+        var stopSource = new CancellationTokenSource();
         try
         {
-            await using var registration = cancellationToken.UnsafeRegister(_ => stop.Cancel(), null);
-            var acquisitions = elections.Select(election => election.AcquireAsync(stop.Token)).ToArray();
+            await using var registration = cancellationToken.UnsafeRegister(_ => stopSource.Cancel(), null);
+            var acquisitions = elections.Select(election => election.AcquireAsync(stopSource.Token)).ToArray();
 
             // Renew each acquired Lease while waiting for the remaining Leases.
-            var renewals = elections.Zip(acquisitions, (election, task) => KeepLeaseAsync(election, task, stop.Token)).ToArray();
-            var leaseLost = elections.IsEmpty ? Task.Delay(Timeout.Infinite, stop.Token) : Task.WhenAny(renewals).Unwrap();
+            var renewals = elections
+                .Zip(acquisitions, (election, acquisition) => RenewAfterAcquisitionAsync(election, acquisition, stopSource.Token))
+                .ToArray();
+            var leaseLost = elections.IsEmpty ? Task.Delay(Timeout.Infinite, stopSource.Token) : Task.WhenAny(renewals).Unwrap();
             var firstCompleted = await Task.WhenAny(Task.WhenAll(acquisitions), leaseLost);
             await firstCompleted;
             cancellationToken.ThrowIfCancellationRequested();
@@ -39,12 +41,12 @@ internal sealed class LeadershipSession : IAsyncDisposable
                 throw new IOException("Lost a Lease to another process while waiting to acquire the remaining Leases");
             }
 
-            return new(elections, leaseLost, stop);
+            return new(elections, leaseLost, stopSource);
         }
         catch
         {
-            await stop.CancelAsync();
-            stop.Dispose();
+            await stopSource.CancelAsync();
+            stopSource.Dispose();
             throw;
         }
     }
@@ -52,12 +54,13 @@ internal sealed class LeadershipSession : IAsyncDisposable
     /// <summary>Releases the Leases. All work that depends on them must have stopped. Repeated calls have no effect.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) == 1)
+        var wasDisposed = Interlocked.Exchange(ref _disposed, 1) == 1;
+        if (wasDisposed)
         {
             return;
         }
 
-        await _stop.CancelAsync();
+        await _stopSource.CancelAsync();
         await Lost.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var election in _elections)
         {
@@ -66,10 +69,10 @@ internal sealed class LeadershipSession : IAsyncDisposable
             await election.ReleaseAsync(timeout.Token);
         }
 
-        _stop.Dispose();
+        _stopSource.Dispose();
     }
 
-    private static async Task KeepLeaseAsync(LeaseElection election, Task acquisition, CancellationToken cancellationToken)
+    private static async Task RenewAfterAcquisitionAsync(LeaseElection election, Task acquisition, CancellationToken cancellationToken)
     {
         await acquisition;
         await election.RenewUntilLostAsync(cancellationToken);

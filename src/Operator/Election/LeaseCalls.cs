@@ -43,25 +43,22 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
         var lease = BuildLease(before, holder, pageUrl);
+        Task<V1Lease> CreateAsync(CancellationToken token) =>
+            client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token);
+        Task<V1Lease> ReplaceAsync(CancellationToken token) =>
+            client.CoordinationV1.ReplaceNamespacedLeaseAsync(lease, options.Name, options.Namespace, cancellationToken: token);
+
         try
         {
-            return await CallWithTimeoutAsync(
-                token =>
-                    before is null
-                        ? client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token)
-                        : client.CoordinationV1.ReplaceNamespacedLeaseAsync(
-                            lease,
-                            options.Name,
-                            options.Namespace,
-                            cancellationToken: token
-                        ),
-                cancellationToken
-            );
+            return before is null
+                ? await CallWithTimeoutAsync(CreateAsync, cancellationToken)
+                : await CallWithTimeoutAsync(ReplaceAsync, cancellationToken);
         }
-        catch (HttpOperationException exception)
-            when (exception.Response.StatusCode == HttpStatusCode.Conflict
-                || (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
-            )
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Conflict)
+        {
+            return null;
+        }
+        catch (HttpOperationException exception) when (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -75,6 +72,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
         var now = time.GetUtcNow().UtcDateTime;
         var isNewHolder = before?.Spec?.HolderIdentity != holder;
         var isTakeover = isNewHolder && holder.Length > 0 && before is not null;
+        var previousTransitions = before?.Spec?.LeaseTransitions ?? 0;
         var lease = new V1Lease
         {
             ApiVersion = "coordination.k8s.io/v1",
@@ -86,7 +84,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
                 LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
                 AcquireTime = isNewHolder ? now : before?.Spec?.AcquireTime,
                 RenewTime = now,
-                LeaseTransitions = (before?.Spec?.LeaseTransitions ?? 0) + (isTakeover ? 1 : 0),
+                LeaseTransitions = isTakeover ? previousTransitions + 1 : previousTransitions,
             },
         };
         lease.Metadata.ManagedFields = null;

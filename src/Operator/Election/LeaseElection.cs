@@ -28,32 +28,27 @@ internal sealed partial class LeaseElection(
 
     public async Task AcquireAsync(CancellationToken cancellationToken)
     {
-        V1Lease? lastLease = null;
-        var seenAt = 0L;
+        V1Lease? lastSeenLease = null;
+        var lastChangeSeenAt = 0L;
         string? loggedHolder = null;
         while (true)
         {
             try
             {
-                var sentAt = time.GetTimestamp();
                 var lease = await _calls.ReadAsync(cancellationToken);
-                if (lease is not null && lease.Metadata.ResourceVersion != lastLease?.Metadata.ResourceVersion)
+                if (lease is not null && lease.Metadata.ResourceVersion != lastSeenLease?.Metadata.ResourceVersion)
                 {
                     // Start the expiry timer when the response arrives. The holder renewed the Lease before that moment, so the timer
                     // cannot expire too early.
-                    lastLease = lease;
-                    seenAt = time.GetTimestamp();
+                    lastSeenLease = lease;
+                    lastChangeSeenAt = time.GetTimestamp();
                     leadership.SetOtherHolderUrl(FindPageUrl(lease));
                 }
 
-                if (lease is null || CanAcquire(lease, seenAt))
+                if (lease is null || CanAcquire(lease, lastChangeSeenAt))
                 {
-                    sentAt = time.GetTimestamp();
-                    if (await _calls.TryWriteAsync(lease, options.Identity, PageUrl, cancellationToken) is { } savedLease)
+                    if (await TryTakeLeaseAsync(lease, cancellationToken))
                     {
-                        _heldLease = savedLease;
-                        leadership.RecordRenewal(sentAt);
-                        LogAcquired(options.Namespace, options.Name, options.Identity, lease?.Spec?.HolderIdentity ?? "");
                         return;
                     }
                 }
@@ -80,24 +75,24 @@ internal sealed partial class LeaseElection(
     /// </summary>
     public async Task RenewUntilLostAsync(CancellationToken cancellationToken)
     {
-        var pause = options.RenewInterval;
+        var renewalDelay = options.RenewInterval;
         while (true)
         {
-            await Task.Delay(pause, time, cancellationToken);
+            await Task.Delay(renewalDelay, time, cancellationToken);
             try
             {
-                if (!await RenewAsync(cancellationToken))
+                if (!await TryRenewAsync(cancellationToken))
                 {
                     leadership.EndLeadership();
                     LogLost(options.Namespace, options.Name, options.Identity);
                     return;
                 }
 
-                pause = options.RenewInterval;
+                renewalDelay = options.RenewInterval;
             }
             catch (Exception error) when (LeaseCalls.IsTransient(error) && !cancellationToken.IsCancellationRequested)
             {
-                pause = options.RenewRetryInterval;
+                renewalDelay = options.RenewRetryInterval;
                 LogNotRenewed(options.Namespace, options.Name, leadership.IsLeader, error.Message);
             }
         }
@@ -112,14 +107,15 @@ internal sealed partial class LeaseElection(
     /// </param>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        if (!leadership.EndLeadership() || options.IsShared)
+        var wasLeader = leadership.EndLeadership();
+        if (!wasLeader || options.IsShared)
         {
             return;
         }
 
         try
         {
-            if (await TryWriteHeldLeaseAsync("", null, cancellationToken))
+            if (await TryWriteHeldLeaseAsync(holder: "", pageUrl: null, cancellationToken))
             {
                 LogReleased(options.Namespace, options.Name, options.Identity);
             }
@@ -132,8 +128,25 @@ internal sealed partial class LeaseElection(
         }
     }
 
+    /// <param name="currentLease">The version to replace, or null to create the Lease.</param>
+    /// <returns>False if another client changed the Lease first.</returns>
+    private async Task<bool> TryTakeLeaseAsync(V1Lease? currentLease, CancellationToken cancellationToken)
+    {
+        var sentAt = time.GetTimestamp();
+        var savedLease = await _calls.TryWriteAsync(currentLease, options.Identity, PageUrl, cancellationToken);
+        if (savedLease is null)
+        {
+            return false;
+        }
+
+        _heldLease = savedLease;
+        leadership.RecordRenewal(sentAt);
+        LogAcquired(options.Namespace, options.Name, options.Identity, currentLease?.Spec?.HolderIdentity ?? "");
+        return true;
+    }
+
     /// <returns>False if this process no longer holds the Lease.</returns>
-    private async Task<bool> RenewAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryRenewAsync(CancellationToken cancellationToken)
     {
         var sentAt = time.GetTimestamp();
         if (!await TryWriteHeldLeaseAsync(options.Identity, PageUrl, cancellationToken))
@@ -149,7 +162,8 @@ internal sealed partial class LeaseElection(
     /// <exception cref="IOException">Another client is writing the Lease concurrently.</exception>
     private async Task<bool> TryWriteHeldLeaseAsync(string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; attempt < 2; attempt++)
+        const int MaxAttempts = 2;
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             if (await _calls.TryWriteAsync(_heldLease, holder, pageUrl, cancellationToken) is { } savedLease)
             {
@@ -173,20 +187,24 @@ internal sealed partial class LeaseElection(
     /// Reads the URL of the holder's web UI from the Lease's annotation. The host must be an IP address, so that the annotation cannot
     /// trigger a DNS lookup.
     /// </summary>
-    private static Uri? FindPageUrl(V1Lease lease) =>
-        Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var pageUrl)
-        && pageUrl.Scheme == Uri.UriSchemeHttp
-        && pageUrl.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6
-            ? pageUrl
-            : null;
+    private static Uri? FindPageUrl(V1Lease lease)
+    {
+        if (!Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var pageUrl))
+        {
+            return null;
+        }
 
-    private bool CanAcquire(V1Lease lease, long seenAt)
+        var hasIpAddress = pageUrl.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6;
+        return pageUrl.Scheme == Uri.UriSchemeHttp && hasIpAddress ? pageUrl : null;
+    }
+
+    private bool CanAcquire(V1Lease lease, long lastChangeSeenAt)
     {
         var holder = lease.Spec?.HolderIdentity;
         var isSharedWithHolder = options.IsShared && holder == options.Identity;
         var holderDuration = TimeSpan.FromSeconds(lease.Spec?.LeaseDurationSeconds ?? 0);
         var expiresAfter = holderDuration > options.Duration ? holderDuration : options.Duration;
-        return string.IsNullOrEmpty(holder) || isSharedWithHolder || time.GetElapsedTime(seenAt) >= expiresAfter;
+        return string.IsNullOrEmpty(holder) || isSharedWithHolder || time.GetElapsedTime(lastChangeSeenAt) >= expiresAfter;
     }
 
     [LoggerMessage(

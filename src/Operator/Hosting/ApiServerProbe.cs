@@ -69,19 +69,16 @@ internal static class ApiServerProbe
         {
             return "";
         }
-        catch (Exception exception)
-            when (exception is HttpRequestException or IOException or TimeoutException
-                || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-            )
+        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            var reason =
-                exception is OperationCanceledException
-                    ? $"timed out after {timeout.TotalSeconds:0} s"
-                    : (exception.InnerException ?? exception).Message;
-            throw new IOException(
-                $"Cannot reach the Kubernetes API at {client.BaseUri}: {reason.TrimEnd('.')}. Check the kubeconfig and the network",
-                exception
-            );
+            throw CreateUnreachableException(client, $"timed out after {timeout.TotalSeconds:0} s", exception);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException or TimeoutException)
+        {
+            throw CreateUnreachableException(client, (exception.InnerException ?? exception).Message, exception);
         }
     }
+
+    private static IOException CreateUnreachableException(Kubernetes client, string reason, Exception cause) =>
+        new($"Cannot reach the Kubernetes API at {client.BaseUri}: {reason.TrimEnd('.')}. Check the kubeconfig and the network", cause);
 }

@@ -50,7 +50,7 @@ internal sealed class BackgroundWork(
     /// <summary>Runs tasks until this object is disposed, and waits until the caches have synced or a task has failed.</summary>
     public async Task StartAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
     {
-        _runningTasks.AddRange(tasks.Select(task => Task.Run(() => task(_lifetime.Token), CancellationToken.None)));
+        _runningTasks.AddRange(tasks.Select(runTask => Task.Run(() => runTask(_lifetime.Token), CancellationToken.None)));
         var firstCompleted = await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
         await firstCompleted;
     }

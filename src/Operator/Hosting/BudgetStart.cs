@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Hosting;
 internal sealed partial class BudgetStart(
     OperatorConfiguration configuration,
     RepositoryBudgets budgets,
-    IReadOnlyDictionary<string, RepositoryMemory> memories,
+    IReadOnlyDictionary<string, RepositoryMemory> memoryByRepository,
     ApiConnection api,
     ILogger<BudgetStart> logger
 )
@@ -22,19 +22,19 @@ internal sealed partial class BudgetStart(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         ConfigurationTool.SharedMemory = budgets.ChildMemory;
-        if (await FindDiskBytesAsync(cancellationToken) is { } bytes)
+        if (await FindDiskBytesAsync(cancellationToken) is { } diskBytes)
         {
-            budgets.LimitDisk(bytes);
+            budgets.LimitDisk(diskBytes);
         }
 
-        foreach (var memory in memories.Values)
+        foreach (var memory in memoryByRepository.Values)
         {
             memory.ReserveForRunningClusters();
         }
 
         try
         {
-            foreach (var memory in memories.Values)
+            foreach (var memory in memoryByRepository.Values)
             {
                 await memory.RestoreReservationAsync(cancellationToken);
             }
@@ -48,12 +48,13 @@ internal sealed partial class BudgetStart(
     /// <summary>Returns the <c>sizeLimit</c> of the volume that holds a folder, or null if the volume has no limit.</summary>
     internal static long? FindSizeLimit(V1Pod pod, string folder)
     {
-        var mount = pod
+        var enclosingMounts = pod
             .Spec.Containers.SelectMany(container => container.VolumeMounts ?? [])
-            .Where(mount => $"{folder}/".StartsWith($"{mount.MountPath.TrimEnd('/')}/", StringComparison.Ordinal))
-            .MaxBy(mount => mount.MountPath.Length);
-        var limit = pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == mount?.Name)?.EmptyDir?.SizeLimit;
-        return Quantity.TryParse(limit?.ToString(), out var size) && size.IsPositive ? (long)size.Approximate : null;
+            .Where(mount => $"{folder}/".StartsWith($"{mount.MountPath.TrimEnd('/')}/", StringComparison.Ordinal));
+        var innermostMount = enclosingMounts.MaxBy(mount => mount.MountPath.Length);
+        var mountedVolume = pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == innermostMount?.Name);
+        var sizeLimit = mountedVolume?.EmptyDir?.SizeLimit?.ToString();
+        return Quantity.TryParse(sizeLimit, out var size) && size.IsPositive ? (long)size.Approximate : null;
     }
 
     private async Task<long?> FindDiskBytesAsync(CancellationToken cancellationToken)
@@ -79,13 +80,20 @@ internal sealed partial class BudgetStart(
         catch (Exception exception)
             when (exception is HttpOperationException or HttpRequestException || IsTimeout(exception, cancellationToken))
         {
-            // Assume the volume size that the Helm chart sets.
-            var mirrorBytes = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
-            var assumedBytes = 2 * Math.Max(mirrorBytes, 1L << 30);
+            var assumedBytes = ComputeHelmVolumeBytes();
             var reason = (exception as HttpOperationException)?.Response.StatusCode.ToString() ?? exception.Message;
             LogPodUnread(assumedBytes, reason);
             return assumedBytes;
         }
+    }
+
+    /// <summary>Returns the volume size that the Helm chart sets.</summary>
+    private long ComputeHelmVolumeBytes()
+    {
+        const long Gibibyte = 1L << 30;
+        const long Pebibyte = 1L << 50;
+        var mirrorBytes = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, Pebibyte));
+        return 2 * Math.Max(mirrorBytes, Gibibyte);
     }
 
     private static bool IsTimeout(Exception error, CancellationToken cancellationToken) =>
@@ -100,7 +108,15 @@ internal sealed partial class BudgetStart(
             folder = parent;
         }
 
-        return new DriveInfo(folder.FullName) is { IsReady: true, TotalSize: > 0 and < long.MaxValue / 2 and var size } ? size : null;
+        var drive = new DriveInfo(folder.FullName);
+        if (!drive.IsReady)
+        {
+            return null;
+        }
+
+        var totalBytes = drive.TotalSize;
+        var isPlausible = totalBytes is > 0 and < long.MaxValue / 2;
+        return isPlausible ? totalBytes : null;
     }
 
     [LoggerMessage(

@@ -21,26 +21,19 @@ internal static class ClusterServices
 {
     public static IServiceCollection AddState(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
-            .AddSingleton(
-                new RepositorySnapshots(
-                    configuration.Repositories.Select(repository => new RepositorySnapshot(repository.Name, repository.Url)
-                    {
-                        Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge),
-                    })
-                )
-            )
+            .AddSingleton(new RepositorySnapshots(configuration.Repositories.Select(CreateInitialSnapshot)))
             .AddSingleton<OperatorState>()
             .AddSingleton(provider => provider.GetRequiredService<OperatorState>().Clusters)
             .AddScoped<ReviewedPlans>();
 
+    private static RepositorySnapshot CreateInitialSnapshot(RepositoryConfiguration repository) =>
+        new(repository.Name, repository.Url) { Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge) };
+
     public static IServiceCollection AddChangeControl(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.LeaseKey;
-        List<string> stopConfigMapNames =
-        [
-            name,
-            configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name,
-        ];
+        var (@namespace, ownLeaseName) = configuration.LeaseKey;
+        var sharedLeaseName = configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name;
+        List<string> stopConfigMapNames = [ownLeaseName, sharedLeaseName];
         return services
             .AddScoped((provider, repository) => provider.Create<MaintenanceWindows>(repository.Windows))
             .AddByRepository<MaintenanceWindows>()
@@ -48,16 +41,17 @@ internal static class ClusterServices
             .AddSingleton(new BulkChangeLimit(configuration.Limits.ClustersChangedAtOnce))
             .AddSingleton(provider => provider.Create<DisruptionLimiter>(configuration.Limits.ClustersDisruptedAtOnce))
             .AddSingleton(provider => provider.Create<StopSwitch>(@namespace, stopConfigMapNames))
-            .AddSingleton<IChangeControl>(provider =>
-            {
-                var reports = provider.GetRequiredService<ClusterReportStore>();
-                var windows = provider.GetByRepository<MaintenanceWindows>();
-                var stopSwitch = provider.GetRequiredService<StopSwitch>();
-                return provider.Create<OperatorChangeControl>(
-                    () => stopSwitch.State,
-                    (ClusterKey cluster) => reports.FindRepository(cluster) is { } name ? windows.GetValueOrDefault(name) : null
-                );
-            });
+            .AddSingleton<IChangeControl>(CreateChangeControl);
+    }
+
+    private static OperatorChangeControl CreateChangeControl(IServiceProvider provider)
+    {
+        var reports = provider.GetRequiredService<ClusterReportStore>();
+        var windowsByRepository = provider.GetByRepository<MaintenanceWindows>();
+        var stopSwitch = provider.GetRequiredService<StopSwitch>();
+        var findMaintenanceWindows = (ClusterKey cluster) =>
+            reports.FindRepository(cluster) is { } repositoryName ? windowsByRepository.GetValueOrDefault(repositoryName) : null;
+        return provider.Create<OperatorChangeControl>(() => stopSwitch.State, findMaintenanceWindows);
     }
 
     public static IServiceCollection AddDomains(this IServiceCollection services, OperatorConfiguration configuration)
@@ -67,7 +61,24 @@ internal static class ClusterServices
             services.AddSingleton(provider => provider.Create<PassRecorder>(configuration.Recording));
         }
 
-        services.AddSingleton(provider => new DomainServices(
+        services.AddSingleton(provider => CreateDomainServices(provider, configuration));
+        foreach (var module in configuration.Modules.Where(module => module.IsEnabled))
+        {
+            foreach (var kind in module.Kinds.Where(kind => kind.DefinesCluster))
+            {
+                services.AddSingleton<IClusterDomain>(provider =>
+                    module.NeedsSecrets && configuration.SecretsDenied is { } denialReason
+                        ? new UnreadDomain(kind.Domain, denialReason)
+                        : module.CreateDomain(kind, provider.GetRequiredService<DomainServices>())
+                );
+            }
+        }
+
+        return services;
+    }
+
+    private static DomainServices CreateDomainServices(IServiceProvider provider, OperatorConfiguration configuration) =>
+        new(
             provider.GetRequiredService<ApiConnection>().Client,
             provider.GetRequiredService<KubernetesCache>(),
             new(configuration.OperatorId),
@@ -91,21 +102,7 @@ internal static class ClusterServices
             Recorder = provider.GetService<PassRecorder>(),
             Namespace = configuration.OperatorNamespace,
             SecretsDenied = configuration.SecretsDenied,
-        });
-        foreach (var module in configuration.Modules.Where(module => module.IsEnabled))
-        {
-            foreach (var kind in module.Kinds.Where(kind => kind.DefinesCluster))
-            {
-                services.AddSingleton<IClusterDomain>(provider =>
-                    module.NeedsSecrets && configuration.SecretsDenied is { } reason
-                        ? new UnreadDomain(kind.Domain, reason)
-                        : module.CreateDomain(kind, provider.GetRequiredService<DomainServices>())
-                );
-            }
-        }
-
-        return services;
-    }
+        };
 
     public static IServiceCollection AddClusters(this IServiceCollection services, OperatorConfiguration configuration) =>
         services

@@ -36,7 +36,8 @@ internal static class KubernetesAccess
                 throw new KubeConfigException("the file does not exist");
             }
 
-            return BuildConfiguration(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context);
+            var mergedKubeconfig = UserKubeconfig.Merge([.. files.Select(ParseKubeconfigFile)]);
+            return BuildConfiguration(mergedKubeconfig, context);
         }
         catch (Exception exception)
             when (exception
@@ -48,10 +49,11 @@ internal static class KubernetesAccess
                         or CryptographicException
             )
         {
-            var file = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
+            var searchedPaths = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
             var lineSuffix = exception is YamlException { Start.Line: > 0 } yamlError ? $":{yamlError.Start.Line}" : "";
             throw new CommandException(
-                $"Cannot load kubeconfig {file}{lineSuffix}: {exception.Message.TrimEnd('.')}. Specify a different file with --kubeconfig"
+                $"Cannot load kubeconfig {searchedPaths}{lineSuffix}: {exception.Message.TrimEnd('.')}. "
+                    + "Specify a different file with --kubeconfig"
             );
         }
     }
@@ -101,7 +103,7 @@ internal static class KubernetesAccess
     /// Parses a kubeconfig file without the parser of the Kubernetes client library. The library's parser starts by scanning all of the
     /// library's types. In a short command, that scan would take most of the run time.
     /// </summary>
-    private static K8SConfiguration ReadFile(string file)
+    private static K8SConfiguration ParseKubeconfigFile(string file)
     {
         var kubeconfig =
             new DeserializerBuilder().IgnoreUnmatchedProperties().Build().Deserialize<K8SConfiguration?>(File.ReadAllText(file))

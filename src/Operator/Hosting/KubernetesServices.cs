@@ -75,22 +75,32 @@ internal static class KubernetesServices
 
         // All shards also hold one shared Lease, whose holder identity contains the shard count. After the count changes, the new shards
         // therefore remain inactive until the old shards have stopped.
-        var sharedName = election.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name;
-        var sharedLease = shard.IsUnsharded ? null : ownLease with { Name = sharedName, Identity = shard.CommonHolder, IsShared = true };
-        return services
-            .AddSingleton(provider =>
+        var sharedLeaseName = election.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name;
+        var sharedLease = shard.IsUnsharded
+            ? null
+            : ownLease with
             {
-                var time = provider.GetRequiredService<TimeProvider>();
-                return new LeadershipState(ownLease.Identity, ownLease.RenewDeadline, time)
-                {
-                    SecondLease = sharedLease is null ? null : new(sharedLease.Identity, sharedLease.RenewDeadline, time),
-                };
-            })
-            .AddSingleton(provider => new LeaseElections(
-                sharedLease is null
-                    ? null
-                    : provider.Create<LeaseElection>(sharedLease, provider.GetRequiredService<LeadershipState>().SecondLease!),
-                provider.Create<LeaseElection>(ownLease)
-            ));
+                Name = sharedLeaseName,
+                Identity = shard.CommonHolder,
+                IsShared = true,
+            };
+        return services
+            .AddSingleton(provider => CreateLeadershipState(ownLease, sharedLease, provider.GetRequiredService<TimeProvider>()))
+            .AddSingleton(provider => CreateElections(provider, ownLease, sharedLease));
+    }
+
+    private static LeadershipState CreateLeadershipState(LeaseOptions ownLease, LeaseOptions? sharedLease, TimeProvider time) =>
+        new(ownLease.Identity, ownLease.RenewDeadline, time)
+        {
+            SecondLease = sharedLease is null ? null : new(sharedLease.Identity, sharedLease.RenewDeadline, time),
+        };
+
+    private static LeaseElections CreateElections(IServiceProvider provider, LeaseOptions ownLease, LeaseOptions? sharedLease)
+    {
+        var sharedElection = sharedLease is null
+            ? null
+            : provider.Create<LeaseElection>(sharedLease, provider.GetRequiredService<LeadershipState>().SecondLease!);
+        var ownElection = provider.Create<LeaseElection>(ownLease);
+        return new(sharedElection, ownElection);
     }
 }

@@ -11,15 +11,15 @@ namespace GitOpsOperator.Operator.Hosting;
 /// Kubernetes restarts it.
 /// </summary>
 internal sealed partial class LeaderService(
-    StartReport report,
-    BackgroundWork work,
+    StartReport startReport,
+    BackgroundWork backgroundWork,
     HttpEndpoint http,
     LeaseElections elections,
     BudgetStart budgets,
     ISchedulerFactory schedulers,
     ClusterSupervisor clusters,
     ReconcileRequests requests,
-    RolloutWaker rollouts,
+    RolloutWaker rolloutWaker,
     OrphanRenewal orphans,
     IHostApplicationLifetime lifetime,
     ILogger<LeaderService> logger
@@ -54,8 +54,8 @@ internal sealed partial class LeaderService(
 
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
-        await report.Connected.WaitAsync(cancellationToken);
-        await work.WaitSyncedAsync(cancellationToken);
+        await startReport.Connected.WaitAsync(cancellationToken);
+        await backgroundWork.WaitSyncedAsync(cancellationToken);
 
         // The address is available because the host starts the HTTP endpoints before this service.
         elections.Own?.PageUrl = http.PageAddress;
@@ -66,7 +66,7 @@ internal sealed partial class LeaderService(
         await Task.WhenAll(
             RunOrShutDownAsync(ExitWhenSupersededAsync, cancellationToken),
             RunOrShutDownAsync(requests.RunAsync, cancellationToken),
-            RunOrShutDownAsync(rollouts.RunAsync, cancellationToken),
+            RunOrShutDownAsync(rolloutWaker.RunAsync, cancellationToken),
             RunOrShutDownAsync(orphans.RunAsync, cancellationToken)
         );
     }

@@ -9,14 +9,15 @@ internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(Format
 
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
-        var text = $"{logEntry.Formatter(logEntry.State, logEntry.Exception)} {logEntry.Exception}"
+        var singleLineMessage = $"{logEntry.Formatter(logEntry.State, logEntry.Exception)} {logEntry.Exception}"
             .TrimEnd()
             .ReplaceLineEndings(" ")
             .Replace('\t', ' ');
+        var printableMessage = MarkdownText.ToPrintable(singleLineMessage);
         textWriter.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{time.GetUtcNow():HH:mm:ss.fff} {FormatLevel(logEntry.LogLevel)}: {logEntry.Category}: {MarkdownText.ToPrintable(text)}"
+                $"{time.GetUtcNow():HH:mm:ss.fff} {FormatLevel(logEntry.LogLevel)}: {logEntry.Category}: {printableMessage}"
             )
         );
     }

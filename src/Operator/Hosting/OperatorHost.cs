@@ -57,10 +57,15 @@ internal static class OperatorHost
             .AddHostedService<LeaderService>();
         var host = builder.Build();
 
-        // Resolve these services before the host starts, so that an exception in a constructor terminates the program with a clear error.
-        _ = host.Services.GetByRepository<RepositoryFollower>();
-        _ = host.Services.GetByRepository<PullRequestPass>();
+        InstantiateRepositoryServices(host.Services);
         return host;
+    }
+
+    /// <summary>Runs before the host starts, so that an exception in a constructor terminates the program with a clear error.</summary>
+    private static void InstantiateRepositoryServices(IServiceProvider provider)
+    {
+        provider.GetByRepository<RepositoryFollower>();
+        provider.GetByRepository<PullRequestPass>();
     }
 
     private static void ScheduleJobs(IQuartzBuilder quartz, OperatorConfiguration configuration, TimeProvider time)
@@ -72,16 +77,19 @@ internal static class OperatorHost
         var now = time.GetUtcNow();
         foreach (var (index, repository) in configuration.Repositories.Index())
         {
-            ScheduleJob<RepositoryJob>(RepositoryJob.CreateKey(repository.Name), repository.Interval);
-            ScheduleJob<RepositoryUpkeepJob>(new(repository.Name, "upkeep"), RepositoryUpkeepJob.Interval);
-            if (configuration.FindReviewSettings(repository) is { } pullRequests)
+            void ScheduleStaggeredJob<TJob>(JobKey key, TimeSpan interval)
+                where TJob : IJob
             {
-                ScheduleJob<PullRequestJob>(PullRequestJob.CreateKey(repository.Name), pullRequests.Interval);
+                var secondRunAt = now + GetStaggerDelay(interval, index, configuration.Repositories.Count);
+                ScheduleJob<TJob>(quartz, key, interval, secondRunAt);
             }
 
-            void ScheduleJob<TJob>(JobKey key, TimeSpan interval)
-                where TJob : IJob =>
-                OperatorHost.ScheduleJob<TJob>(quartz, key, interval, now + GetOffset(interval, index, configuration.Repositories.Count));
+            ScheduleStaggeredJob<RepositoryJob>(RepositoryJob.CreateKey(repository.Name), repository.Interval);
+            ScheduleStaggeredJob<RepositoryUpkeepJob>(new(repository.Name, "upkeep"), RepositoryUpkeepJob.Interval);
+            if (configuration.FindReviewSettings(repository) is { } pullRequests)
+            {
+                ScheduleStaggeredJob<PullRequestJob>(PullRequestJob.CreateKey(repository.Name), pullRequests.Interval);
+            }
         }
     }
 
@@ -89,7 +97,7 @@ internal static class OperatorHost
     /// Returns the delay before a repository's second poll. Each repository has a different delay, which spreads the polls across the
     /// interval. Simultaneous polls would each need their own Git process.
     /// </summary>
-    private static TimeSpan GetOffset(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
+    private static TimeSpan GetStaggerDelay(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
 
     /// <param name="secondRunAt">The time of the job's second run. The first run is at startup.</param>
     private static void ScheduleJob<TJob>(IQuartzBuilder quartz, JobKey key, TimeSpan interval, DateTimeOffset secondRunAt)

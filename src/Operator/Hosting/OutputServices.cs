@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.CustomResources;
@@ -27,27 +28,24 @@ internal static class OutputServices
     private const int MaxConcurrentStatusWrites = 8;
 
     public static IServiceCollection AddEvents(this IServiceCollection services, OperatorConfiguration configuration) =>
-        services
-            .AddSingleton<KubernetesIdentity>()
-            .AddSingleton(provider =>
-                provider.Create<EventWriter>(
-                    configuration.Kinds,
-                    (ClusterKey cluster, CancellationToken cancellationToken) =>
-                        provider.GetServices<CustomResourceMirror>().FirstOrDefault(mirror => mirror.Domain == cluster.Domain) is { } mirror
-                            ? mirror.FindReferenceAsync(cluster, cancellationToken)
-                            : Task.FromResult<V1ObjectReference?>(null)
-                )
-            );
+        services.AddSingleton<KubernetesIdentity>().AddSingleton(provider => CreateEventWriter(provider, configuration));
+
+    private static EventWriter CreateEventWriter(IServiceProvider provider, OperatorConfiguration configuration)
+    {
+        Task<V1ObjectReference?> FindCustomResourceAsync(ClusterKey cluster, CancellationToken cancellationToken)
+        {
+            var mirror = provider.GetServices<CustomResourceMirror>().FirstOrDefault(candidate => candidate.Domain == cluster.Domain);
+            return mirror is null ? Task.FromResult<V1ObjectReference?>(null) : mirror.FindReferenceAsync(cluster, cancellationToken);
+        }
+
+        Func<ClusterKey, CancellationToken, Task<V1ObjectReference?>> findReference = FindCustomResourceAsync;
+        return provider.Create<EventWriter>(configuration.Kinds, findReference);
+    }
 
     public static IServiceCollection AddCustomResources(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var repositories = configuration
-            .Repositories.Select(repository =>
-                (
-                    repository.Path.Length > 0 ? $"{repository.Url} (folder {repository.Path})" : repository.Url,
-                    configuration.GetPolicy(repository)
-                )
-            )
+            .Repositories.Select(repository => (Location: DescribeLocation(repository), Policy: configuration.GetPolicy(repository)))
             .ToImmutableArray();
         foreach (var kind in configuration.Kinds.Where(kind => kind.Projected is not null))
         {
@@ -71,45 +69,71 @@ internal static class OutputServices
         return services;
     }
 
+    private static string DescribeLocation(RepositoryConfiguration repository) =>
+        repository.Path.Length > 0 ? $"{repository.Url} (folder {repository.Path})" : repository.Url;
+
     public static IServiceCollection AddStatusBranches(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var writeSlots = new SemaphoreSlim(MaxConcurrentStatusWrites);
         return services
-            .AddScoped((provider, repository) => repository.WriteBack ? OpenBranch(provider, repository) : null)
-            .AddScoped((provider, repository) => repository.WriteBack ? CreateWriter(provider, repository) : null)
+            .AddScoped((provider, repository) => OpenStatusBranchIfEnabled(provider, configuration, repository))
+            .AddScoped((provider, repository) => CreateStatusWriterIfEnabled(provider, configuration, repository, writeSlots))
             .AddByRepository<StatusBranchWriter>();
+    }
 
-        StatusBranch OpenBranch(IServiceProvider provider, RepositoryConfiguration repository) =>
-            StatusBranch.Open(
-                configuration.GetStateFolder(repository, "status"),
-                RepositoryServices.CreateRemoteOptions(provider, repository),
-                provider.GetRequiredService<GitNetwork>(),
-                configuration.GetStatusId(repository)
-            );
-
-        StatusBranchWriter CreateWriter(IServiceProvider provider, RepositoryConfiguration repository)
+    private static StatusBranch? OpenStatusBranchIfEnabled(
+        IServiceProvider provider,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration repository
+    )
+    {
+        if (!repository.WriteBack)
         {
-            // A manual edit of a cluster's custom resource counts as drift, so the status branch reports it together with the cluster's
-            // other drift.
-            var mirrors = provider.GetServices<CustomResourceMirror>().ToList();
-            var state = provider.GetRequiredService<OperatorState>();
-            var writer = new StatusBranchWriter(
-                repository.Name,
-                state,
-                new(repository.Name, state.Clusters, cluster => [.. mirrors.SelectMany(mirror => mirror.GetDrifts(cluster))]),
-                provider.GetRequiredService<StatusBranch>(),
-                writeSlots,
-                cancellationToken => GetWriterIdAsync(provider, configuration, repository, cancellationToken),
-                configuration.Timing.StatusWindow,
-                provider.GetRequiredService<TimeProvider>(),
-                provider.GetRequiredService<ILogger<StatusBranchWriter>>()
-            )
-            {
-                WithinBudget = provider.GetRequiredService<RepositoryMemory>().ReadEarlierFilesAsync,
-            };
-            mirrors.ForEach(mirror => mirror.ManualEditsChanged += writer.Notify);
-            return writer;
+            return null;
         }
+
+        return StatusBranch.Open(
+            configuration.GetStateFolder(repository, "status"),
+            RepositoryServices.CreateRemoteOptions(provider, repository),
+            provider.GetRequiredService<GitNetwork>(),
+            configuration.GetStatusId(repository)
+        );
+    }
+
+    private static StatusBranchWriter? CreateStatusWriterIfEnabled(
+        IServiceProvider provider,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration repository,
+        SemaphoreSlim writeSlots
+    )
+    {
+        if (!repository.WriteBack)
+        {
+            return null;
+        }
+
+        // A manual edit of a cluster's custom resource counts as drift, so the status branch reports it together with the cluster's
+        // other drift.
+        var mirrors = provider.GetServices<CustomResourceMirror>().ToList();
+        ImmutableArray<DriftEntry> ListManualEdits(ClusterKey cluster) => [.. mirrors.SelectMany(mirror => mirror.GetDrifts(cluster))];
+
+        var state = provider.GetRequiredService<OperatorState>();
+        var writer = new StatusBranchWriter(
+            repository.Name,
+            state,
+            new StatusTree(repository.Name, state.Clusters, ListManualEdits),
+            provider.GetRequiredService<StatusBranch>(),
+            writeSlots,
+            cancellationToken => GetWriterIdAsync(provider, configuration, repository, cancellationToken),
+            configuration.Timing.StatusWindow,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<StatusBranchWriter>>()
+        )
+        {
+            WithinBudget = provider.GetRequiredService<RepositoryMemory>().ReadEarlierFilesAsync,
+        };
+        mirrors.ForEach(mirror => mirror.ManualEditsChanged += writer.Notify);
+        return writer;
     }
 
     /// <summary>
@@ -130,12 +154,12 @@ internal static class OutputServices
 
     public static IServiceCollection AddHttp(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.LeaseKey;
+        var (@namespace, leaseName) = configuration.LeaseKey;
         return services
             .AddSingleton(
                 new HttpOptions(
                     configuration.InstanceId,
-                    $"{@namespace}/{name}",
+                    $"{@namespace}/{leaseName}",
                     configuration.Http.Endpoint,
                     configuration.Http.HealthEndpoint,
                     configuration.Http.Page,
@@ -147,7 +171,7 @@ internal static class OutputServices
                 {
                     CommonId = configuration.OperatorId,
                     Shard = (configuration.Shard.Shard.Index, configuration.Shard.Shard.Of),
-                    PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var page) ? page.IdnHost : null,
+                    PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var pageUrl) ? pageUrl.IdnHost : null,
                 }
             )
             .AddSingleton<HttpEndpoint>()
@@ -171,16 +195,16 @@ internal static class OutputServices
             .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers))
             .AddSingleton<IAdditionalRoutes, PollRoutes>()
             .AddSingleton(provider => provider.Create<ReconcileRequests>(provider.GetRequiredService<StopSwitch>().Map))
-            .AddSingleton<IAdditionalRoutes>(provider =>
-                provider.Create<WebhookRoutes>(
-                    configuration
-                        .Repositories.Where(repository => repository.Webhook is not null)
-                        .Select(repository => new Webhook(
-                            repository.Name,
-                            repository.Webhook!.FindSignatureScheme(repository.PullRequests)!,
-                            repository.Webhook.SecretFile
-                        )),
-                    wallClock
-                )
-            );
+            .AddSingleton<IAdditionalRoutes>(provider => provider.Create<WebhookRoutes>(ListWebhooks(configuration), wallClock));
+
+    private static IEnumerable<Webhook> ListWebhooks(OperatorConfiguration configuration)
+    {
+        foreach (var repository in configuration.Repositories)
+        {
+            if (repository.Webhook is { } webhook)
+            {
+                yield return new(repository.Name, webhook.FindSignatureScheme(repository.PullRequests)!, webhook.SecretFile);
+            }
+        }
+    }
 }

@@ -23,13 +23,19 @@ internal sealed class RepositoryServiceScopes : IDisposable
 
     /// <summary>Returns a scoped service of each repository that has it, keyed by name and in the order of the configuration.</summary>
     public IReadOnlyDictionary<string, T> Resolve<T>()
-        where T : class =>
-        new OrderedDictionary<string, T>(
-            from name in _scopes.Keys
-            let service = this[name].GetService<T>()
-            where service is not null
-            select KeyValuePair.Create(name, service)
-        );
+        where T : class
+    {
+        var servicesByRepository = new OrderedDictionary<string, T>();
+        foreach (var (repositoryName, scope) in _scopes)
+        {
+            if (scope.ServiceProvider.GetService<T>() is { } service)
+            {
+                servicesByRepository.Add(repositoryName, service);
+            }
+        }
+
+        return servicesByRepository;
+    }
 
     public void Dispose()
     {

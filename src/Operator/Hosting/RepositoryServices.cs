@@ -22,15 +22,9 @@ internal static class RepositoryServices
 {
     public static IServiceCollection AddRepositories(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.LeaseKey;
+        var (leaseNamespace, leaseName) = configuration.LeaseKey;
         return services
-            .AddSingleton(provider =>
-                provider.Create<RepositoryRecords>(
-                    @namespace,
-                    $"{name}-revisions",
-                    () => provider.GetRequiredService<StopSwitch>().State is not null
-                )
-            )
+            .AddSingleton(provider => CreateRepositoryRecords(provider, leaseNamespace, $"{leaseName}-revisions"))
             .AddSingleton<AcceptedRevisions>()
             .AddSingleton<SuspendedOrOrphanedClusters>()
             .AddSingleton<GitNetwork>()
@@ -49,16 +43,7 @@ internal static class RepositoryServices
             .AddScoped((provider, repository) => provider.Create<RepositoryMemory>(repository.Name, repository.MaxReadTime))
             .AddScoped((provider, repository) => provider.Create<RepositoryRollout>(repository.Name, repository.RolloutWaves))
             .AddScoped((provider, repository) => provider.Create<RepositoryManifests>(repository.Mode, CreateStatusReader(provider)))
-            .AddScoped(
-                (provider, repository) =>
-                    configuration.OpenMirror(
-                        repository,
-                        configuration.GetStateFolder(repository, "mirror"),
-                        CreateRemoteOptions(provider, repository),
-                        provider.GetRequiredService<GitNetwork>(),
-                        provider.GetRequiredService<TimeProvider>()
-                    )
-            )
+            .AddScoped((provider, repository) => OpenGitMirror(provider, configuration, repository))
             .AddScoped<RenderChoice>()
             .AddScoped<LostSourceGuard>()
             .AddScoped<RevisionHandover>()
@@ -73,36 +58,55 @@ internal static class RepositoryServices
     public static IServiceCollection AddPullRequests(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
             .AddSingleton<ServerBackoffs>()
-            .AddScoped<ILiveClusters>(
-                (provider, repository) =>
-                    new LiveClusters(
-                        provider.GetServices<IClusterDomain>(),
-                        provider.GetRequiredService<ClusterSupervisor>(),
-                        provider.GetRequiredService<OperatorState>(),
-                        repository.Name,
-                        repository.Scope.ServiceAccount,
-                        provider.GetRequiredService<RepositoryRecords>()
-                    )
-            )
+            .AddScoped<ILiveClusters>(CreateLiveClusters)
             .AddScoped((provider, repository) => provider.Create<ProposalMemory>(repository.MaxReadTime))
             .AddScoped(
                 (provider, repository) =>
                     provider.Create<Proposals>(configuration.GetKinds(repository), configuration.GetPolicy(repository))
             )
-            .AddScoped(
-                (provider, repository) =>
-                    new WaveReviewer(
-                        repository.RolloutWaves,
-                        provider.GetRequiredService<Proposals>().FindManifests,
-                        new(
-                            provider.GetRequiredService<RepositoryRollout>().CreateInputAsync,
-                            provider.GetRequiredService<ClusterSupervisor>().IsChange
-                        )
-                    )
-            )
+            .AddScoped<WaveReviewer>(CreateWaveReviewer)
             .AddScoped((provider, repository) => provider.Create<Reviewer>(repository.Url, repository.Mode))
             .AddScoped((provider, repository) => CreatePullRequestPass(provider, configuration, repository))
             .AddByRepository<PullRequestPass>();
+
+    private static RepositoryRecords CreateRepositoryRecords(IServiceProvider provider, string @namespace, string configMapName)
+    {
+        Func<bool> isOperatorStopped = () => provider.GetRequiredService<StopSwitch>().State is not null;
+        return provider.Create<RepositoryRecords>(@namespace, configMapName, isOperatorStopped);
+    }
+
+    private static GitMirror OpenGitMirror(
+        IServiceProvider provider,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration repository
+    ) =>
+        configuration.OpenMirror(
+            repository,
+            configuration.GetStateFolder(repository, "mirror"),
+            CreateRemoteOptions(provider, repository),
+            provider.GetRequiredService<GitNetwork>(),
+            provider.GetRequiredService<TimeProvider>()
+        );
+
+    private static LiveClusters CreateLiveClusters(IServiceProvider provider, RepositoryConfiguration repository) =>
+        new(
+            provider.GetServices<IClusterDomain>(),
+            provider.GetRequiredService<ClusterSupervisor>(),
+            provider.GetRequiredService<OperatorState>(),
+            repository.Name,
+            repository.Scope.ServiceAccount,
+            provider.GetRequiredService<RepositoryRecords>()
+        );
+
+    private static WaveReviewer CreateWaveReviewer(IServiceProvider provider, RepositoryConfiguration repository) =>
+        new(
+            repository.RolloutWaves,
+            provider.GetRequiredService<Proposals>().FindManifests,
+            new(
+                provider.GetRequiredService<RepositoryRollout>().CreateInputAsync,
+                provider.GetRequiredService<ClusterSupervisor>().IsChange
+            )
+        );
 
     public static RepositoryOptions CreateRemoteOptions(IServiceProvider provider, RepositoryConfiguration repository) =>
         repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
@@ -112,14 +116,20 @@ internal static class RepositoryServices
 
     private static Func<CancellationToken, Task<RecordedClusterStatuses>> CreateStatusReader(IServiceProvider provider)
     {
-        var branch = provider.GetService<StatusBranch>();
+        var statusBranch = provider.GetService<StatusBranch>();
         var memory = provider.GetRequiredService<RepositoryMemory>();
+        if (statusBranch is null)
+        {
+            return _ => Task.FromResult(RecordedClusterStatuses.None);
+        }
+
         return async cancellationToken =>
-            branch is null
-                ? RecordedClusterStatuses.None
-                : RecordedStatusReader.ReadStatuses(
-                    await memory.ReadStatusesAsync(chargeBytes => branch.ReadAsync("status", chargeBytes, cancellationToken))
-                );
+        {
+            var statusFiles = await memory.ReadStatusesAsync(chargeBytes =>
+                statusBranch.ReadAsync("status", chargeBytes, cancellationToken)
+            );
+            return RecordedStatusReader.ReadStatuses(statusFiles);
+        };
     }
 
     private static PullRequestPass? CreatePullRequestPass(
@@ -139,7 +149,7 @@ internal static class RepositoryServices
         };
         var clusters = provider.GetRequiredService<ILiveClusters>();
         var proposals = provider.GetRequiredService<Proposals>();
-        var branch = provider.GetService<StatusBranch>();
+        var statusBranch = provider.GetService<StatusBranch>();
         return new(
             new(
                 configuration.GetStatusId(repository),
@@ -149,7 +159,7 @@ internal static class RepositoryServices
             )
             {
                 Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
-                PageUrl = configuration.Http.PageUrl is { Length: > 0 } page ? page : null,
+                PageUrl = configuration.Http.PageUrl is { Length: > 0 } pageUrl ? pageUrl : null,
             },
             ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>()),
             provider.GetRequiredService<GitMirror>(),
@@ -158,7 +168,7 @@ internal static class RepositoryServices
             provider.GetRequiredService<Reviewer>(),
             provider.GetRequiredService<OperatorState>().PullRequests,
             provider.GetRequiredService<ReviewedPlans>(),
-            () => branch?.Conflict,
+            () => statusBranch?.Conflict,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<PullRequestPass>>()
         )

@@ -40,13 +40,20 @@ internal sealed partial class StartReport(
     public async Task LogAndConnectAsync(CancellationToken cancellationToken)
     {
         LogProgram(PageRoutes.Version, configuration.OperatorId, configuration.File ?? "none");
-        LogRepositories(string.Join(", ", configuration.Repositories.Select(entry => $"{entry.Name} ({entry.Url} {entry.Ref})")));
+        var repositories = configuration.Repositories.Select(repository => $"{repository.Name} ({repository.Url} {repository.Ref})");
+        LogRepositories(string.Join(", ", repositories));
         LogEndpoint(http.Address?.ToString() ?? "disabled, because http.listen is empty");
-        if (configuration.LeaderElection.Enabled == false && LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig))
+        var isElectionDisabled = configuration.LeaderElection.Enabled is false;
+        if (isElectionDisabled && LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig))
         {
             LogElectionDisabled();
         }
 
+        await WaitForApiServerAsync(cancellationToken);
+    }
+
+    private async Task WaitForApiServerAsync(CancellationToken cancellationToken)
+    {
         string? loggedError = null;
         while (true)
         {

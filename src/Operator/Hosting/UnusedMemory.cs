@@ -20,17 +20,19 @@ internal static class UnusedMemory
     public static async Task ReleasePeriodicallyAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval);
-        var (residentLimit, allocationLimit) = (0L, MaxUncollectedBytes);
+        var workingSetThreshold = 0L;
+        var allocatedBytesThreshold = MaxUncollectedBytes;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            if (Environment.WorkingSet > residentLimit || GC.GetTotalAllocatedBytes() > allocationLimit)
+            if (Environment.WorkingSet > workingSetThreshold || GC.GetTotalAllocatedBytes() > allocatedBytesThreshold)
             {
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 TrimNativeHeap();
 
                 // A collection takes time in proportion to the heap, so a larger heap may grow further.
-                residentLimit = Environment.WorkingSet + GrowthBytes + (GC.GetTotalMemory(forceFullCollection: false) / 16);
-                allocationLimit = GC.GetTotalAllocatedBytes() + MaxUncollectedBytes;
+                var growthAllowanceForHeap = GC.GetTotalMemory(forceFullCollection: false) / 16;
+                workingSetThreshold = Environment.WorkingSet + GrowthBytes + growthAllowanceForHeap;
+                allocatedBytesThreshold = GC.GetTotalAllocatedBytes() + MaxUncollectedBytes;
             }
         }
     }

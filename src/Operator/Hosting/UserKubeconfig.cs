@@ -12,24 +12,7 @@ internal static class UserKubeconfig
     {
         foreach (var file in files)
         {
-            // Relative paths in a kubeconfig file are resolved against that file's directory.
-            var folder = Path.GetDirectoryName(file.FileName)!;
-            foreach (var cluster in (file.Clusters ?? []).Select(cluster => cluster.ClusterEndpoint).Where(cluster => cluster is not null))
-            {
-                cluster.CertificateAuthority = ResolvePath(folder, cluster.CertificateAuthority);
-            }
-
-            foreach (var user in (file.Users ?? []).Select(user => user.UserCredentials).Where(user => user is not null))
-            {
-                user.ClientCertificate = ResolvePath(folder, user.ClientCertificate);
-                user.ClientKey = ResolvePath(folder, user.ClientKey);
-
-                // A command without a folder is searched in PATH.
-                if (user.ExternalExecution is { Command: { } command } plugin && Path.GetFileName(command) != command)
-                {
-                    plugin.Command = ResolvePath(folder, command);
-                }
-            }
+            MakePathsAbsolute(file);
         }
 
         return new()
@@ -44,12 +27,42 @@ internal static class UserKubeconfig
         };
     }
 
+    /// <summary>Relative paths in a kubeconfig file are resolved against that file's directory.</summary>
+    private static void MakePathsAbsolute(K8SConfiguration file)
+    {
+        var folder = Path.GetDirectoryName(file.FileName)!;
+        foreach (var cluster in file.Clusters ?? [])
+        {
+            if (cluster.ClusterEndpoint is { } endpoint)
+            {
+                endpoint.CertificateAuthority = ResolvePath(folder, endpoint.CertificateAuthority);
+            }
+        }
+
+        foreach (var user in file.Users ?? [])
+        {
+            if (user.UserCredentials is not { } credentials)
+            {
+                continue;
+            }
+
+            credentials.ClientCertificate = ResolvePath(folder, credentials.ClientCertificate);
+            credentials.ClientKey = ResolvePath(folder, credentials.ClientKey);
+
+            // A command without a folder is searched in PATH.
+            if (credentials.ExternalExecution is { Command: { } command } plugin && Path.GetFileName(command) != command)
+            {
+                plugin.Command = ResolvePath(folder, command);
+            }
+        }
+    }
+
     /// <summary>Returns the credential plugin of a context's user, or null if the user has none.</summary>
     public static ExternalExecution? FindPlugin(K8SConfiguration kubeconfig, string? context)
     {
-        var userName = kubeconfig
-            .Contexts.FirstOrDefault(entry => entry.Name == (context ?? kubeconfig.CurrentContext))
-            ?.ContextDetails?.User;
+        var contextName = context ?? kubeconfig.CurrentContext;
+        var selectedContext = kubeconfig.Contexts.FirstOrDefault(candidate => candidate.Name == contextName);
+        var userName = selectedContext?.ContextDetails?.User;
         return kubeconfig.Users.FirstOrDefault(user => user.Name == userName)?.UserCredentials?.ExternalExecution;
     }
 
