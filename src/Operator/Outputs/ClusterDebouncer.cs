@@ -13,8 +13,8 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private readonly Lock _lock = new();
-    private ImmutableSortedSet<ClusterKey> _clusters = [];
-    private bool _allChanged;
+    private ImmutableSortedSet<ClusterKey> _changedClusters = [];
+    private bool _haveAllChanged;
 
     public void Notify(ClusterKey cluster)
     {
@@ -26,7 +26,7 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     {
         lock (_lock)
         {
-            _allChanged = true;
+            _haveAllChanged = true;
         }
 
         Notify();
@@ -42,7 +42,7 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     {
         lock (_lock)
         {
-            _clusters = _clusters.Union(clusters);
+            _changedClusters = _changedClusters.Union(clusters);
         }
     }
 
@@ -58,14 +58,16 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     }
 
     /// <summary>Returns the changed clusters and clears the set. The caller must either process or defer each cluster.</summary>
-    public (ImmutableSortedSet<ClusterKey> Clusters, bool Any) TakeBatch()
+    public Batch TakeBatch()
     {
         lock (_lock)
         {
-            var batch = (_clusters, _allChanged);
-            _clusters = [];
-            _allChanged = false;
+            var batch = new Batch(_changedClusters, _haveAllChanged);
+            _changedClusters = [];
+            _haveAllChanged = false;
             return batch;
         }
     }
+
+    public readonly record struct Batch(ImmutableSortedSet<ClusterKey> Clusters, bool HaveAllChanged);
 }

@@ -48,26 +48,17 @@ internal sealed class LeaderClient : IDisposable
     public static bool IsForwardedByReplica(HttpRequest request) => request.Headers.ContainsKey(ForwardedHeader);
 
     /// <returns>The response, or null if the leader did not respond.</returns>
-    public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> ForwardRequestAsync(
-        HttpRequestMessage request,
-        CancellationToken cancellationToken
-    )
+    public async Task<Response?> ForwardRequestAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Deadline, _time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             using var response = await _client.SendAsync(request, linkedSource.Token);
-            return (
-                response.StatusCode,
-                await response.Content.ReadAsByteArrayAsync(linkedSource.Token),
-                response.Content.Headers.ContentType?.ToString()
-            );
+            var body = await response.Content.ReadAsByteArrayAsync(linkedSource.Token);
+            return new(response.StatusCode, body, response.Content.Headers.ContentType?.ToString());
         }
-        catch (Exception error)
-            when (error is HttpRequestException or IOException
-                || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-            )
+        catch (Exception error) when (IsNetworkErrorOrTimeout(error, cancellationToken))
         {
             // The leader is shutting down or unreachable. The caller either reports the failure or uses this replica's own state.
             return null;
@@ -75,4 +66,12 @@ internal sealed class LeaderClient : IDisposable
     }
 
     public void Dispose() => _client.Dispose();
+
+    private static bool IsNetworkErrorOrTimeout(Exception error, CancellationToken cancellationToken)
+    {
+        var isTimeout = error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        return isTimeout || error is HttpRequestException or IOException;
+    }
+
+    public sealed record Response(HttpStatusCode StatusCode, byte[] Body, string? ContentType);
 }

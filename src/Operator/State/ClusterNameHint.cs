@@ -5,14 +5,17 @@ internal static class ClusterNameHint
 {
     private const int MaxNames = 5;
 
-    public static string Describe(ClusterKey unknown, IReadOnlyCollection<string?> knownNames)
+    public static string Describe(ClusterKey unknownCluster, IReadOnlyCollection<string?> knownNames)
     {
-        var matches = knownNames
-            .Where(name => ClusterKey.TryParse(name, out var key) && (key.Domain, key.Name) == (unknown.Domain, unknown.Name))
-            .ToList();
-        if (matches.Count > 0)
+        bool HasSameDomainAndName(string? knownName) =>
+            ClusterKey.TryParse(knownName, out var knownCluster)
+            && knownCluster.Domain == unknownCluster.Domain
+            && knownCluster.Name == unknownCluster.Name;
+
+        var sameNameClusters = knownNames.Where(HasSameDomainAndName).ToList();
+        if (sameNameClusters.Count > 0)
         {
-            return $"Clusters with this name in other namespaces: {FormatNames(matches)}";
+            return $"Clusters with this name in other namespaces: {FormatNames(sameNameClusters)}";
         }
 
         return knownNames.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {FormatNames(knownNames)}";

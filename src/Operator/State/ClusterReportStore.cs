@@ -11,17 +11,17 @@ namespace GitOpsOperator.Operator.State;
 internal sealed class ClusterReportStore
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ClusterKey, string> _owners = [];
-    private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
+    private readonly Dictionary<ClusterKey, string> _repositoriesByCluster = [];
+    private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reportsByRepository = [];
 
-    private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
-    private readonly Dictionary<string, ILookup<ClusterKey?, Finding>> _findingDetails = [];
+    private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findingsByRepository = [];
+    private readonly Dictionary<string, ILookup<ClusterKey?, Finding>> _findingDetailsByRepository = [];
 
     /// <summary>The clusters that have received a new desired state and have not been reconciled against it yet.</summary>
-    private readonly HashSet<ClusterKey> _pending = [];
+    private readonly HashSet<ClusterKey> _pendingClusters = [];
 
     /// <summary>The repositories for which the operator has the complete list of defined clusters.</summary>
-    private readonly HashSet<string> _fullyListed = [];
+    private readonly HashSet<string> _fullyListedRepositories = [];
 
     /// <summary>
     /// Raised for each cluster whose report may have changed. Handlers run after the store is updated and may run on any thread.
@@ -37,9 +37,7 @@ internal sealed class ClusterReportStore
             {
                 return
                 [
-                    .. _reports
-                        .SelectMany(reports => reports.Value.Values.Select(report => WithFindings(reports.Key, report)))
-                        .OrderBy(report => report.Cluster),
+                    .. _reportsByRepository.Keys.SelectMany(repository => ListByRepository(repository)).OrderBy(report => report.Cluster),
                 ];
             }
         }
@@ -50,7 +48,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return _reports.TryGetValue(repository, out var reports)
+            return _reportsByRepository.TryGetValue(repository, out var reports)
                 ? [.. reports.Values.Select(report => WithFindings(repository, report))]
                 : [];
         }
@@ -61,11 +59,17 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            var reports = _reports.GetValueOrDefault(repository);
-            return
-            [
-                .. _owners.Where(entry => entry.Value == repository && reports?.ContainsKey(entry.Key) != true).Select(entry => entry.Key),
-            ];
+            var reports = _reportsByRepository.GetValueOrDefault(repository) ?? [];
+            HashSet<ClusterKey> unobservedClusters = [];
+            foreach (var (cluster, owningRepository) in _repositoriesByCluster)
+            {
+                if (owningRepository == repository && !reports.ContainsKey(cluster))
+                {
+                    unobservedClusters.Add(cluster);
+                }
+            }
+
+            return unobservedClusters;
         }
     }
 
@@ -77,15 +81,19 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return
-            [
-                .. ListByRepository(repository).Select(report => CreateEntry(report.Cluster, report)),
-                .. ListUnobserved(repository).Select(cluster => CreateEntry(cluster, null)),
-            ];
-        }
+            var snapshot = ImmutableArray.CreateBuilder<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)>();
+            foreach (var report in ListByRepository(repository))
+            {
+                snapshot.Add((report.Cluster, report, IsPending: _pendingClusters.Contains(report.Cluster)));
+            }
 
-        (ClusterKey, ClusterReport?, bool) CreateEntry(ClusterKey cluster, ClusterReport? report) =>
-            (cluster, report, _pending.Contains(cluster));
+            foreach (var cluster in ListUnobserved(repository))
+            {
+                snapshot.Add((cluster, Report: null, IsPending: _pendingClusters.Contains(cluster)));
+            }
+
+            return snapshot.ToImmutable();
+        }
     }
 
     /// <summary>Returns a cluster's report, or null if the repository has no report for the cluster.</summary>
@@ -93,7 +101,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return _reports.TryGetValue(repository, out var reports) && reports.TryGetValue(cluster, out var report)
+            return _reportsByRepository.TryGetValue(repository, out var reports) && reports.TryGetValue(cluster, out var report)
                 ? WithFindings(repository, report)
                 : null;
         }
@@ -104,9 +112,9 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            var repositories = _owners.TryGetValue(cluster, out var owner)
-                ? [owner]
-                : _reports.Keys.Order(StringComparer.Ordinal).ToArray();
+            var repositories = _repositoriesByCluster.TryGetValue(cluster, out var owningRepository)
+                ? [owningRepository]
+                : _reportsByRepository.Keys.Order(StringComparer.Ordinal).ToArray();
             foreach (var repository in repositories)
             {
                 if (Find(repository, cluster) is { } report)
@@ -124,7 +132,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return _owners.GetValueOrDefault(cluster);
+            return _repositoriesByCluster.GetValueOrDefault(cluster);
         }
     }
 
@@ -132,7 +140,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return _fullyListed.Contains(repository);
+            return _fullyListedRepositories.Contains(repository);
         }
     }
 
@@ -142,9 +150,9 @@ internal sealed class ClusterReportStore
         List<string> previousRepositories;
         lock (_lock)
         {
-            _owners[cluster] = repository;
-            previousRepositories = [.. _reports.Where(entry => entry.Value.ContainsKey(cluster)).Select(entry => entry.Key)];
-            previousRepositories.ForEach(name => _reports[name].Remove(cluster));
+            _repositoriesByCluster[cluster] = repository;
+            previousRepositories = [.. _reportsByRepository.Keys.Where(name => _reportsByRepository[name].ContainsKey(cluster))];
+            previousRepositories.ForEach(name => _reportsByRepository[name].Remove(cluster));
         }
 
         foreach (var previousRepository in previousRepositories)
@@ -157,7 +165,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            _pending.Add(cluster);
+            _pendingClusters.Add(cluster);
         }
     }
 
@@ -169,7 +177,7 @@ internal sealed class ClusterReportStore
     {
         lock (_lock)
         {
-            return _pending.Contains(cluster);
+            return _pendingClusters.Contains(cluster);
         }
     }
 
@@ -181,7 +189,12 @@ internal sealed class ClusterReportStore
         lock (_lock)
         {
             var reports = GetOrAddReports(repository);
-            var wasPending = isCurrent && _pending.Remove(report.Cluster);
+            var wasPending = false;
+            if (isCurrent)
+            {
+                wasPending = _pendingClusters.Remove(report.Cluster);
+            }
+
             hasChanged = wasPending || !report.EqualsIgnoringFigures(reports.GetValueOrDefault(report.Cluster));
             reports[report.Cluster] = report;
         }
@@ -197,21 +210,21 @@ internal sealed class ClusterReportStore
         List<ClusterKey> changedClusters;
         lock (_lock)
         {
-            var before = _findings.GetValueOrDefault(repository);
-            if (before.Texts is not null && before.All == findings)
+            var (previousFindings, previousTextsByCluster) = _findingsByRepository.GetValueOrDefault(repository);
+            var isUnchanged = previousTextsByCluster is not null && previousFindings == findings;
+            if (isUnchanged)
             {
                 return;
             }
 
-            var texts = findings
+            var textsByCluster = findings
                 .Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value, finding => $"{finding}");
-            _findings[repository] = (findings, texts);
-            _findingDetails[repository] = findings.ToLookup(finding => finding.Subject);
-            changedClusters =
-            [
-                .. GetOrAddReports(repository).Keys.Where(cluster => !texts[cluster].SequenceEqual(before.Texts?[cluster] ?? [])),
-            ];
+            _findingsByRepository[repository] = (findings, textsByCluster);
+            _findingDetailsByRepository[repository] = findings.ToLookup(finding => finding.Subject);
+
+            bool HaveTextsChanged(ClusterKey cluster) => !textsByCluster[cluster].SequenceEqual(previousTextsByCluster?[cluster] ?? []);
+            changedClusters = [.. GetOrAddReports(repository).Keys.Where(HaveTextsChanged)];
         }
 
         foreach (var cluster in changedClusters)
@@ -231,22 +244,24 @@ internal sealed class ClusterReportStore
         List<ClusterKey> changedClusters = [];
         lock (_lock)
         {
-            _fullyListed.Add(repository);
+            _fullyListedRepositories.Add(repository);
             foreach (var cluster in released)
             {
-                _owners.Remove(cluster);
-                _pending.Remove(cluster);
+                _repositoriesByCluster.Remove(cluster);
+                _pendingClusters.Remove(cluster);
             }
 
             var reports = GetOrAddReports(repository);
-            var deletedClusters = reports.Keys.Where(cluster => !_owners.ContainsKey(cluster) && !orphans.Contains(cluster)).ToList();
+            var deletedClusters = reports
+                .Keys.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster) && !orphans.Contains(cluster))
+                .ToList();
             foreach (var deletedCluster in deletedClusters)
             {
                 reports.Remove(deletedCluster);
                 changedClusters.Add(deletedCluster);
             }
 
-            foreach (var orphan in orphans.Where(cluster => !_owners.ContainsKey(cluster)))
+            foreach (var orphan in orphans.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster)))
             {
                 if (reports.GetValueOrDefault(orphan) is not { Phase: ClusterPhase.Orphaned })
                 {
@@ -272,12 +287,13 @@ internal sealed class ClusterReportStore
         {
             lock (_lock)
             {
-                return
-                [
-                    .. _reports.SelectMany(reports =>
-                        reports.Value.Values.Where(IsOrphan).Select(report => new Orphan(reports.Key, report.Cluster))
-                    ),
-                ];
+                var orphans = ImmutableArray.CreateBuilder<Orphan>();
+                foreach (var (repository, reportsByCluster) in _reportsByRepository)
+                {
+                    orphans.AddRange(reportsByCluster.Values.Where(IsOrphan).Select(report => new Orphan(repository, report.Cluster)));
+                }
+
+                return orphans.ToImmutable();
             }
         }
     }
@@ -288,16 +304,16 @@ internal sealed class ClusterReportStore
         lock (_lock)
         {
             var reports = GetOrAddReports(orphan.Repository);
-            var before = reports.GetValueOrDefault(orphan.Cluster);
-            if (before is null || !IsOrphan(before) || before.Certificates.SequenceEqual(certificates))
+            var storedReport = reports.GetValueOrDefault(orphan.Cluster);
+            if (storedReport is null || !IsOrphan(storedReport) || storedReport.Certificates.SequenceEqual(certificates))
             {
                 return;
             }
 
             reports[orphan.Cluster] =
-                before.Phase == ClusterPhase.Orphaned
+                storedReport.Phase == ClusterPhase.Orphaned
                     ? ClusterReport.CreateOrphaned(orphan.Cluster, certificates)
-                    : before with
+                    : storedReport with
                     {
                         Certificates = certificates,
                     };
@@ -306,19 +322,33 @@ internal sealed class ClusterReportStore
         Changed?.Invoke(new(orphan.Repository, orphan.Cluster));
     }
 
-    private bool IsOrphan(ClusterReport report) =>
-        !_owners.ContainsKey(report.Cluster)
-        && (report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.ManifestUnread);
+    private bool IsOrphan(ClusterReport report)
+    {
+        if (_repositoriesByCluster.ContainsKey(report.Cluster))
+        {
+            return false;
+        }
+
+        return report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.ManifestUnread;
+    }
 
     private ClusterReport WithFindings(string repository, ClusterReport report) =>
-        _findings.TryGetValue(repository, out var findings) && findings.Texts.Contains(report.Cluster)
+        _findingsByRepository.TryGetValue(repository, out var findings) && findings.Texts.Contains(report.Cluster)
             ? report with
             {
                 Findings = [.. findings.Texts[report.Cluster], .. report.Findings],
-                FindingDetails = [.. _findingDetails[repository][report.Cluster], .. report.FindingDetails],
+                FindingDetails = [.. _findingDetailsByRepository[repository][report.Cluster], .. report.FindingDetails],
             }
             : report;
 
-    private SortedDictionary<ClusterKey, ClusterReport> GetOrAddReports(string repository) =>
-        _reports.TryGetValue(repository, out var reports) ? reports : _reports[repository] = [];
+    private SortedDictionary<ClusterKey, ClusterReport> GetOrAddReports(string repository)
+    {
+        if (!_reportsByRepository.TryGetValue(repository, out var reports))
+        {
+            reports = [];
+            _reportsByRepository[repository] = reports;
+        }
+
+        return reports;
+    }
 }

@@ -12,7 +12,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
 {
     private const long Never = long.MinValue;
 
-    private long _renewalSent = Never;
+    private long _renewalSentAt = Never;
     private volatile string? _otherHolder;
     private volatile bool _hasBeenLeader;
     private volatile Uri? _otherHolderUrl;
@@ -29,17 +29,31 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// True if this replica is active. The renew deadline is measured from when the last successful renewal was sent, so network latency
     /// cannot extend the leadership.
     /// </summary>
-    public bool IsLeader => HoldsOwnLease && SecondLease is not { IsLeader: false };
+    public bool IsLeader => HoldsOwnLease && SecondLease is null or { IsLeader: true };
 
-    private bool HoldsOwnLease =>
-        identity is null || (Interlocked.Read(ref _renewalSent) is var sentAt and not Never && time.GetElapsedTime(sentAt) < renewDeadline);
+    private bool HoldsOwnLease
+    {
+        get
+        {
+            if (IsElectionDisabled)
+            {
+                return true;
+            }
+
+            var renewalSentAt = Interlocked.Read(ref _renewalSentAt);
+            return renewalSentAt != Never && time.GetElapsedTime(renewalSentAt) < renewDeadline;
+        }
+    }
+
+    private bool IsElectionDisabled => identity is null;
+
+    private bool HasSeenOwnLeaseHolder => IsElectionDisabled || _hasBeenLeader || _otherHolder is not null;
 
     /// <summary>The identity of the last known active replica. Null if no leader has been seen or leader election is disabled.</summary>
     public string? Holder => IsLeader ? identity : _otherHolder;
 
     /// <summary>True if this replica has ever been active or has ever detected another active replica.</summary>
-    public bool HasSeenLeader =>
-        (identity is null || _hasBeenLeader || _otherHolder is not null) && SecondLease is not { HasSeenLeader: false };
+    public bool HasSeenLeader => HasSeenOwnLeaseHolder && SecondLease is null or { HasSeenLeader: true };
 
     /// <summary>
     /// The address of the active replica's web UI and webhooks. Null if this replica is active or the address is unknown.
@@ -49,12 +63,12 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// <param name="sentAt">The monotonic timestamp from just before the successful renewal was sent.</param>
     public void RecordRenewal(long sentAt)
     {
-        Interlocked.Exchange(ref _renewalSent, sentAt);
+        Interlocked.Exchange(ref _renewalSentAt, sentAt);
         _hasBeenLeader = true;
     }
 
     /// <returns>False if this replica was not the leader.</returns>
-    public bool EndLeadership() => Interlocked.Exchange(ref _renewalSent, Never) != Never;
+    public bool EndLeadership() => Interlocked.Exchange(ref _renewalSentAt, Never) != Never;
 
     public void SetOtherHolder(string holder) => _otherHolder = holder;
 

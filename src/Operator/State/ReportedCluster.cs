@@ -17,29 +17,40 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
         var clusters = ImmutableArray.CreateBuilder<ReportedCluster>();
         foreach (var repository in state.Repositories.All)
         {
-            var findings = repository
-                .Report.Findings.Where(finding => finding.Subject is not null)
-                .ToLookup(finding => finding.Subject!.Value);
             foreach (var (cluster, storedReport, isPending) in state.Clusters.TakeSnapshot(repository.Name))
             {
-                var report =
-                    storedReport
-                    ?? ClusterReport.CreateUnobserved(cluster, repository.Report.Revision) with
-                    {
-                        Phase = ClusterPhase.Progressing,
-                    };
+                var report = storedReport ?? CreateProgressingReport(cluster, repository.Report.Revision);
                 clusters.Add(new(repository.Name, repository.Links, report) { IsPending = isPending });
             }
 
-            clusters.AddRange(
-                findings
-                    .Where(group => state.Clusters.Find(group.Key) is null && state.Clusters.FindRepository(group.Key) is null)
-                    .Where(group => group.Any(finding => finding.Severity == FindingSeverity.Error) && !IsSelectedResource(group.Key))
-                    .Select(group => new ReportedCluster(repository.Name, repository.Links, CreateRefusedReport(group.Key, [.. group])))
-            );
+            clusters.AddRange(ListRefusedClusters(repository, state.Clusters));
         }
 
         return clusters.ToImmutable();
+    }
+
+    private static ClusterReport CreateProgressingReport(ClusterKey cluster, string? revision) =>
+        ClusterReport.CreateUnobserved(cluster, revision) with
+        {
+            Phase = ClusterPhase.Progressing,
+        };
+
+    /// <summary>Returns the clusters that exist only as an invalid manifest.</summary>
+    private static IEnumerable<ReportedCluster> ListRefusedClusters(RepositorySnapshot repository, ClusterReportStore reports)
+    {
+        var findingsBySubject = repository
+            .Report.Findings.Where(finding => finding.Subject is not null)
+            .ToLookup(finding => finding.Subject!.Value);
+        foreach (var findings in findingsBySubject)
+        {
+            var subject = findings.Key;
+            var isKnownCluster = reports.Find(subject) is not null || reports.FindRepository(subject) is not null;
+            var hasError = findings.Any(finding => finding.Severity == FindingSeverity.Error);
+            if (!isKnownCluster && hasError && !IsSelectedResource(subject))
+            {
+                yield return new(repository.Name, repository.Links, CreateRefusedReport(subject, [.. findings]));
+            }
+        }
     }
 
     /// <summary>
@@ -47,8 +58,9 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// </summary>
     internal static ReportedCluster? Find(OperatorState state, ClusterKey cluster)
     {
-        var owner = state.Clusters.Find(cluster)?.Repository;
-        return ListAll(state).FirstOrDefault(entry => entry.Report.Cluster == cluster && (owner is null || entry.Repository == owner));
+        var owningRepository = state.Clusters.Find(cluster)?.Repository;
+        var candidates = ListAll(state).Where(candidate => candidate.Report.Cluster == cluster);
+        return candidates.FirstOrDefault(candidate => owningRepository is null || candidate.Repository == owningRepository);
     }
 
     /// <summary>
@@ -62,6 +74,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     private static ClusterReport CreateRefusedReport(ClusterKey cluster, ImmutableArray<Finding> findings)
     {
         var firstError = findings.First(finding => finding.Severity == FindingSeverity.Error);
+        var reason = firstError.Field.Length == 0 ? firstError.Message : $"{firstError.Field}: {firstError.Message}";
         return new()
         {
             Cluster = cluster,
@@ -69,11 +82,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             Desired = "unknown (manifest was refused)",
             Phase = ClusterPhase.Refused,
             Summary = ClusterReport.UnobservedSummary,
-            Blocker = new(
-                new(firstError.Rule),
-                firstError.Field.Length == 0 ? firstError.Message : $"{firstError.Field}: {firstError.Message}",
-                $"Correct {firstError.Location} in Git"
-            ),
+            Blocker = new(new(firstError.Rule), reason, $"Correct {firstError.Location} in Git"),
             Findings = [.. findings.Select(finding => finding.ToString())],
             FindingDetails = findings,
         };

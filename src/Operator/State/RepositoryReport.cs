@@ -10,17 +10,33 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
     /// The ID of the rule that limits how many clusters one commit may change. This rule produces an identical error for each blocked
     /// cluster.
     /// </summary>
-    private const string RepeatedRule = "too-many-clusters-changed";
+    private const string BulkChangeRule = "too-many-clusters-changed";
 
     /// <summary>
     /// The errors and warnings to list for the whole repository. The bulk change limit's error appears only once, instead of once per
     /// cluster.
     /// </summary>
-    public IEnumerable<Finding> ListedFindings =>
-        Findings
-            .Index()
-            .DistinctBy(entry => entry.Item.Rule == RepeatedRule ? (-1, entry.Item.Message) : (entry.Index, ""))
-            .Select(entry => entry.Item);
+    public IEnumerable<Finding> ListedFindings
+    {
+        get
+        {
+            HashSet<string> listedBulkChangeMessages = [];
+            foreach (var finding in Findings)
+            {
+                if (finding.Rule != BulkChangeRule)
+                {
+                    yield return finding;
+                    continue;
+                }
+
+                var isFirstOccurrence = listedBulkChangeMessages.Add(finding.Message);
+                if (isFirstOccurrence)
+                {
+                    yield return finding;
+                }
+            }
+        }
+    }
 
     /// <summary>The progress of rolling out <see cref="Revision"/> in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout { get; init; }

@@ -6,9 +6,9 @@ internal sealed class RepositorySnapshots
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<string, RepositorySnapshot> _repositories = [];
 
-    public RepositorySnapshots(IEnumerable<RepositorySnapshot> configured)
+    public RepositorySnapshots(IEnumerable<RepositorySnapshot> initialSnapshots)
     {
-        foreach (var repository in configured)
+        foreach (var repository in initialSnapshots)
         {
             _repositories[repository.Name] = repository;
         }

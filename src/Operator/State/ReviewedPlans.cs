@@ -9,24 +9,25 @@ namespace GitOpsOperator.Operator.State;
 /// </summary>
 internal sealed class ReviewedPlans
 {
-    private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)>> _plans = [];
+    private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)>> _plansByPull =
+    [];
     private readonly Lock _lock = new();
 
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
-    public void Set(int number, ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)> plans, bool isQueued = false)
+    public void Set(int pullNumber, ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> plans, bool isQueued = false)
     {
         lock (_lock)
         {
-            _plans[(number, isQueued)] = plans;
+            _plansByPull[(pullNumber, isQueued)] = plans;
         }
     }
 
-    public void RemovePlans(int number)
+    public void RemovePlans(int pullNumber)
     {
         lock (_lock)
         {
-            _plans.Remove((number, IsQueued: false));
-            _plans.Remove((number, IsQueued: true));
+            _plansByPull.Remove((pullNumber, IsQueued: false));
+            _plansByPull.Remove((pullNumber, IsQueued: true));
         }
     }
 
@@ -38,12 +39,16 @@ internal sealed class ReviewedPlans
     {
         lock (_lock)
         {
-            return _plans
-                .OrderBy(entry => entry.Key.IsQueued)
-                .ThenByDescending(entry => entry.Key.Number)
-                .SelectMany(entry => entry.Value)
-                .FirstOrDefault(entry => entry.Document.Key == manifest.Key && entry.Document.Fields.SequenceEqual(manifest.Fields))
-                .Plan;
+            var pullsByPrecedence = _plansByPull.Keys.OrderBy(pull => pull.IsQueued).ThenByDescending(pull => pull.Number);
+            foreach (var (reviewedManifest, plan) in pullsByPrecedence.SelectMany(pull => _plansByPull[pull]))
+            {
+                if (reviewedManifest.Key == manifest.Key && reviewedManifest.Fields.SequenceEqual(manifest.Fields))
+                {
+                    return plan;
+                }
+            }
+
+            return null;
         }
     }
 }

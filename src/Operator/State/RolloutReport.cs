@@ -19,9 +19,9 @@ public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> W
         get
         {
             var finishedCount = Waves.TakeWhile(wave => wave.IsOver).Count();
-            var index = Math.Min(finishedCount, Waves.Length - 1);
-            return $"wave {index + 1} of {Waves.Length} ({Waves[index].Name}): {Done} of {Clusters} clusters done"
-                + (Failed > 0 ? $", {Failed} failed" : "");
+            var waveIndex = Math.Min(finishedCount, Waves.Length - 1);
+            var failedSuffix = Failed > 0 ? $", {Failed} failed" : "";
+            return $"wave {waveIndex + 1} of {Waves.Length} ({Waves[waveIndex].Name}): {Done} of {Clusters} clusters done{failedSuffix}";
         }
     }
 

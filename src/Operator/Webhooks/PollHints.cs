@@ -16,8 +16,8 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, DateTimeOffset> _pollTimes = [];
-    private readonly ConcurrentDictionary<JobKey, TriggerKey> _latestTriggers = [];
+    private readonly Dictionary<string, DateTimeOffset> _pollTimesByRepository = [];
+    private readonly ConcurrentDictionary<JobKey, TriggerKey> _latestTriggersByJob = [];
     private int _hintCount;
 
     /// <summary>Schedules the poll and returns without waiting for it.</summary>
@@ -29,21 +29,20 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         }
 
         var scheduler = await schedulers.GetScheduler(cancellationToken);
-        foreach (var job in (JobKey[])[RepositoryJob.CreateKey(repository), PullRequestJob.CreateKey(repository)])
+        JobKey[] pollJobs = [RepositoryJob.CreateKey(repository), PullRequestJob.CreateKey(repository)];
+        foreach (var job in pollJobs)
         {
-            if (
-                await scheduler.GetJobDetail(job, cancellationToken) is null
-                || await HasPendingTriggerAsync(scheduler, job, cancellationToken)
-            )
+            var isConfigured = await scheduler.GetJobDetail(job, cancellationToken) is not null;
+            if (!isConfigured || await HasPendingTriggerAsync(scheduler, job, cancellationToken))
             {
                 continue;
             }
 
             // Use a separate one-shot trigger, which waits if the job is already running. The repeating trigger would misfire in that case,
             // and the poll would be delayed until the next interval.
-            var key = new TriggerKey($"{job} {Interlocked.Increment(ref _hintCount)}", "hints");
-            _latestTriggers[job] = key;
-            var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(key).StartAt(pollTime).Build();
+            var triggerKey = new TriggerKey($"{job} {Interlocked.Increment(ref _hintCount)}", "hints");
+            _latestTriggersByJob[job] = triggerKey;
+            var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(triggerKey).StartAt(pollTime).Build();
             await scheduler.ScheduleJob(trigger, cancellationToken: cancellationToken);
         }
     }
@@ -53,8 +52,8 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     /// next fire time.
     /// </summary>
     private async Task<bool> HasPendingTriggerAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
-        _latestTriggers.TryGetValue(job, out var key)
-        && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
+        _latestTriggersByJob.TryGetValue(job, out var triggerKey)
+        && await scheduler.GetTrigger(triggerKey, cancellationToken) is { NextFireTimeUtc: not null };
 
     /// <returns>The time for the early poll, or null if an early poll is already scheduled.</returns>
     private DateTimeOffset? ReservePollTime(string repository)
@@ -62,16 +61,16 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         lock (_lock)
         {
             var now = time.GetUtcNow();
-            var lastPoll = _pollTimes.GetValueOrDefault(repository);
-            if (lastPoll > now)
+            var lastReservedTime = _pollTimesByRepository.GetValueOrDefault(repository);
+            if (lastReservedTime > now)
             {
                 return null;
             }
 
-            var earliest = lastPoll + MinInterval;
-            var nextPoll = earliest > now ? earliest : now;
-            _pollTimes[repository] = nextPoll;
-            return nextPoll;
+            var earliestPollTime = lastReservedTime + MinInterval;
+            var pollTime = earliestPollTime > now ? earliestPollTime : now;
+            _pollTimesByRepository[repository] = pollTime;
+            return pollTime;
         }
     }
 }

@@ -17,7 +17,7 @@ internal static class StandardWebhook
     /// <summary>The maximum difference between the sender's timestamp and the local clock, in either direction.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
-    private const string Version = "v1,";
+    private const string SignatureVersionPrefix = "v1,";
     private const string TokenPrefix = "whsec_";
 
     /// <returns>The decoded key, or null if the secret is not a signing token.</returns>
@@ -43,20 +43,17 @@ internal static class StandardWebhook
         CancellationToken cancellationToken
     )
     {
-        if (
-            request.Headers[IdHeader] is not [{ Length: > 0 } id]
-            || request.Headers[TimestampHeader] is not [{ } timestamp]
-            || request.Headers[SignatureHeader] is not [{ } signatureHeader]
-            || !long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            || Math.Abs(now.ToUnixTimeSeconds() - seconds) > MaxAge.TotalSeconds
-        )
+        var id = FindSingleHeaderValue(request, IdHeader);
+        var timestamp = FindSingleHeaderValue(request, TimestampHeader);
+        var signatureHeader = FindSingleHeaderValue(request, SignatureHeader);
+        if (string.IsNullOrEmpty(id) || signatureHeader is null || !IsRecentTimestamp(timestamp, now))
         {
             return false;
         }
 
         var digests = await WebhookDigest.ComputeAsync($"{id}.{timestamp}.", request.Body, keys, cancellationToken);
         var signatures = signatureHeader.Split(' ');
-        var validSignatures = digests.Select(digest => Version + Convert.ToBase64String(digest));
+        var validSignatures = digests.Select(digest => SignatureVersionPrefix + Convert.ToBase64String(digest));
         return validSignatures.Any(expected => signatures.Any(actual => WebhookDigest.EqualsInFixedTime(expected, actual)));
     }
 
@@ -67,7 +64,14 @@ internal static class StandardWebhook
         var payload = Encoding.UTF8.GetBytes($"{id}.{timestamp}.");
         request.Headers.Add(IdHeader, id);
         request.Headers.Add(TimestampHeader, timestamp);
-        var signatures = keys.Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key, payload)));
+        var signatures = keys.Select(key => SignatureVersionPrefix + Convert.ToBase64String(HMACSHA256.HashData(key, payload)));
         request.Headers.Add(SignatureHeader, string.Join(' ', signatures));
     }
+
+    private static string? FindSingleHeaderValue(HttpRequest request, string headerName) =>
+        request.Headers[headerName] is [var headerValue] ? headerValue : null;
+
+    private static bool IsRecentTimestamp(string? timestamp, DateTimeOffset now) =>
+        long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var unixSeconds)
+        && Math.Abs(now.ToUnixTimeSeconds() - unixSeconds) <= MaxAge.TotalSeconds;
 }

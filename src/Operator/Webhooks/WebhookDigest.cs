@@ -22,9 +22,11 @@ internal static class WebhookDigest
         {
             hmacs.ForEach(hmac => hmac.AppendData(Encoding.UTF8.GetBytes(prefix)));
             var buffer = new byte[BufferBytes];
-            while (await body.ReadAsync(buffer, cancellationToken) is > 0 and var bytesRead)
+            var bytesRead = await body.ReadAsync(buffer, cancellationToken);
+            while (bytesRead > 0)
             {
                 hmacs.ForEach(hmac => hmac.AppendData(buffer, 0, bytesRead));
+                bytesRead = await body.ReadAsync(buffer, cancellationToken);
             }
 
             return [.. hmacs.Select(hmac => hmac.GetHashAndReset())];

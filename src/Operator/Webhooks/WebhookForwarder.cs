@@ -24,7 +24,8 @@ internal sealed class WebhookForwarder(LeadershipState leadership, TimeProvider 
 
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(leaderUrl, $"/webhooks/{Uri.EscapeDataString(repository)}"));
         StandardWebhook.Sign(request, FormatId(repository), ToKeys(secrets), time.GetUtcNow());
-        return await _leader.ForwardRequestAsync(request, cancellationToken) is (HttpStatusCode.Accepted, _, _);
+        var response = await _leader.ForwardRequestAsync(request, cancellationToken);
+        return response?.StatusCode == HttpStatusCode.Accepted;
     }
 
     public async Task<bool> VerifyAsync(

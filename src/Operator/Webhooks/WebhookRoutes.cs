@@ -35,8 +35,8 @@ internal sealed partial class WebhookRoutes(
     /// </summary>
     public const int MaxCalls = 200;
 
-    private readonly Dictionary<string, Webhook> _webhooks = webhooks.ToDictionary(webhook => webhook.Repository);
-    private readonly ConcurrentDictionary<string, string?> _errors = [];
+    private readonly Dictionary<string, Webhook> _webhooksByRepository = webhooks.ToDictionary(webhook => webhook.Repository);
+    private readonly ConcurrentDictionary<string, string?> _secretFileErrorsByRepository = [];
     private readonly WebhookForwarder _forwarder = new(leadership, time);
 
     // Each limiter runs a timer ten times a second, which is a large part of the CPU use of a small, idle operator.
@@ -46,7 +46,7 @@ internal sealed partial class WebhookRoutes(
     );
 
     public void Map(IEndpointRouteBuilder routes) =>
-        routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => HandleRequestAsync(repository, context));
+        routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => ReceiveWebhookAsync(repository, context));
 
     public void Dispose()
     {
@@ -55,17 +55,18 @@ internal sealed partial class WebhookRoutes(
         _forwarder.Dispose();
     }
 
-    private async Task<IResult> HandleRequestAsync(string repository, HttpContext context)
+    private async Task<IResult> ReceiveWebhookAsync(string repository, HttpContext context)
     {
         // Raise the body size limit even if the handler does not read the body. The server drains an unread body to keep the connection
         // open.
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxBodyBytes;
-        if (!_webhooks.TryGetValue(repository, out var webhook))
+        if (!_webhooksByRepository.TryGetValue(repository, out var webhook))
         {
             return CreateResponse(StatusCodes.Status404NotFound, "not found");
         }
 
-        if (_rejectionLimiter.Value.GetStatistics((repository, context.Connection.RemoteIpAddress)) is { CurrentAvailablePermits: 0 })
+        var rejectionStatistics = _rejectionLimiter.Value.GetStatistics((repository, context.Connection.RemoteIpAddress));
+        if (rejectionStatistics is { CurrentAvailablePermits: 0 })
         {
             return CreateRateLimitResponse();
         }
@@ -91,25 +92,19 @@ internal sealed partial class WebhookRoutes(
 
     private async Task<IResult> VerifyAndRequestPollAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
     {
-        var (secrets, error) = await webhook.ReadSecretsAsync(cancellationToken);
-        if (_errors.GetValueOrDefault(webhook.Repository) != error)
-        {
-            _errors[webhook.Repository] = error;
-            LogSecretFileState(webhook.Repository, error ?? "the secret file is readable again");
-        }
-
+        var (secrets, secretFileError) = await webhook.ReadSecretsAsync(cancellationToken);
+        LogSecretFileStateIfChanged(webhook.Repository, secretFileError);
         if (secrets.IsEmpty)
         {
             return CreateResponse(StatusCodes.Status404NotFound, "not found");
         }
 
-        var isFromStandby = LeaderClient.IsForwardedByReplica(context.Request);
-        var isVerified = isFromStandby
+        var isVerified = LeaderClient.IsForwardedByReplica(context.Request)
             ? await _forwarder.VerifyAsync(context.Request, webhook.Repository, secrets, cancellationToken)
             : await webhook.Signature.VerifyAsync(context.Request, secrets, time.GetUtcNow(), cancellationToken);
         if (!isVerified)
         {
-            _rejectionLimiter.Value.AttemptAcquire((webhook.Repository, context.Connection.RemoteIpAddress)).Dispose();
+            RecordRejection(webhook.Repository, context.Connection.RemoteIpAddress);
             return CreateResponse(StatusCodes.Status401Unauthorized, webhook.Signature.RejectionMessage);
         }
 
@@ -121,17 +116,35 @@ internal sealed partial class WebhookRoutes(
 
         if (!leadership.IsLeader)
         {
-            var isForwarded = !isFromStandby && await _forwarder.ForwardAsync(webhook.Repository, secrets, context.RequestAborted);
-            return isForwarded
-                ? CreateResponse(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
-                : CreateResponse(
-                    StatusCodes.Status503ServiceUnavailable,
-                    "this standby replica cannot forward the webhook to the active replica. Changes are still detected by polling"
-                );
+            return await ForwardToLeaderAsync(webhook.Repository, secrets, context);
         }
 
         await hints.RequestPollAsync(webhook.Repository, cancellationToken);
         return CreateResponse(StatusCodes.Status202Accepted, "scheduled a poll of the repository");
+    }
+
+    private void LogSecretFileStateIfChanged(string repository, string? error)
+    {
+        if (_secretFileErrorsByRepository.GetValueOrDefault(repository) != error)
+        {
+            _secretFileErrorsByRepository[repository] = error;
+            LogSecretFileState(repository, error ?? "the secret file is readable again");
+        }
+    }
+
+    private void RecordRejection(string repository, IPAddress? clientAddress) =>
+        _rejectionLimiter.Value.AttemptAcquire((repository, clientAddress)).Dispose();
+
+    private async Task<IResult> ForwardToLeaderAsync(string repository, ImmutableArray<string> secrets, HttpContext context)
+    {
+        var isFromStandby = LeaderClient.IsForwardedByReplica(context.Request);
+        var wasAccepted = !isFromStandby && await _forwarder.ForwardAsync(repository, secrets, context.RequestAborted);
+        return wasAccepted
+            ? CreateResponse(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
+            : CreateResponse(
+                StatusCodes.Status503ServiceUnavailable,
+                "this standby replica cannot forward the webhook to the active replica. Changes are still detected by polling"
+            );
     }
 
     private static PartitionedRateLimiter<T> CreateLimiter<T>()

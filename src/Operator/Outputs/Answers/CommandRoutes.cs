@@ -40,9 +40,10 @@ internal sealed class CommandRoutes(
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static CommandResponse RenderDrift(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
-        var noDriftVerdict = drifts.Any(entry => entry.Fact.IsNotChecked) ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
+        var noDriftVerdict = drifts.Any(drift => drift.Fact.IsNotChecked) ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
+        var verdict = drifts.Any(drift => drift.IsOpen) ? PlanVerdict.Changes : noDriftVerdict;
         return new(
-            drifts.Any(entry => entry.IsOpen) ? PlanVerdict.Changes : noDriftVerdict,
+            verdict,
             DriftFiles.RenderText(cluster, drifts, isConverged),
             DriftFiles.RenderMarkdown(cluster, drifts, isConverged),
             DriftFiles.RenderJson(cluster, drifts)
@@ -55,22 +56,16 @@ internal sealed class CommandRoutes(
         routes.MapGet(
             $"{Cluster}/{Explanation}",
             (HttpContext context, string domain, string @namespace, string name, bool? omitFindings) =>
-                Explain(context, new(domain, @namespace, name), omitFindings == true) is { } text ? Results.Text(text) : NotFound
+                ServeExplanation(context, new(domain, @namespace, name), omitFindings ?? false)
         );
         routes.MapGet(
             $"{Cluster}/{Plan}",
             (HttpContext context, string domain, string @namespace, string name, bool? verbose) =>
-                FindVisibleDomain(context, new(domain, @namespace, name))?.Plan(new(domain, @namespace, name)) is { } plan
-                    ? ToJsonResult(CommandResponse.FromPlan(plan, isVerbose: verbose == true))
-                    : NotFound
+                ServePlan(context, new(domain, @namespace, name), isVerbose: verbose ?? false)
         );
         routes.MapGet(
             $"{Cluster}/{Drift}",
-            (HttpContext context, string domain, string @namespace, string name) =>
-                IsVisible(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
-                && state.Clusters.Find(new(domain, @namespace, name)) is var (_, report)
-                    ? ToJsonResult(RenderDrift(report.Cluster, report.ListDriftResults(), report.Phase == ClusterPhase.Converged))
-                    : NotFound
+            (HttpContext context, string domain, string @namespace, string name) => ServeDrift(context, new(domain, @namespace, name))
         );
     }
 
@@ -78,27 +73,47 @@ internal sealed class CommandRoutes(
 
     private static IResult ToJsonResult(CommandResponse response) => Results.Json(response, OperatorStatusDto.Json);
 
-    private string? Explain(HttpContext context, ClusterKey cluster, bool omitFindings)
+    private IResult ServeExplanation(HttpContext context, ClusterKey cluster, bool omitFindings)
     {
-        var findings = omitFindings && state.Clusters.Find(cluster) is var (_, report) ? report.Findings : [];
-        var omitted = findings.Select(finding => finding.TrimEnd('.')).ToHashSet();
-        return FindVisibleDomain(context, cluster)?.Explain(cluster, warning => omitted.Contains(warning.TrimEnd('.')));
+        var report = omitFindings ? state.Clusters.Find(cluster)?.Report : null;
+        var omittedFindings = (report?.Findings ?? []).Select(finding => finding.TrimEnd('.')).ToHashSet();
+        var explanation = FindVisibleDomain(context, cluster)?.Explain(cluster, warning => omittedFindings.Contains(warning.TrimEnd('.')));
+        return explanation is null ? NotFound : Results.Text(explanation);
+    }
+
+    private IResult ServePlan(HttpContext context, ClusterKey cluster, bool isVerbose)
+    {
+        var plan = FindVisibleDomain(context, cluster)?.Plan(cluster);
+        return plan is null ? NotFound : ToJsonResult(CommandResponse.FromPlan(plan, isVerbose));
+    }
+
+    private IResult ServeDrift(HttpContext context, ClusterKey cluster)
+    {
+        if (!IsVisible(ViewerFilter.GetViewer(context), cluster))
+        {
+            return NotFound;
+        }
+
+        var report = state.Clusters.Find(cluster)?.Report;
+        return report is null
+            ? NotFound
+            : ToJsonResult(RenderDrift(report.Cluster, report.ListDriftResults(), isConverged: report.Phase == ClusterPhase.Converged));
     }
 
     private string RenderSettings(Viewer viewer) =>
-        renderSettings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);
+        renderSettings(viewer.CanView, viewer.Repositories is { } repositoryNames ? ListNamespaces(repositoryNames) : null);
 
-    private HashSet<string> ListNamespaces(IEnumerable<string> repositories) =>
-        [
-            .. repositories
-                .SelectMany(repository =>
-                    state
-                        .Clusters.ListByRepository(repository)
-                        .Select(report => report.Cluster)
-                        .Concat(state.Clusters.ListUnobserved(repository))
-                )
-                .Select(cluster => cluster.Namespace),
-        ];
+    private HashSet<string> ListNamespaces(IEnumerable<string> repositories)
+    {
+        HashSet<string> namespaces = [];
+        foreach (var repository in repositories)
+        {
+            namespaces.UnionWith(state.Clusters.ListByRepository(repository).Select(report => report.Cluster.Namespace));
+            namespaces.UnionWith(state.Clusters.ListUnobserved(repository).Select(cluster => cluster.Namespace));
+        }
+
+        return namespaces;
+    }
 
     private IClusterDomain? FindVisibleDomain(HttpContext context, ClusterKey cluster) =>
         IsVisible(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
@@ -106,6 +121,14 @@ internal sealed class CommandRoutes(
     /// <summary>
     /// Returns true if the viewer may see the cluster. If the viewer is restricted to specific repositories, an unknown cluster is hidden.
     /// </summary>
-    private bool IsVisible(Viewer viewer, ClusterKey cluster) =>
-        viewer.CanViewAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.CanView(repository));
+    private bool IsVisible(Viewer viewer, ClusterKey cluster)
+    {
+        if (viewer.CanViewAll)
+        {
+            return true;
+        }
+
+        var repositoryName = state.Clusters.Find(cluster)?.Repository;
+        return repositoryName is not null && viewer.CanView(repositoryName);
+    }
 }

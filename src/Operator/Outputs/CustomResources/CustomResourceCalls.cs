@@ -29,20 +29,16 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
         );
 
     /// <summary>Replaces the whole spec to remove fields that a user added. Server-side apply would keep those fields.</summary>
-    public Task ReplaceSpecAsync(CustomObject desired, CancellationToken cancellationToken) =>
-        client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
-            new V1Patch(
-                new[]
-                {
-                    new
-                    {
-                        op = "replace",
-                        path = "/spec",
-                        value = desired.Spec,
-                    },
-                },
-                V1Patch.PatchType.JsonPatch
-            ),
+    public Task ReplaceSpecAsync(CustomObject desired, CancellationToken cancellationToken)
+    {
+        var replaceSpec = new
+        {
+            op = "replace",
+            path = "/spec",
+            value = desired.Spec,
+        };
+        return client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
+            new V1Patch(new[] { replaceSpec }, V1Patch.PatchType.JsonPatch),
             ProjectedKind.Group,
             ProjectedKind.Version,
             desired.Metadata.NamespaceProperty,
@@ -51,6 +47,7 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
             fieldManager: ObjectLabels.FieldManager,
             cancellationToken: cancellationToken
         );
+    }
 
     public Task<CustomObject> ApplyStatusAsync(ClusterKey cluster, JsonObject status, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(

@@ -18,7 +18,7 @@ namespace GitOpsOperator.Operator.Outputs.CustomResources;
 internal sealed partial class CustomResourceMirror
 {
     /// <summary>The period within which changes are combined into one write.</summary>
-    private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DebounceWindow = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
@@ -32,11 +32,11 @@ internal sealed partial class CustomResourceMirror
     private readonly CustomResourceCalls _calls;
     private readonly CachedKind<CustomObject> _cache;
     private readonly ClusterDebouncer _debouncer;
-    private readonly ConcurrentDictionary<ClusterKey, MirroredObject> _mirrors = [];
+    private readonly ConcurrentDictionary<ClusterKey, MirroredObject> _mirrorsByCluster = [];
     private readonly HashSet<ClusterKey> _foreignClusters = [];
-    private readonly Dictionary<ClusterKey, string> _rejectedVersions = [];
+    private readonly Dictionary<ClusterKey, string> _rejectedGenerationsByCluster = [];
     private readonly ChangeSignal _cacheChanged = new();
-    private string? _error;
+    private string? _lastWriteError;
 
     /// <summary>Returns whether this shard manages a cluster. Each shard mirrors only its own clusters.</summary>
     public Func<ClusterKey, bool> IsManagedHere { get; init; } = _ => true;
@@ -60,14 +60,14 @@ internal sealed partial class CustomResourceMirror
         _notify = notify;
         _time = time;
         _logger = logger;
-        _debouncer = new(Window, time);
+        _debouncer = new(DebounceWindow, time);
         _calls = new(client, kind);
         _cache = cache.RequestOnDemand<CustomObject>(
             _calls.Resource,
             PruneForCache,
-            item =>
+            resource =>
             {
-                _debouncer.Notify(GetClusterKey(item));
+                _debouncer.Notify(GetClusterKey(resource));
                 _cacheChanged.Notify();
             }
         );
@@ -87,7 +87,7 @@ internal sealed partial class CustomResourceMirror
 
     /// <summary>Returns the manual edits to the cluster's custom resource.</summary>
     public ImmutableArray<DriftEntry> GetDrifts(ClusterKey cluster) =>
-        _mirrors.TryGetValue(cluster, out var mirror) ? mirror.ManualEdits : [];
+        _mirrorsByCluster.TryGetValue(cluster, out var mirror) ? mirror.ManualEdits : [];
 
     /// <summary>The workload type, such as etcd, whose clusters are shown as custom resources.</summary>
     public string Domain => _kind.Domain;
@@ -98,7 +98,7 @@ internal sealed partial class CustomResourceMirror
     /// <returns>The reference, or null if the resource does not exist.</returns>
     public async Task<V1ObjectReference?> FindReferenceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(2 * Window, _time);
+        using var timeout = new CancellationTokenSource(2 * DebounceWindow, _time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         while (_cache.Synced.IsCompletedSuccessfully && _cache.Served)
         {
@@ -134,10 +134,10 @@ internal sealed partial class CustomResourceMirror
         await RunWriteLoopAsync(cancellationToken);
     }
 
-    private CustomObject PruneForCache(CustomObject item) =>
-        Pruning.KeepFullObject(HasOtherOwner(item) ? new() { Metadata = item.Metadata } : item);
+    private CustomObject PruneForCache(CustomObject resource) =>
+        Pruning.KeepFullObject(HasOtherOwner(resource) ? new() { Metadata = resource.Metadata } : resource);
 
-    private bool HasOtherOwner(CustomObject item) => item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label;
+    private bool HasOtherOwner(CustomObject resource) => resource.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label;
 
     private async Task RunWriteLoopAsync(CancellationToken cancellationToken)
     {
@@ -150,21 +150,21 @@ internal sealed partial class CustomResourceMirror
             // A standby replica does not write. It keeps the pending changes until it becomes active.
             if (_cache.Served && _state.Leadership.IsLeader)
             {
-                await WritePendingAsync(cancellationToken);
+                await SyncChangedClustersAsync(cancellationToken);
             }
         }
     }
 
-    private async Task WritePendingAsync(CancellationToken cancellationToken)
+    private async Task SyncChangedClustersAsync(CancellationToken cancellationToken)
     {
         string? error = null;
-        var (clusters, allChanged) = _debouncer.TakeBatch();
-        var pending = allChanged ? clusters.Union(ListClusters()) : clusters;
-        foreach (var cluster in pending.Where(IsManagedHere))
+        var batch = _debouncer.TakeBatch();
+        var pendingClusters = batch.HaveAllChanged ? batch.Clusters.Union(ListClusters()) : batch.Clusters;
+        foreach (var cluster in pendingClusters.Where(IsManagedHere))
         {
             if (!_state.Leadership.IsLeader)
             {
-                _debouncer.Defer(pending);
+                _debouncer.Defer(pendingClusters);
                 return;
             }
 
@@ -174,10 +174,7 @@ internal sealed partial class CustomResourceMirror
             {
                 await SyncResourceAsync(cluster, linkedSource.Token);
             }
-            catch (Exception exception)
-                when (exception is HttpOperationException or HttpRequestException or IOException
-                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-                )
+            catch (Exception exception) when (IsApiErrorOrTimeout(exception, cancellationToken))
             {
                 error = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
                 _debouncer.Defer([cluster]);
@@ -185,12 +182,18 @@ internal sealed partial class CustomResourceMirror
         }
 
         // If several writes fail in a row, log only the first failure. The next change triggers a retry.
-        if (error is not null && _error is null)
+        if (error is not null && _lastWriteError is null)
         {
             LogNotWritten(_kind.Name, error);
         }
 
-        _error = error;
+        _lastWriteError = error;
+    }
+
+    private static bool IsApiErrorOrTimeout(Exception exception, CancellationToken cancellationToken)
+    {
+        var isTimeout = exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        return isTimeout || exception is HttpOperationException or HttpRequestException or IOException;
     }
 
     private IEnumerable<ClusterKey> ListClusters() =>
@@ -204,10 +207,13 @@ internal sealed partial class CustomResourceMirror
         if (_state.Clusters.Find(cluster) is var (repository, report))
         {
             await PublishReportAsync(report, repository, cancellationToken);
+            return;
         }
-        else if (_cache.Find(cluster.Namespace, cluster.Name) is not { } live)
+
+        var live = _cache.Find(cluster.Namespace, cluster.Name);
+        if (live is null)
         {
-            _rejectedVersions.Remove(cluster);
+            _rejectedGenerationsByCluster.Remove(cluster);
         }
         else if (UserCreatedObjects.IsUserCreated(live, _owner))
         {
@@ -215,7 +221,7 @@ internal sealed partial class CustomResourceMirror
         }
         else if (IsClusterRemoved(live))
         {
-            _mirrors.TryRemove(cluster, out _);
+            _mirrorsByCluster.TryRemove(cluster, out _);
             await _calls.DeleteAsync(live, cancellationToken);
         }
     }
@@ -227,8 +233,9 @@ internal sealed partial class CustomResourceMirror
     /// </summary>
     private async Task WriteRejectionAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
     {
-        var version = $"{live.Metadata.Uid} {live.Metadata.Generation}";
-        if (_rejectedVersions.GetValueOrDefault(cluster) == version || !AreClusterListsComplete(_state.Repositories.All))
+        var uidAndGeneration = $"{live.Metadata.Uid} {live.Metadata.Generation}";
+        var isAlreadyRejected = _rejectedGenerationsByCluster.GetValueOrDefault(cluster) == uidAndGeneration;
+        if (isAlreadyRejected || !AreClusterListsComplete(_state.Repositories.All))
         {
             return;
         }
@@ -239,29 +246,41 @@ internal sealed partial class CustomResourceMirror
             _time.GetUtcNow()
         );
         await _calls.ApplyStatusAsync(cluster, status, cancellationToken);
-        _rejectedVersions[cluster] = version;
+        _rejectedGenerationsByCluster[cluster] = uidAndGeneration;
     }
 
     private bool AreClusterListsComplete(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsFullyListed(repository.Name));
 
-    private ClusterKey GetClusterKey(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
+    private ClusterKey GetClusterKey(CustomObject resource) =>
+        new(_kind.Domain, resource.Metadata.NamespaceProperty, resource.Metadata.Name);
 
     /// <summary>
     /// Returns true if this operator owns the custom resource and the resource's cluster has been removed from both Git and Kubernetes.
     /// </summary>
-    private bool IsClusterRemoved(CustomObject live) =>
-        Ownership.IsOwned(live.Metadata, _owner)
-        && live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
-        && AreClusterListsComplete([.. _state.Repositories.All.Where(snapshot => snapshot.Url == repository)])
-        && _state.Clusters.FindRepository(GetClusterKey(live)) is null;
+    private bool IsClusterRemoved(CustomObject live)
+    {
+        if (!Ownership.IsOwned(live.Metadata, _owner))
+        {
+            return false;
+        }
+
+        if (live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is not { } repositoryUrl)
+        {
+            return false;
+        }
+
+        var sourceRepositories = _state.Repositories.All.Where(repository => repository.Url == repositoryUrl).ToList();
+        return AreClusterListsComplete(sourceRepositories) && _state.Clusters.FindRepository(GetClusterKey(live)) is null;
+    }
 
     private async Task PublishReportAsync(ClusterReport report, string repository, CancellationToken cancellationToken)
     {
         var live = _cache.Find(report.Cluster.Namespace, report.Cluster.Name);
         if (live is not null && HasOtherOwner(live))
         {
-            if (_foreignClusters.Add(report.Cluster))
+            var isNewlyDetected = _foreignClusters.Add(report.Cluster);
+            if (isNewlyDetected)
             {
                 LogForeign(report.Cluster, _kind.Name);
             }
@@ -269,15 +288,15 @@ internal sealed partial class CustomResourceMirror
             return;
         }
 
-        var mirror = _mirrors.GetOrAdd(report.Cluster, _ => new(_kind, _owner, _calls, _notify, _time));
-        var edits = mirror.ManualEdits;
+        var mirror = _mirrorsByCluster.GetOrAdd(report.Cluster, _ => new(_kind, _owner, _calls, _notify, _time));
+        var previousEdits = mirror.ManualEdits;
         try
         {
             await mirror.PublishReportAsync(report, _state.Repositories[repository].Url, live, cancellationToken);
         }
         finally
         {
-            if (!edits.SequenceEqual(mirror.ManualEdits))
+            if (!previousEdits.SequenceEqual(mirror.ManualEdits))
             {
                 ManualEditsChanged?.Invoke(new(repository, report.Cluster));
             }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Approvals;
@@ -24,8 +25,8 @@ internal sealed class MirroredObject(
     TimeProvider time
 )
 {
-    private readonly DriftLedger _ledger = new(new(), time);
-    private AppliedValue? _spec;
+    private readonly DriftLedger _driftLedger = new(new(), time);
+    private AppliedValue? _appliedSpec;
 
     /// <summary>Identifies the last applied status if the API server stored a different value. Otherwise, it is null.</summary>
     private (string Applied, string Stored)? _statusDigests;
@@ -36,14 +37,14 @@ internal sealed class MirroredObject(
     private (ClusterReport Report, string? Version)? _lastWrite;
 
     /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
-    public ImmutableArray<DriftEntry> ManualEdits => _ledger.Entries;
+    public ImmutableArray<DriftEntry> ManualEdits => _driftLedger.Entries;
 
     /// <summary>Updates the resource to match the report. Makes no API call if the resource is up to date.</summary>
     /// <param name="live">The cached resource, or null if the resource does not exist.</param>
     public async Task PublishReportAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
         var version = live?.Metadata.ResourceVersion;
-        var isUnchanged = _lastWrite is var (lastReport, lastVersion) && version == lastVersion && report.EqualsIgnoringFigures(lastReport);
+        var isUnchanged = _lastWrite is { } lastWrite && version == lastWrite.Version && report.EqualsIgnoringFigures(lastWrite.Report);
         if (isUnchanged && ManualEdits.IsEmpty)
         {
             // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
@@ -54,8 +55,8 @@ internal sealed class MirroredObject(
         {
             live =
                 live is not null && DeliveryTools.IsManaged(live)
-                    ? await ReleaseSpecAsync(desired, live, cancellationToken)
-                    : await WriteSpecAsync(report.Cluster, desired, live, cancellationToken);
+                    ? await ReleaseSpecOwnershipAsync(desired, live, cancellationToken)
+                    : await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
         }
 
         if (live is not null)
@@ -71,11 +72,11 @@ internal sealed class MirroredObject(
     /// times than the operator and format values differently. If the operator also wrote the spec, the two writers would keep reverting
     /// each other's changes.
     /// </summary>
-    private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
+    private async Task<CustomObject> ReleaseSpecOwnershipAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
-        _spec = null;
-        _ledger.RecordObservation([]);
-        if (HasSameMetadata(desired, live) && !HasAppliedSpec(live))
+        _appliedSpec = null;
+        _driftLedger.RecordObservation([]);
+        if (HasSameMetadata(desired, live) && !DoesOperatorOwnSpecFields(live))
         {
             return live;
         }
@@ -96,14 +97,14 @@ internal sealed class MirroredObject(
         }
     }
 
-    private async Task<CustomObject?> WriteSpecAsync(
+    private async Task<CustomObject?> WriteSpecAndRevertEditsAsync(
         ClusterKey cluster,
         CustomObject desired,
         CustomObject? live,
         CancellationToken cancellationToken
     )
     {
-        var json = desired.Spec!.ToJsonString();
+        var desiredSpecJson = desired.Spec!.ToJsonString();
 
         // If a user created the resource before the manifest existed in Git, the operator adopts the resource. The resource's differences
         // from Git are not reported as manual edits.
@@ -111,17 +112,18 @@ internal sealed class MirroredObject(
         var ownedLive = isUserCreated ? null : live;
         var manualEdits = ownedLive is null
             ? []
-            : _ledger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, ownedLive, _spec?.Stored));
-        var hasMetadata = ownedLive is not null && HasSameMetadata(desired, ownedLive);
-        if (_spec is null && hasMetadata && JsonNode.DeepEquals(desired.Spec, ownedLive!.Spec))
+            : _driftLedger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, ownedLive, _appliedSpec?.Stored));
+        var hasDesiredMetadata = ownedLive is not null && HasSameMetadata(desired, ownedLive);
+        if (_appliedSpec is null && hasDesiredMetadata && JsonNode.DeepEquals(desired.Spec, ownedLive!.Spec))
         {
-            _spec = new(json, ownedLive.Spec);
+            _appliedSpec = new(desiredSpecJson, ownedLive.Spec);
         }
 
-        var isApplied = hasMetadata && _spec?.Desired == json;
+        var isApplied = hasDesiredMetadata && _appliedSpec?.Desired == desiredSpecJson;
+        var editToRevert = manualEdits.FirstOrDefault(edit => edit.Reverts);
 
         // The operator has already applied this spec. Either the resource still matches the spec, or another writer keeps overriding it.
-        if (isApplied && !manualEdits.Any(fact => fact.Reverts))
+        if (isApplied && editToRevert is null)
         {
             return live;
         }
@@ -132,43 +134,52 @@ internal sealed class MirroredObject(
         }
 
         var response = await calls.ApplyAsync(desired, cancellationToken);
-        _spec = new(json, response.Spec);
-        if (manualEdits.FirstOrDefault(fact => fact.Reverts) is { } edit)
+        _appliedSpec = new(desiredSpecJson, response.Spec);
+        if (editToRevert is not null)
         {
-            _ledger.RecordRevert(edit.Target);
-            notify(
-                new(
-                    cluster,
-                    ClusterEventKind.Step,
-                    "HandEditReverted",
-                    $"{edit.Target} {edit.Path}: reverted from {edit.Live ?? "(unset)"} to {edit.Git ?? "(unset)"} "
-                        + $"(changed by {edit.ChangedBy}). This object is a read-only view of the manifest in Git. "
-                        + "Editing the object does not change the cluster"
-                )
-            );
+            _driftLedger.RecordRevert(editToRevert.Target);
+            notify(CreateRevertEvent(cluster, editToRevert));
         }
 
         return response;
     }
 
+    private static ClusterEvent CreateRevertEvent(ClusterKey cluster, DriftFact edit) =>
+        new(
+            cluster,
+            ClusterEventKind.Step,
+            "HandEditReverted",
+            $"{edit.Target} {edit.Path}: reverted from {edit.Live ?? "(unset)"} to {edit.Git ?? "(unset)"} "
+                + $"(changed by {edit.ChangedBy}). This object is a read-only view of the manifest in Git. "
+                + "Editing the object does not change the cluster"
+        );
+
     private async Task WriteStatusAsync(ClusterReport report, CustomObject live, CancellationToken cancellationToken)
     {
         // Reading a JsonObject expands it into nodes that take several times the memory, so read a copy of the cached status.
-        live = new() { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
-        var status = JsonNode.Parse(CustomResourceRenderer.RenderStatus(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
-        if (JsonNode.DeepEquals(status, live.Status) || _statusDigests == (ComputeDigest(status), ComputeDigest(live.Status)))
+        var liveCopy = new CustomObject { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
+        var desiredStatusJson = CustomResourceRenderer.RenderStatus(report, liveCopy, time.GetUtcNow()).ToJsonString();
+        var desiredStatus = JsonNode.Parse(desiredStatusJson)!.AsObject();
+        if (JsonNode.DeepEquals(desiredStatus, liveCopy.Status))
         {
             return;
         }
 
-        var response = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
-        _statusDigests = JsonNode.DeepEquals(status, response.Status) ? null : (ComputeDigest(status), ComputeDigest(response.Status));
+        var isAlreadyApplied = _statusDigests == (ComputeDigest(desiredStatus), ComputeDigest(liveCopy.Status));
+        if (isAlreadyApplied)
+        {
+            return;
+        }
+
+        var response = await calls.ApplyStatusAsync(report.Cluster, desiredStatus, cancellationToken);
+        var wasStoredUnchanged = JsonNode.DeepEquals(desiredStatus, response.Status);
+        _statusDigests = wasStoredUnchanged ? null : (ComputeDigest(desiredStatus), ComputeDigest(response.Status));
     }
 
     private static string ComputeDigest(JsonObject? status) =>
         ContentDigest.Compute([CanonicalJson.Serialize(JsonElement.Parse(status?.ToJsonString() ?? "null"))]);
 
-    private static bool HasAppliedSpec(CustomObject live) =>
+    private static bool DoesOperatorOwnSpecFields(CustomObject live) =>
         live.Metadata.ManagedFields.Any(entry =>
             entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", FieldsV1: JsonElement fields }
             && fields.TryGetProperty("f:spec", out _)

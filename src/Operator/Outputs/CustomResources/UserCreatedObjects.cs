@@ -14,23 +14,30 @@ internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(stri
     /// Returns true if the spec was written by a user, Flux or Argo CD. Returns false if another operator owns the resource. The owner
     /// label does not prove that this operator created the resource, because users copy labels along with the rest of an object.
     /// </summary>
-    public static bool IsUserCreated(CustomObject live, OwnerId owner) =>
-        (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
-        && (DeliveryTools.IsManaged(live) || !new FieldOwners(live.Metadata).IsOwned(Spec));
+    public static bool IsUserCreated(CustomObject live, OwnerId owner)
+    {
+        var hasOtherOwner = live.GetLabel(ObjectLabels.Owner) is { } ownerLabel && ownerLabel != owner.Label;
+        if (hasOtherOwner)
+        {
+            return false;
+        }
+
+        return DeliveryTools.IsManaged(live) || !new FieldOwners(live.Metadata).IsOwned(Spec);
+    }
 
     public string DescribeRejection(string @namespace)
     {
-        var locations = repositories
+        var allowedLocations = repositories
             .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
-            .Select(entry => entry.Location)
+            .Select(repository => repository.Location)
             .ToList();
+        var advice =
+            allowedLocations.Count > 0
+                ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
+                    + $"{string.Join(" or ", allowedLocations)}. Otherwise, delete this object"
+                : $"No repository is allowed to define {kind.Name} manifests in this namespace "
+                    + "(see repositories[].allow in the operator's configuration). Delete this object";
         return "The operator ignores this object. Clusters are defined in Git, and objects of this kind are only a read-only view. "
-            + (
-                locations.Count > 0
-                    ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
-                        + $"{string.Join(" or ", locations)}. Otherwise, delete this object"
-                    : $"No repository is allowed to define {kind.Name} manifests in this namespace "
-                        + "(see repositories[].allow in the operator's configuration). Delete this object"
-            );
+            + advice;
     }
 }

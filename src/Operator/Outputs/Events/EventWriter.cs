@@ -31,44 +31,42 @@ internal sealed partial class EventWriter(
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Channel<ClusterEvent> _pending = Channel.CreateBounded<ClusterEvent>(
+    private readonly Channel<ClusterEvent> _queue = Channel.CreateBounded<ClusterEvent>(
         new BoundedChannelOptions(QueueCapacity) { FullMode = BoundedChannelFullMode.DropOldest }
     );
     private bool _isFailing;
 
-    public void Write(ClusterEvent clusterEvent) => _pending.Writer.TryWrite(clusterEvent);
+    public void Write(ClusterEvent clusterEvent) => _queue.Writer.TryWrite(clusterEvent);
 
     /// <summary>Closes the queue. <see cref="RunAsync"/> returns after it has written the remaining events.</summary>
-    public void Complete() => _pending.Writer.TryComplete();
+    public void Complete() => _queue.Writer.TryComplete();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await foreach (var clusterEvent in _pending.Reader.ReadAllAsync(cancellationToken))
+        await foreach (var clusterEvent in _queue.Reader.ReadAllAsync(cancellationToken))
         {
             if (leadership.IsLeader)
             {
-                await TryWriteAsync(clusterEvent, cancellationToken);
+                await WriteOrDropAsync(clusterEvent, cancellationToken);
             }
         }
     }
 
-    private async Task TryWriteAsync(ClusterEvent clusterEvent, CancellationToken cancellationToken)
+    private async Task WriteOrDropAsync(ClusterEvent clusterEvent, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(CallTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
+            var customResource = await findReference(clusterEvent.Cluster, linkedSource.Token);
             await client.CoreV1.CreateNamespacedEventAsync(
-                CreateEvent(clusterEvent, await findReference(clusterEvent.Cluster, linkedSource.Token)),
+                CreateEvent(clusterEvent, customResource),
                 clusterEvent.Cluster.Namespace,
                 cancellationToken: linkedSource.Token
             );
             _isFailing = false;
         }
-        catch (Exception error)
-            when (error is HttpOperationException or HttpRequestException or IOException
-                || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-            )
+        catch (Exception error) when (IsApiErrorOrTimeout(error, cancellationToken))
         {
             // If several writes fail in a row, log only the first failure. An API server that rejects one Event usually rejects all Events.
             if (!_isFailing)
@@ -78,6 +76,15 @@ internal sealed partial class EventWriter(
             }
         }
     }
+
+    private static bool IsApiErrorOrTimeout(Exception error, CancellationToken cancellationToken)
+    {
+        var isTimeout = error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        return isTimeout || error is HttpOperationException or HttpRequestException or IOException;
+    }
+
+    private static string TruncateNote(string note) =>
+        note.Length <= MaxNoteLength ? note : string.Concat(note.AsSpan(0, MaxNoteLength - 1), "…");
 
     private Corev1Event CreateEvent(ClusterEvent clusterEvent, V1ObjectReference? reference)
     {
@@ -97,10 +104,7 @@ internal sealed partial class EventWriter(
                 },
             Type = clusterEvent.IsWarning ? "Warning" : "Normal",
             Reason = clusterEvent.Reason,
-            Message =
-                clusterEvent.Text.Length <= MaxNoteLength
-                    ? clusterEvent.Text
-                    : string.Concat(clusterEvent.Text.AsSpan(0, MaxNoteLength - 1), "…"),
+            Message = TruncateNote(clusterEvent.Text),
             Source = new() { Component = ObjectLabels.FieldManager },
             ReportingComponent = ObjectLabels.FieldManager,
             ReportingInstance = Environment.MachineName,

@@ -17,8 +17,8 @@ internal static class ForwardedNames
         web.Use(
             async (context, next) =>
             {
-                var isForwardedGet = HttpMethods.IsGet(context.Request.Method) && IsForwarded(context.Connection);
-                if (!isForwardedGet || IsKnownHost(context.Request.Host.Host, publicHost))
+                var isLoopbackGet = HttpMethods.IsGet(context.Request.Method) && IsFromLoopback(context.Connection);
+                if (!isLoopbackGet || IsKnownHost(context.Request.Host.Host, publicHost))
                 {
                     await next(context);
                     return;
@@ -34,7 +34,7 @@ internal static class ForwardedNames
         );
 
     /// <summary>Returns whether the connection is from a loopback address, which is how port-forwarded traffic reaches the pod.</summary>
-    private static bool IsForwarded(ConnectionInfo connection)
+    private static bool IsFromLoopback(ConnectionInfo connection)
     {
         if (connection.RemoteIpAddress is not { } address)
         {

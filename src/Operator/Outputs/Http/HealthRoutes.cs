@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// </summary>
 internal static class HealthRoutes
 {
-    private static readonly HttpMethodMetadata Get = new([HttpMethods.Get]);
+    private static readonly HttpMethodMetadata GetOnly = new([HttpMethods.Get]);
 
     public static void AddChecks(IServiceCollection services, OperatorState state)
     {
@@ -30,20 +30,23 @@ internal static class HealthRoutes
     public static void Map(IEndpointRouteBuilder routes)
     {
         // The liveness probe runs no checks, because an unavailable dependency is not a reason to kill the process.
-        routes.MapHealthChecks("/healthz", new() { Predicate = _ => false, ResponseWriter = WriteReportAsync }).WithMetadata(Get);
-        routes.MapHealthChecks("/readyz", new HealthCheckOptions { ResponseWriter = WriteReportAsync }).WithMetadata(Get);
+        routes.MapHealthChecks("/healthz", new() { Predicate = _ => false, ResponseWriter = WriteReportAsync }).WithMetadata(GetOnly);
+        routes.MapHealthChecks("/readyz", new HealthCheckOptions { ResponseWriter = WriteReportAsync }).WithMetadata(GetOnly);
     }
 
     private static Task WriteReportAsync(HttpContext context, HealthReport report)
     {
         context.Response.ContentType = "text/plain; charset=utf-8";
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        return context.Response.WriteAsync(
-            report.Entries.Count == 0 ? "ok\n" : string.Concat(report.Entries.Select(entry => FormatCheck(entry.Key, entry.Value))),
-            context.RequestAborted
-        );
+        var checkLines = report.Entries.Select(check => FormatCheck(check.Key, check.Value));
+        var body = report.Entries.Count == 0 ? "ok\n" : string.Concat(checkLines);
+        return context.Response.WriteAsync(body, context.RequestAborted);
     }
 
-    private static string FormatCheck(string name, HealthReportEntry entry) =>
-        $"[{(entry.Status == HealthStatus.Unhealthy ? '-' : '+')}]{name} {entry.Description ?? entry.Exception?.GetType().Name ?? "ok"}\n";
+    private static string FormatCheck(string name, HealthReportEntry check)
+    {
+        var sign = check.Status == HealthStatus.Unhealthy ? '-' : '+';
+        var description = check.Description ?? check.Exception?.GetType().Name ?? "ok";
+        return $"[{sign}]{name} {description}\n";
+    }
 }

@@ -56,23 +56,19 @@ internal sealed class HttpEndpoint(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (options.Listen is not { } endpoint || options.ListenHealth is not { } healthEndpoint)
+        if (options.Listen is null || options.ListenHealth is null)
         {
             return;
         }
 
-        _healthServer = await HttpServer.StartAsync(healthEndpoint, maxConnections: null, AddHealth, HealthRoutes.Map, cancellationToken);
-        _server = await HttpServer.StartAsync(
-            endpoint,
-            MaxConnections,
-            services =>
-            {
-                AddHealth(services);
-                PageRoutes.AddServices(services);
-            },
-            MapRoutes,
+        _healthServer = await HttpServer.StartAsync(
+            options.ListenHealth,
+            maxConnections: null,
+            AddHealthChecks,
+            HealthRoutes.Map,
             cancellationToken
         );
+        _server = await HttpServer.StartAsync(options.Listen, MaxConnections, AddHealthAndPageServices, MapRoutes, cancellationToken);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -92,7 +88,13 @@ internal sealed class HttpEndpoint(
         _healthServer = null;
     }
 
-    private void AddHealth(IServiceCollection services) => HealthRoutes.AddChecks(services, state);
+    private void AddHealthChecks(IServiceCollection services) => HealthRoutes.AddChecks(services, state);
+
+    private void AddHealthAndPageServices(IServiceCollection services)
+    {
+        AddHealthChecks(services);
+        PageRoutes.AddServices(services);
+    }
 
     private void MapRoutes(WebApplication web)
     {

@@ -28,8 +28,8 @@ internal sealed class HttpServer : IAsyncDisposable
     public static async Task<HttpServer> StartAsync(
         IPEndPoint endpoint,
         long? maxConnections,
-        Action<IServiceCollection> services,
-        Action<WebApplication> routes,
+        Action<IServiceCollection> addServices,
+        Action<WebApplication> mapRoutes,
         CancellationToken cancellationToken
     )
     {
@@ -47,9 +47,9 @@ internal sealed class HttpServer : IAsyncDisposable
                 kestrel.Listen(endpoint, listen => listen.Protocols = HttpProtocols.Http1);
             });
         builder.Services.AddLogging().AddRoutingCore();
-        services(builder.Services);
+        addServices(builder.Services);
         var web = builder.Build();
-        routes(web);
+        mapRoutes(web);
         web.MapFallback("{*path}", () => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
         try
         {

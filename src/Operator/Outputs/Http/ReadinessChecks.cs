@@ -51,7 +51,8 @@ internal sealed class RepositoryCheck(OperatorState state, string repository) : 
             return HealthCheckResult.Healthy("the active replica polls this repository");
         }
 
-        if (state.Repositories[repository] is not { IsPolled: true } snapshot)
+        var snapshot = state.Repositories[repository];
+        if (!snapshot.IsPolled)
         {
             return HealthCheckResult.Unhealthy("has not been polled yet");
         }

@@ -5,22 +5,12 @@ internal static class KubernetesCall
 {
     public static (string Verb, string Resource) Classify(string method, Uri? uri)
     {
-        var segments = (uri?.AbsolutePath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var resourcePath = segments switch
-        {
-            ["api", _, .. var tail] => tail,
-            ["apis", _, _, .. var tail] => tail,
-            _ => [],
-        };
-        if (resourcePath is ["namespaces", _, _, ..])
-        {
-            resourcePath = resourcePath[2..];
-        }
-
-        var hasName = resourcePath.Length > 1;
+        var resourcePath = GetResourcePath(uri);
+        var isCollection = resourcePath.Length <= 1;
         var verb = method switch
         {
-            "GET" when !hasName => uri!.Query.Contains("watch=true", StringComparison.OrdinalIgnoreCase) ? "watch" : "list",
+            "GET" when isCollection && IsWatch(uri!) => "watch",
+            "GET" when isCollection => "list",
             "GET" => "get",
             "POST" => "create",
             "PUT" => "update",
@@ -35,4 +25,20 @@ internal static class KubernetesCall
             [var resource, ..] => (verb, resource),
         };
     }
+
+    /// <summary>Returns the segments after the API version and the namespace: resource, object name and subresource.</summary>
+    private static string[] GetResourcePath(Uri? uri)
+    {
+        var segments = (uri?.AbsolutePath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var segmentsAfterVersion = segments switch
+        {
+            ["api", _, .. var tail] => tail,
+            ["apis", _, _, .. var tail] => tail,
+            _ => [],
+        };
+        var isNamespaced = segmentsAfterVersion is ["namespaces", _, _, ..];
+        return isNamespaced ? segmentsAfterVersion[2..] : segmentsAfterVersion;
+    }
+
+    private static bool IsWatch(Uri uri) => uri.Query.Contains("watch=true", StringComparison.OrdinalIgnoreCase);
 }

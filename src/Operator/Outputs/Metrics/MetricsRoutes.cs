@@ -22,17 +22,17 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
 
     private readonly string[] _meters = [OperatorMetrics.MeterName, ReconcileMetrics.MeterName, SyncMetrics.MeterName, .. extraMeters];
     private readonly Lock _gate = new();
-    private Exporter? _current;
+    private Exporter? _currentExporter;
 
     public void Map(WebApplication web)
     {
-        _current = CreateExporter(web, new([]));
-        web.MapGet("/metrics", context => HandleRequestAsync(web, context));
+        _currentExporter = CreateExporter(web, new([]));
+        web.MapGet("/metrics", context => ServeScrapeAsync(web, context));
     }
 
-    public void Dispose() => _current?.Provider.Dispose();
+    public void Dispose() => _currentExporter?.Provider.Dispose();
 
-    private async Task HandleRequestAsync(IApplicationBuilder web, HttpContext context)
+    private async Task ServeScrapeAsync(IApplicationBuilder web, HttpContext context)
     {
         var exporter = AcquireExporter(web);
         try
@@ -50,15 +50,15 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
         lock (_gate)
         {
             var series = SeriesCapacity.CollectSeries(_meters);
-            if (!_current!.Capacity.TryReserve(series))
+            if (!_currentExporter!.Capacity.TryReserve(series))
             {
-                var fullExporter = _current;
-                _current = CreateExporter(web, new(series));
-                DisposeUnused(fullExporter);
+                var fullExporter = _currentExporter;
+                _currentExporter = CreateExporter(web, new(series));
+                DisposeExporterIfUnused(fullExporter);
             }
 
-            _current.Scrapes++;
-            return _current;
+            _currentExporter.Scrapes++;
+            return _currentExporter;
         }
     }
 
@@ -67,13 +67,13 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
         lock (_gate)
         {
             exporter.Scrapes--;
-            DisposeUnused(exporter);
+            DisposeExporterIfUnused(exporter);
         }
     }
 
-    private void DisposeUnused(Exporter exporter)
+    private void DisposeExporterIfUnused(Exporter exporter)
     {
-        if (exporter != _current && exporter.Scrapes == 0)
+        if (exporter != _currentExporter && exporter.Scrapes == 0)
         {
             exporter.Provider.Dispose();
         }
@@ -90,7 +90,15 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
                 exporter.TargetInfoEnabled = false;
             })
             .Build();
-        var handler = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
+        var handler = web.New()
+            .UseOpenTelemetryPrometheusScrapingEndpoint(
+                provider,
+                predicate: _ => true,
+                path: null,
+                configureBranchedPipeline: null,
+                optionsName: null
+            )
+            .Build();
         return new(capacity, provider, handler);
     }
 

@@ -37,16 +37,30 @@ internal sealed class OperatorMetrics : IDisposable
     {
         _state = state;
         _time = time;
+        RegisterReplicaGauges(operatorId, shard);
+        RegisterCacheGauges(domains, cache);
+        RegisterRepositoryGauges();
+        RegisterPhaseAndEventGauges();
+        RegisterMirrorSizeGauge();
+        RegisterClusterHealthGauges();
+    }
+
+    private void RegisterReplicaGauges(string operatorId, (int Index, int Count) shard)
+    {
         (string, string)[] idTags = operatorId == "default" ? [] : [("operator_id", operatorId)];
         (string, string)[] shardTags =
             shard.Count == 1 ? idTags : [.. idTags, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
         _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, idTags), null, "Number of operator shards");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
-            () => Measure(state.Leadership.IsLeader ? 1 : 0, shardTags),
+            () => Measure(_state.Leadership.IsLeader ? 1 : 0, shardTags),
             null,
             "1 if this replica is the leader, otherwise 0"
         );
+    }
+
+    private void RegisterCacheGauges(IReadOnlyCollection<IClusterDomain> domains, KubernetesCache cache)
+    {
         _meter.CreateObservableGauge(
             "gitops_operator.watch.staleness",
             () => domains.Select(domain => Measure(GetStaleness(domain), ("domain", domain.Domain))),
@@ -59,15 +73,16 @@ internal sealed class OperatorMetrics : IDisposable
             "s",
             "Maximum age of the cached Kubernetes objects, by kind"
         );
+    }
+
+    private void RegisterRepositoryGauges()
+    {
         _meter.CreateObservableGauge("gitops_operator.sync.age", GetSyncAges, "s", "Time since the last successful poll of the repository");
         _meter.CreateObservableGauge("gitops_operator.repository.error", GetErrors, null, "1 if the repository fails to sync, otherwise 0");
         _meter.CreateObservableGauge("gitops_operator.repository.fault", GetErrors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
-            () =>
-                Repositories.Select(repository =>
-                    Measure(state.StatusWriteErrors.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
-                ),
+            GetStatusWriteErrors,
             null,
             "1 if the operator cannot write to the repository's status branch, otherwise 0"
         );
@@ -89,13 +104,14 @@ internal sealed class OperatorMetrics : IDisposable
             null,
             "Number of clusters in the current rollout, by wave and state. Absent if no rollout is in progress"
         );
+    }
+
+    private void RegisterPhaseAndEventGauges()
+    {
         _meter.CreateObservableGauge(PhaseName, GetPhases, null, "1 for the cluster's current phase, 0 for all other phases");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.phase.timestamp",
-            () =>
-                from cluster in Clusters
-                where cluster.Since is not null
-                select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
+            GetPhaseStartTimes,
             "s",
             "Unix time when the cluster entered its current phase"
         );
@@ -105,12 +121,18 @@ internal sealed class OperatorMetrics : IDisposable
             "s",
             "Unix time of the cluster's most recent event, by reason. Exported for 15 minutes after the event"
         );
+    }
+
+    private void RegisterMirrorSizeGauge() =>
         _meter.CreateObservableGauge(
             "gitops_operator.repository.mirror.size",
             GetMirrorSizes,
             "By",
             "Disk space used by the local mirror of the repository"
         );
+
+    private void RegisterClusterHealthGauges()
+    {
         _meter.CreateObservableGauge("gitops_operator.cluster.members", CountMembers, null, "Number of cluster members, by health");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.data.at.risk",
@@ -205,18 +227,25 @@ internal sealed class OperatorMetrics : IDisposable
         where repository.Applied is not null
         select Measure(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
 
-    private IEnumerable<Measurement<int>> CountWaveClusters() =>
-        from repository in Repositories
-        where repository.Report.Rollout is not null
-        from wave in repository.Report.Rollout!.Waves
-        from entry in (IEnumerable<(string State, int Clusters)>)
-            [
-                ("waiting", wave.Clusters - wave.Begun),
-                ("changing", wave.Begun - wave.Done - wave.Failed),
-                ("done", wave.Done),
-                ("failed", wave.Failed),
-            ]
-        select Measure(entry.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", entry.State));
+    private IEnumerable<Measurement<int>> GetStatusWriteErrors() =>
+        Repositories.Select(repository =>
+            Measure(_state.StatusWriteErrors.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
+        );
+
+    private IEnumerable<Measurement<int>> CountWaveClusters()
+    {
+        foreach (var repository in Repositories)
+        {
+            foreach (var wave in repository.Report.Rollout?.Waves ?? [])
+            {
+                (string, string)[] waveTags = [("repository", repository.Name), ("wave", wave.Name)];
+                yield return Measure(wave.Clusters - wave.Begun, [.. waveTags, ("state", "waiting")]);
+                yield return Measure(wave.Begun - wave.Done - wave.Failed, [.. waveTags, ("state", "changing")]);
+                yield return Measure(wave.Done, [.. waveTags, ("state", "done")]);
+                yield return Measure(wave.Failed, [.. waveTags, ("state", "failed")]);
+            }
+        }
+    }
 
     private IEnumerable<Measurement<int>> CountFindings() =>
         from repository in Repositories
@@ -232,35 +261,66 @@ internal sealed class OperatorMetrics : IDisposable
         from phase in Enum.GetValues<ClusterPhase>()
         select Measure(cluster.Phase == phase ? 1 : 0, cluster, ("phase", ToLabelValue(phase)));
 
+    private IEnumerable<Measurement<long>> GetPhaseStartTimes() =>
+        from cluster in Clusters
+        where cluster.Since is not null
+        select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster);
+
     private IEnumerable<Measurement<double>> GetEventTimes()
     {
-        var since = _time.GetUtcNow() - EventRetention;
-        return from cluster in Clusters
-            from events in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
-            select Measure(events.Max(entry => entry.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", events.Key));
+        var cutoff = _time.GetUtcNow() - EventRetention;
+        foreach (var cluster in Clusters)
+        {
+            var recentEvents = cluster.History.Where(clusterEvent => clusterEvent.Time > cutoff);
+            foreach (var eventsWithReason in recentEvents.GroupBy(clusterEvent => clusterEvent.Reason))
+            {
+                var latestTime = eventsWithReason.Max(clusterEvent => clusterEvent.Time);
+                yield return Measure(latestTime.ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", eventsWithReason.Key));
+            }
+        }
     }
 
-    private IEnumerable<Measurement<int>> CountMembers() =>
-        from cluster in Clusters
-        from healthy in (bool[])[true, false]
-        select Measure(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
+    private IEnumerable<Measurement<int>> CountMembers()
+    {
+        foreach (var cluster in Clusters)
+        {
+            yield return Measure(cluster.Members.Count(member => member.Healthy), cluster, ("healthy", "true"));
+            yield return Measure(cluster.Members.Count(member => !member.Healthy), cluster, ("healthy", "false"));
+        }
+    }
 
     private IEnumerable<Measurement<int>> GetHealthChecks() =>
         from cluster in Clusters
-        from condition in cluster.Checks.Select(item => item.Condition)
+        from condition in cluster.Checks.Select(check => check.Condition)
         select Measure(1, cluster, ("check", condition.Type), ("status", condition.StatusText), ("reason", condition.Reason));
 
-    private IEnumerable<Measurement<int>> CountHealthProblems() =>
-        from cluster in Clusters
-        from result in cluster.Health
-        let count = result.Confirmed.Count()
-        where count > 0 || result is { IsObserved: true, HasVerdict: true }
-        select Measure(count, cluster, ("check", result.Check.Type));
+    private IEnumerable<Measurement<int>> CountHealthProblems()
+    {
+        foreach (var cluster in Clusters)
+        {
+            foreach (var checkResult in cluster.Health)
+            {
+                var problemCount = checkResult.Confirmed.Count();
+                if (problemCount > 0 || checkResult is { IsObserved: true, HasVerdict: true })
+                {
+                    yield return Measure(problemCount, cluster, ("check", checkResult.Check.Type));
+                }
+            }
+        }
+    }
 
-    private IEnumerable<Measurement<int>> CountRejectedResources() =>
-        from cluster in Clusters
-        from kind in cluster.Skipped.CountBy(resource => resource.Name?.Split(' ')[0] ?? "")
-        select Measure(kind.Value, cluster, ("kind", kind.Key));
+    private IEnumerable<Measurement<int>> CountRejectedResources()
+    {
+        static string ParseKind(string? kindAndName) => kindAndName?.Split(' ')[0] ?? "";
+
+        foreach (var cluster in Clusters)
+        {
+            foreach (var (kind, count) in cluster.Skipped.CountBy(resource => ParseKind(resource.Name)))
+            {
+                yield return Measure(count, cluster, ("kind", kind));
+            }
+        }
+    }
 
     private IEnumerable<Measurement<int>> CountDrifts() =>
         Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
@@ -270,10 +330,16 @@ internal sealed class OperatorMetrics : IDisposable
         from certificate in cluster.Certificates
         select Measure(getTime(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
 
-    private IEnumerable<Measurement<long>> GetBackupTimes(Func<BackupReport, DateTimeOffset?> getTime) =>
-        from cluster in Clusters
-        where cluster.Backup is not null && getTime(cluster.Backup) is not null
-        select Measure(getTime(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
+    private IEnumerable<Measurement<long>> GetBackupTimes(Func<BackupReport, DateTimeOffset?> getTime)
+    {
+        foreach (var cluster in Clusters)
+        {
+            if (cluster.Backup is { } backup && getTime(backup) is { } time)
+            {
+                yield return Measure(time.ToUnixTimeSeconds(), cluster);
+            }
+        }
+    }
 
     private IEnumerable<Measurement<int>> GetBlockers() =>
         from cluster in Clusters

@@ -13,19 +13,22 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
     /// <summary>The number of clusters that fit into the smallest exporter. An exporter of this size uses about 4 MB.</summary>
     private const int MinClusters = 1_000;
 
-    private readonly Dictionary<string, int> _initialCounts = initial.ToDictionary(gauge => gauge.Key, gauge => gauge.Value.Count);
-    private readonly Dictionary<string, HashSet<int>> _usedSeries = initial;
+    private readonly Dictionary<string, int> _initialCountsByGauge = initial.ToDictionary(gauge => gauge.Key, gauge => gauge.Value.Count);
+    private readonly Dictionary<string, HashSet<int>> _usedSeriesByGauge = initial;
 
     /// <summary>Evaluates all gauges of the given meters. Returns a hash of each series' labels, keyed by the name of the gauge.</summary>
     public static Dictionary<string, HashSet<int>> CollectSeries(IReadOnlyCollection<string> meters)
     {
-        var series = new Dictionary<string, HashSet<int>>();
+        var seriesByGauge = new Dictionary<string, HashSet<int>>();
+        void AddSeries(Instrument gauge, ReadOnlySpan<KeyValuePair<string, object?>> labels) =>
+            GetOrAddSeries(seriesByGauge, gauge.Name).Add(HashLabelValues(labels));
+
         using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
+        listener.InstrumentPublished = (instrument, meterListener) =>
         {
             if (instrument.IsObservable && meters.Contains(instrument.Meter.Name))
             {
-                self.EnableMeasurementEvents(instrument);
+                meterListener.EnableMeasurementEvents(instrument);
             }
         };
         listener.SetMeasurementEventCallback<int>((instrument, _, labels, _) => AddSeries(instrument, labels));
@@ -33,18 +36,7 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
         listener.SetMeasurementEventCallback<double>((instrument, _, labels, _) => AddSeries(instrument, labels));
         listener.Start();
         listener.RecordObservableInstruments();
-        return series;
-
-        void AddSeries(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> labels)
-        {
-            var hash = new HashCode();
-            foreach (var label in labels)
-            {
-                hash.Add(label.Value);
-            }
-
-            GetOrAddSeries(series, instrument.Name).Add(hash.ToHashCode());
-        }
+        return seriesByGauge;
     }
 
     /// <summary>Returns the exporter's limit for a gauge. The limit includes 10% for series that appear during a scrape.</summary>
@@ -55,18 +47,37 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
     {
         foreach (var (gauge, series) in current)
         {
-            GetOrAddSeries(_usedSeries, gauge).UnionWith(series);
+            GetOrAddSeries(_usedSeriesByGauge, gauge).UnionWith(series);
         }
 
-        return _usedSeries.All(gauge => gauge.Value.Count <= GetCapacity(gauge.Key));
+        return _usedSeriesByGauge.All(gauge => gauge.Value.Count <= GetCapacity(gauge.Key));
     }
 
-    private static HashSet<int> GetOrAddSeries(Dictionary<string, HashSet<int>> seriesByGauge, string gauge) =>
-        seriesByGauge.TryGetValue(gauge, out var series) ? series : seriesByGauge[gauge] = [];
+    private static int HashLabelValues(ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        var hash = new HashCode();
+        foreach (var label in labels)
+        {
+            hash.Add(label.Value);
+        }
+
+        return hash.ToHashCode();
+    }
+
+    private static HashSet<int> GetOrAddSeries(Dictionary<string, HashSet<int>> seriesByGauge, string gauge)
+    {
+        if (!seriesByGauge.TryGetValue(gauge, out var series))
+        {
+            series = [];
+            seriesByGauge[gauge] = series;
+        }
+
+        return series;
+    }
 
     private int GetCapacity(string gauge)
     {
         var seriesPerCluster = gauge == OperatorMetrics.PhaseName ? Enum.GetValues<ClusterPhase>().Length : 2;
-        return Math.Max(MinClusters * seriesPerCluster, 2 * _initialCounts.GetValueOrDefault(gauge));
+        return Math.Max(MinClusters * seriesPerCluster, 2 * _initialCountsByGauge.GetValueOrDefault(gauge));
     }
 }

@@ -27,11 +27,12 @@ public sealed record ClusterList(
     public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
     {
         var matches = clusters.Where(filter.Matches).OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
-        var phases = ReportOrder.Phases.Select(phase => (Phase: phase, Count: clusters.Count(cluster => cluster.Report.Phase == phase)));
+        var clusterCountsByPhase = clusters.CountBy(cluster => cluster.Report.Phase).ToDictionary();
+        var phaseCounts = ReportOrder.Phases.Where(clusterCountsByPhase.ContainsKey).Select(phase => (phase, clusterCountsByPhase[phase]));
 
         // The position of a group in the table is determined by the group's first cluster.
         var rows = matches.Count <= MaxSingleRows ? CreateSingleRows(matches) : matches.GroupBy(GetGroupKey).SelectMany(CreateGroupRows);
-        return new(clusters.Length, [.. phases.Where(entry => entry.Count > 0)], matches.Count, [.. rows], filter);
+        return new(clusters.Length, [.. phaseCounts], matches.Count, [.. rows], filter);
     }
 
     private static IEnumerable<ClusterRow> CreateSingleRows(IEnumerable<ReportedCluster> clusters) =>
@@ -43,8 +44,8 @@ public sealed record ClusterList(
     /// <summary>
     /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.
     /// </summary>
-    private static (string, ClusterPhase, string, string, string, int?, int) GetGroupKey(ReportedCluster cluster) =>
-        (
+    private static GroupKey GetGroupKey(ReportedCluster cluster) =>
+        new(
             cluster.Report.Cluster.Domain,
             cluster.Report.Phase,
             cluster.Report.Summary,
@@ -53,6 +54,16 @@ public sealed record ClusterList(
             cluster.Report.CountDrift(),
             cluster.Report.Findings.Length
         );
+
+    private sealed record GroupKey(
+        string Domain,
+        ClusterPhase Phase,
+        string Summary,
+        string Desired,
+        string Activity,
+        int? DriftCount,
+        int FindingCount
+    );
 }
 
 /// <summary>A table row for one cluster, or for several clusters with the same status.</summary>
@@ -71,20 +82,25 @@ public sealed record ClusterRow(ImmutableArray<ReportedCluster> Clusters)
 /// <param name="Phase">The phase to show, or null for all phases.</param>
 public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
 {
-    public static OverviewFilter Parse(string? text, string? phase) =>
-        new(
-            (text ?? "").Trim(),
-            Enum.TryParse<ClusterPhase>(phase, ignoreCase: true, out var parsed) && Enum.IsDefined(parsed) ? parsed : null
-        );
+    public static OverviewFilter Parse(string? text, string? phase)
+    {
+        var isKnownPhase = Enum.TryParse<ClusterPhase>(phase, ignoreCase: true, out var parsedPhase) && Enum.IsDefined(parsedPhase);
+        return new((text ?? "").Trim(), isKnownPhase ? parsedPhase : null);
+    }
 
     public bool Matches(ReportedCluster cluster)
     {
-        var matchesPhase = Phase is null || cluster.Report.Phase == Phase;
-        return matchesPhase && Array.TrueForAll(Text.Split(' ', StringSplitOptions.RemoveEmptyEntries), ContainsWord);
+        if (Phase is not null && cluster.Report.Phase != Phase)
+        {
+            return false;
+        }
 
-        bool ContainsWord(string word) =>
-            GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+        var searchWords = Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return searchWords.All(word => ContainsWord(cluster, word));
     }
+
+    private static bool ContainsWord(ReportedCluster cluster, string word) =>
+        GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>
         [$"{report.Cluster}", $"{report.Phase}", report.PhaseText, report.Summary, report.Desired, report.Activity, report.Path ?? ""];

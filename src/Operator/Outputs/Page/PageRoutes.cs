@@ -32,7 +32,7 @@ internal sealed class PageRoutes(
     /// The content security policy. It allows only the operator's own script and stylesheet, so injected markup cannot run even if encoding
     /// fails.
     /// </summary>
-    private const string Policy =
+    private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; "
         + "frame-ancestors 'none'";
 
@@ -45,7 +45,7 @@ internal sealed class PageRoutes(
     private static readonly Lazy<byte[]> Script = new(() => ReadResource("page.js"));
 
     private readonly FigureHistory _figures = new();
-    private readonly LeaderClient _leader = new(time);
+    private readonly LeaderClient _leaderClient = new(time);
     private readonly ReportRoutes _reports = new(operatorId, Version, configMap, state, time);
     private readonly CommandRoutes _commands = new(state, domains, settings);
     private ITimer? _sampleTimer;
@@ -54,54 +54,40 @@ internal sealed class PageRoutes(
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        _sampleTimer = time.CreateTimer(_ => _figures.RecordSamples(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
+        StartSampling();
+
         var pages = routes.MapGroup("").AddEndpointFilter(AddSecurityHeadersAsync);
         pages.MapGet(PageLinks.Style, () => Results.Bytes(Style.Value, "text/css; charset=utf-8"));
         pages.MapGet(PageLinks.Script, () => Results.Bytes(Script.Value, "text/javascript; charset=utf-8"));
+
         var viewerRoutes = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
         _reports.Map(viewerRoutes);
         _commands.Map(viewerRoutes);
         viewerRoutes.MapGet(
             PageLinks.Overview,
             (HttpContext context, HtmlRenderer renderer, string? q, string? phase) =>
-                RenderAsync<Overview>(
-                    renderer,
-                    new()
-                    {
-                        [nameof(Overview.Clusters)] = ClusterList.Create(
-                            [.. ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster.Repository))],
-                            OverviewFilter.Parse(q, phase)
-                        ),
-                        [nameof(Overview.Pulls)] = ListPulls(context).ToImmutableArray(),
-                        [nameof(Overview.Repositories)] = Repositories
-                            .Where(repository => CanView(context, repository.Name))
-                            .ToImmutableArray(),
-                    }
-                )
+                RenderOverviewAsync(context, renderer, OverviewFilter.Parse(q, phase))
         );
         viewerRoutes.MapGet(
             "/clusters/{domain}/{namespace}/{name}",
             (HttpContext context, HtmlRenderer renderer, string domain, string @namespace, string name) =>
-                ReportedCluster.Find(state, new(domain, @namespace, name)) is { } cluster && CanView(context, cluster.Repository)
-                    ? RenderAsync<ClusterPage>(
-                        renderer,
-                        new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) }
-                    )
-                    : NotFound
+                RenderClusterPageAsync(context, renderer, new(domain, @namespace, name))
         );
         viewerRoutes.MapGet(
             "/pulls/{repository}/{number}",
             (HttpContext context, HtmlRenderer renderer, string repository, string number) =>
-                ListPulls(context).FirstOrDefault(view => view.Pull.Repository == repository && $"{view.Pull.Number}" == number) is { } pull
-                    ? RenderAsync<PullPage>(renderer, new() { [nameof(PullPage.View)] = pull })
-                    : NotFound
+                RenderPullPageAsync(context, renderer, repository, number)
         );
     }
+
+    /// <summary>Starts recording the measurements for the charts. Recording continues until this object is disposed.</summary>
+    private void StartSampling() =>
+        _sampleTimer = time.CreateTimer(_ => _figures.RecordSamples(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
 
     public void Dispose()
     {
         _sampleTimer?.Dispose();
-        _leader.Dispose();
+        _leaderClient.Dispose();
     }
 
     private static byte[] ReadResource(string name)
@@ -115,6 +101,38 @@ internal sealed class PageRoutes(
     private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
 
     private static bool CanView(HttpContext context, string repository) => ViewerFilter.GetViewer(context).CanView(repository);
+
+    private Task<IResult> RenderOverviewAsync(HttpContext context, HtmlRenderer renderer, OverviewFilter filter)
+    {
+        var visibleClusters = ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster.Repository));
+        var parameters = new Dictionary<string, object?>
+        {
+            [nameof(Overview.Clusters)] = ClusterList.Create([.. visibleClusters], filter),
+            [nameof(Overview.Pulls)] = ListPulls(context).ToImmutableArray(),
+            [nameof(Overview.Repositories)] = Repositories.Where(repository => CanView(context, repository.Name)).ToImmutableArray(),
+        };
+        return RenderAsync<Overview>(renderer, parameters);
+    }
+
+    private Task<IResult> RenderClusterPageAsync(HttpContext context, HtmlRenderer renderer, ClusterKey clusterKey)
+    {
+        var cluster = ReportedCluster.Find(state, clusterKey);
+        if (cluster is null || !CanView(context, cluster.Repository))
+        {
+            return NotFound;
+        }
+
+        return RenderAsync<ClusterPage>(
+            renderer,
+            new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) }
+        );
+    }
+
+    private Task<IResult> RenderPullPageAsync(HttpContext context, HtmlRenderer renderer, string repository, string number)
+    {
+        var pullView = ListPulls(context).FirstOrDefault(view => view.Pull.Repository == repository && $"{view.Pull.Number}" == number);
+        return pullView is null ? NotFound : RenderAsync<PullPage>(renderer, new() { [nameof(PullPage.View)] = pullView });
+    }
 
     private IEnumerable<PullView> ListPulls(HttpContext context) =>
         state
@@ -139,33 +157,38 @@ internal sealed class PageRoutes(
     private async ValueTask<object?> ForwardToLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;
-        if (state.Leadership.HolderUrl is { } leader && !LeaderClient.IsForwardedByReplica(context.Request))
+        var leaderUrl = state.Leadership.HolderUrl;
+        if (leaderUrl is null || LeaderClient.IsForwardedByReplica(context.Request))
         {
-            using var request = new HttpRequestMessage(
-                HttpMethod.Get,
-                new Uri(leader, context.Request.Path.ToUriComponent() + context.Request.QueryString.ToUriComponent())
-            );
-            if (context.Request.Headers.Authorization is [{ } token])
-            {
-                request.Headers.TryAddWithoutValidation("Authorization", token);
-            }
-
-            switch (await _leader.ForwardRequestAsync(request, context.RequestAborted))
-            {
-                case (HttpStatusCode.OK, var page, var type):
-                    return Results.Bytes(page, type);
-                case (HttpStatusCode.NotFound, _, _):
-                    return await NotFound;
-            }
+            return await next(invocation);
         }
 
-        return await next(invocation);
+        using var request = CreateLeaderRequest(leaderUrl, context.Request);
+        var response = await _leaderClient.ForwardRequestAsync(request, context.RequestAborted);
+        return response switch
+        {
+            { StatusCode: HttpStatusCode.OK } => Results.Bytes(response.Body, response.ContentType),
+            { StatusCode: HttpStatusCode.NotFound } => await NotFound,
+            _ => await next(invocation),
+        };
+    }
+
+    private static HttpRequestMessage CreateLeaderRequest(Uri leaderUrl, HttpRequest originalRequest)
+    {
+        var pathAndQuery = originalRequest.Path.ToUriComponent() + originalRequest.QueryString.ToUriComponent();
+        var request = new HttpRequestMessage(HttpMethod.Get, new Uri(leaderUrl, pathAndQuery));
+        if (originalRequest.Headers.Authorization is [{ } token])
+        {
+            request.Headers.TryAddWithoutValidation("Authorization", token);
+        }
+
+        return request;
     }
 
     private static ValueTask<object?> AddSecurityHeadersAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var headers = invocation.HttpContext.Response.Headers;
-        headers.ContentSecurityPolicy = Policy;
+        headers.ContentSecurityPolicy = ContentSecurityPolicy;
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-store";

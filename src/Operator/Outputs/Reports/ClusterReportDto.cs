@@ -93,82 +93,18 @@ internal sealed class ClusterReportDto
             Revision = report.Revision,
             Path = report.Path,
             Desired = report.Desired,
-            Conditions =
-            [
-                .. report.Conditions.Select(condition => new ConditionDto
-                {
-                    Type = condition.Type,
-                    Status = condition.StatusText,
-                    Reason = condition.Reason,
-                    Message = condition.Message,
-                    Since = DriftTime.ToText(condition.Since),
-                    FailedItems = condition.FailedItems,
-                }),
-            ],
-            Members =
-            [
-                .. report.Members.Select(member => new MemberReportDto
-                {
-                    Name = member.Name,
-                    Role = member.Role,
-                    Version = member.Version,
-                    Healthy = member.Healthy,
-                    Detail = member.Detail,
-                    Since = DriftTime.ToText(member.Since),
-                    FirstSeen = DriftTime.ToText(member.FirstSeen),
-                }),
-            ],
-            Certificates =
-            [
-                .. report.Certificates.Select(certificate => new CertificateReportDto
-                {
-                    Name = certificate.Name,
-                    Expires = DriftTime.ToText(certificate.Expires),
-                }),
-            ],
+            Conditions = [.. report.Conditions.Select(ToConditionDto)],
+            Members = [.. report.Members.Select(ToMemberDto)],
+            Certificates = [.. report.Certificates.Select(ToCertificateDto)],
             CurrentStep = report.CurrentStep,
             CurrentStepSince = DriftTime.ToText(report.StepSince),
             Remaining = [.. report.Remaining],
             Progress = report.Progress is { } progress ? new() { Done = progress.Done, Total = progress.Total } : null,
-            Blocked = report.Blocker is { } blocker
-                ? new()
-                {
-                    Rule = blocker.Rule,
-                    Reason = blocker.Reason,
-                    Remediation = blocker.Remediation,
-                    Approval = blocker.Approval,
-                    Since = DriftTime.ToText(report.BlockedSince),
-                }
-                : null,
-            Refusal = report.Blocker is { } refusal
-                ? new()
-                {
-                    Rule = refusal.Rule,
-                    Reason = refusal.Reason,
-                    WayOut = refusal.Remediation,
-                }
-                : null,
+            Blocked = report.Blocker is null ? null : ToBlockerDto(report.Blocker, report.BlockedSince),
+            Refusal = report.Blocker is null ? null : ToRefusalDto(report.Blocker),
             Findings = [.. report.Findings],
-            LastIncident = report.LastIncident is { } incident
-                ? new()
-                {
-                    Member = incident.Member,
-                    Lost = DriftTime.ToText(incident.Lost),
-                    Because = incident.Because,
-                    Ended = DriftTime.ToText(incident.Ended),
-                    Outcome = incident.Outcome,
-                }
-                : null,
-            History =
-            [
-                .. report.History.Select(entry => new HistoryEntryDto
-                {
-                    Time = DriftTime.ToText(entry.Time),
-                    Type = entry.IsWarning ? "Warning" : "Normal",
-                    Reason = entry.Reason,
-                    Message = entry.Text,
-                }),
-            ],
+            LastIncident = report.LastIncident is null ? null : ToIncidentDto(report.LastIncident),
+            History = [.. report.History.Select(ToHistoryEntryDto)],
         };
 
     /// <summary>
@@ -183,33 +119,10 @@ internal sealed class ClusterReportDto
         dto.Backup = report.Backup is { } backup
             ? new() { Kept = DriftTime.ToText(backup.Kept), Due = DriftTime.ToText(backup.Due) }
             : null;
-        dto.Drifts =
-        [
-            .. report.Drifts.Select(drift => new DriftEntryDto
-            {
-                Object = drift.Fact.Target,
-                Path = drift.Fact.Path,
-                Git = drift.Fact.Git,
-                Live = drift.Fact.Live,
-                ChangedBy = drift.ChangedBy,
-                FirstSeen = DriftTime.ToText(drift.FirstSeen),
-                IsOpen = drift.IsOpen,
-                IsNotChecked = drift.Fact.IsNotChecked,
-                Action = drift.Action,
-            }),
-        ];
-        foreach (var (member, memberReport) in dto.Members!.Zip(report.Members))
+        dto.Drifts = [.. report.Drifts.Select(ToDriftDto)];
+        foreach (var (memberDto, memberReport) in dto.Members!.Zip(report.Members))
         {
-            member.Figures =
-            [
-                .. memberReport.Figures.Select(figure => new FigureDto
-                {
-                    Name = figure.Name,
-                    Value = figure.Value,
-                    Limit = figure.Limit,
-                    Text = figure.Text,
-                }),
-            ];
+            memberDto.Figures = [.. memberReport.Figures.Select(ToFigureDto)];
         }
 
         return dto;
@@ -242,35 +155,129 @@ internal sealed class ClusterReportDto
             StepSince = DriftTime.Parse(CurrentStepSince),
             Remaining = [.. Remaining ?? []],
             Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
-            Blocker = Blocked is { } blocker
-                ? new(new BlockerRule(blocker.Rule ?? ""), blocker.Reason ?? "", blocker.Remediation ?? "") { Approval = blocker.Approval }
-                : null,
+            Blocker = Blocked is null ? null : ReadBlocker(Blocked),
             BlockedSince = DriftTime.Parse(Blocked?.Since),
             Findings = [.. Findings ?? []],
             Skipped = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
-            LastIncident =
-                LastIncident is { Member: { } member, Because: { } reason } incident && DriftTime.Parse(incident.Lost) is { } lostAt
-                    ? new(member, lostAt, reason, DriftTime.Parse(incident.Ended), incident.Outcome)
-                    : null,
-            History =
-            [
-                .. (History ?? [])
-                    .Where(entry => DriftTime.Parse(entry.Time) is not null)
-                    .Select(entry => new HistoryEntry(
-                        DriftTime.Parse(entry.Time)!.Value,
-                        entry.Type == "Warning",
-                        entry.Reason ?? "",
-                        entry.Message ?? ""
-                    )),
-            ],
+            LastIncident = ReadIncident(LastIncident),
+            History = [.. (History ?? []).Select(ReadHistoryEntry).OfType<HistoryEntry>()],
         };
     }
 
     /// <summary>Returns the severity of an entry in <see cref="Findings"/>, or null for a note.</summary>
-    public FindingSeverity? FindSeverity(string finding) =>
-        FindingDetails is null && !FindingLine.IsNote(finding)
-            ? FindingLine.Parse(finding).Severity
-            : FindingDetails?.Find(detail => detail.Text == finding)?.ToFinding().Severity;
+    public FindingSeverity? FindSeverity(string finding)
+    {
+        if (FindingDetails is not null)
+        {
+            return FindingDetails.Find(detail => detail.Text == finding)?.ToFinding().Severity;
+        }
+
+        return FindingLine.IsNote(finding) ? null : FindingLine.Parse(finding).Severity;
+    }
+
+    private static ConditionDto ToConditionDto(Condition condition) =>
+        new()
+        {
+            Type = condition.Type,
+            Status = condition.StatusText,
+            Reason = condition.Reason,
+            Message = condition.Message,
+            Since = DriftTime.ToText(condition.Since),
+            FailedItems = condition.FailedItems,
+        };
+
+    private static MemberReportDto ToMemberDto(MemberReport member) =>
+        new()
+        {
+            Name = member.Name,
+            Role = member.Role,
+            Version = member.Version,
+            Healthy = member.Healthy,
+            Detail = member.Detail,
+            Since = DriftTime.ToText(member.Since),
+            FirstSeen = DriftTime.ToText(member.FirstSeen),
+        };
+
+    private static CertificateReportDto ToCertificateDto(CertificateReport certificate) =>
+        new() { Name = certificate.Name, Expires = DriftTime.ToText(certificate.Expires) };
+
+    private static BlockerDto ToBlockerDto(Blocker blocker, DateTimeOffset? blockedSince) =>
+        new()
+        {
+            Rule = blocker.Rule,
+            Reason = blocker.Reason,
+            Remediation = blocker.Remediation,
+            Approval = blocker.Approval,
+            Since = DriftTime.ToText(blockedSince),
+        };
+
+    private static BlockerDto ToRefusalDto(Blocker blocker) =>
+        new()
+        {
+            Rule = blocker.Rule,
+            Reason = blocker.Reason,
+            WayOut = blocker.Remediation,
+        };
+
+    private static IncidentDto ToIncidentDto(Incident incident) =>
+        new()
+        {
+            Member = incident.Member,
+            Lost = DriftTime.ToText(incident.Lost),
+            Because = incident.Because,
+            Ended = DriftTime.ToText(incident.Ended),
+            Outcome = incident.Outcome,
+        };
+
+    private static HistoryEntryDto ToHistoryEntryDto(HistoryEntry historyEntry) =>
+        new()
+        {
+            Time = DriftTime.ToText(historyEntry.Time),
+            Type = historyEntry.IsWarning ? "Warning" : "Normal",
+            Reason = historyEntry.Reason,
+            Message = historyEntry.Text,
+        };
+
+    private static DriftEntryDto ToDriftDto(DriftEntry drift) =>
+        new()
+        {
+            Object = drift.Fact.Target,
+            Path = drift.Fact.Path,
+            Git = drift.Fact.Git,
+            Live = drift.Fact.Live,
+            ChangedBy = drift.ChangedBy,
+            FirstSeen = DriftTime.ToText(drift.FirstSeen),
+            IsOpen = drift.IsOpen,
+            IsNotChecked = drift.Fact.IsNotChecked,
+            Action = drift.Action,
+        };
+
+    private static FigureDto ToFigureDto(Figure figure) =>
+        new()
+        {
+            Name = figure.Name,
+            Value = figure.Value,
+            Limit = figure.Limit,
+            Text = figure.Text,
+        };
+
+    private static Blocker ReadBlocker(BlockerDto blocker) =>
+        new(new BlockerRule(blocker.Rule ?? ""), blocker.Reason ?? "", blocker.Remediation ?? "") { Approval = blocker.Approval };
+
+    private static Incident? ReadIncident(IncidentDto? incident)
+    {
+        if (incident is { Member: { } memberName, Because: { } reason } && DriftTime.Parse(incident.Lost) is { } lostAt)
+        {
+            return new(memberName, lostAt, reason, DriftTime.Parse(incident.Ended), incident.Outcome);
+        }
+
+        return null;
+    }
+
+    private static HistoryEntry? ReadHistoryEntry(HistoryEntryDto historyEntry) =>
+        DriftTime.Parse(historyEntry.Time) is { } time
+            ? new(time, IsWarning: historyEntry.Type == "Warning", historyEntry.Reason ?? "", historyEntry.Message ?? "")
+            : null;
 
     private static Condition ReadCondition(ConditionDto condition) =>
         new(
@@ -300,7 +307,16 @@ internal sealed class ClusterReportDto
     {
         var action = drift.Action ?? "";
         var driftClass = drift.IsNotChecked ? DriftClass.NotChecked : DriftClass.Drift;
-        var fact = new DriftFact(drift.Object ?? "", drift.Path ?? "", driftClass, drift.Git, drift.Live, null, false, action);
+        var fact = new DriftFact(
+            drift.Object ?? "",
+            drift.Path ?? "",
+            driftClass,
+            drift.Git,
+            drift.Live,
+            Actor: null,
+            Reverts: false,
+            action
+        );
         return new(fact, DriftTime.Parse(drift.FirstSeen).GetValueOrDefault(), ResolvedAt: null, action, When: null);
     }
 }

@@ -11,21 +11,17 @@ internal static partial class FindingLine
     /// </summary>
     public static Finding Parse(string line)
     {
-        if (LineRegex().Match(line) is not { Success: true, Groups: var groups })
+        var match = LineRegex().Match(line);
+        if (!match.Success)
         {
-            return new(FindingSeverity.Warning, default, "", line, "");
+            return new(FindingSeverity.Warning, Location: default, Field: "", Message: line, Rule: "");
         }
 
+        var groups = match.Groups;
         var severity = Enum.Parse<FindingSeverity>(groups["severity"].Value, ignoreCase: true);
-        return new(
-            severity,
-            new(groups["path"].Value, GetInt("line"), GetInt("column")),
-            "",
-            groups["message"].Value,
-            groups["rule"].Value
-        );
-
-        int GetInt(string name) => int.Parse(groups[name].ValueSpan, CultureInfo.InvariantCulture);
+        var lineNumber = int.Parse(groups["line"].ValueSpan, CultureInfo.InvariantCulture);
+        var column = int.Parse(groups["column"].ValueSpan, CultureInfo.InvariantCulture);
+        return new(severity, new(groups["path"].Value, lineNumber, column), Field: "", groups["message"].Value, groups["rule"].Value);
     }
 
     public static bool IsNote(string line) => !LineRegex().IsMatch(line);

@@ -132,8 +132,13 @@ internal sealed class RepositoryStatusDto
 
     public IEnumerable<(string Text, Finding Finding)> ListFindings()
     {
-        var details = (FindingDetails ?? []).ToLookup(detail => detail.Text);
-        return (Findings ?? []).Select(text => (text, details[text].FirstOrDefault()?.ToFinding() ?? FindingLine.Parse(text)));
+        var detailsByLine = (FindingDetails ?? []).ToLookup(detail => detail.Text);
+        foreach (var line in Findings ?? [])
+        {
+            var detail = detailsByLine[line].FirstOrDefault();
+            var finding = detail is null ? FindingLine.Parse(line) : detail.ToFinding();
+            yield return (line, finding);
+        }
     }
 }
 

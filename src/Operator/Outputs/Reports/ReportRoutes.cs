@@ -29,7 +29,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
         );
     }
 
-    private OperatorStatusDto CreateStatus(Viewer viewer, string? revision)
+    private OperatorStatusDto CreateStatus(Viewer viewer, string? requestedCommit)
     {
         var now = time.GetUtcNow();
         return new()
@@ -44,37 +44,50 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                 Leader = state.Leadership.Holder,
                 Stopped = state.StopReason,
                 ConfigMap = configMap,
-                Request =
-                    state.HandledRequest is { } request && (viewer.CanViewAll || request.Repositories.Any(viewer.CanView))
-                        ? new()
-                        {
-                            Value = request.Value,
-                            Repositories = [.. request.Repositories.Where(viewer.CanView)],
-                            Error = request.Error,
-                            GoesOn = request.IsInProgress ? true : null,
-                        }
-                        : null,
+                Request = FindVisibleReconcileRequest(viewer),
             },
             Repositories =
             [
                 .. state
                     .Repositories.All.Where(repository => viewer.CanView(repository.Name))
-                    .Select(repository => ToRepositoryDto(repository, revision, now)),
+                    .Select(repository => ToRepositoryDto(repository, requestedCommit, now)),
             ],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
             Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository)).Select(ToDto)],
         };
     }
 
-    private RepositoryStatusDto ToRepositoryDto(RepositorySnapshot repository, string? revision, DateTimeOffset now) =>
+    private ReconcileRequestDto? FindVisibleReconcileRequest(Viewer viewer)
+    {
+        if (state.HandledRequest is not { } request)
+        {
+            return null;
+        }
+
+        var visibleRepositories = request.Repositories.Where(viewer.CanView).ToList();
+        if (!viewer.CanViewAll && visibleRepositories.Count == 0)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Value = request.Value,
+            Repositories = visibleRepositories,
+            Error = request.Error,
+            GoesOn = request.IsInProgress ? true : null,
+        };
+    }
+
+    private RepositoryStatusDto ToRepositoryDto(RepositorySnapshot repository, string? requestedCommit, DateTimeOffset now) =>
         new()
         {
             Name = repository.Name,
             Url = repository.Url,
             Revision = repository.Report.Revision,
-            HasRevision = revision is null
+            HasRevision = requestedCommit is null
                 ? null
-                : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
+                : repository.Commits.Any(commit => commit.StartsWith(requestedCommit, StringComparison.OrdinalIgnoreCase)),
             Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
             Error = repository.Report.Error,
             ErrorKind = repository.Report.ErrorKind?.ToString(),

@@ -29,13 +29,20 @@ internal static class DriftFiles
     }
 
     /// <summary>Returns a cluster's row in the drift summary, or null if the cluster has no drift entries.</summary>
-    public static string? RenderRow(ClusterReport report, string basePath) =>
-        report.Drifts.IsEmpty
-            ? null
-            : $"| [{MarkdownText.Escape(report.Cluster.ToString())}]({basePath}.md) "
-                + $"| {report.Drifts.Count(entry => entry.IsOpen)} | {report.Drifts.Count(entry => entry.ResolvedAt is not null)} "
-                + $"| {report.Drifts.Count(entry => entry.Fact is { IsDrift: false, IsNotChecked: false })} "
-                + $"| {report.Drifts.Count(entry => entry.Fact.IsNotChecked)} |\n";
+    public static string? RenderRow(ClusterReport report, string basePath)
+    {
+        if (report.Drifts.IsEmpty)
+        {
+            return null;
+        }
+
+        var clusterLink = $"[{MarkdownText.Escape(report.Cluster.ToString())}]({basePath}.md)";
+        var openCount = report.Drifts.Count(drift => drift.IsOpen);
+        var correctedCount = report.Drifts.Count(drift => drift.ResolvedAt is not null);
+        var ignoredCount = report.Drifts.Count(drift => drift.Fact is { IsDrift: false, IsNotChecked: false });
+        var notCheckedCount = report.Drifts.Count(drift => drift.Fact.IsNotChecked);
+        return $"| {clusterLink} | {openCount} | {correctedCount} | {ignoredCount} | {notCheckedCount} |\n";
+    }
 
     public static string GetPath(string basePath, string extension) => $"drift/{basePath}.{extension}";
 
@@ -43,12 +50,16 @@ internal static class DriftFiles
     /// Returns a suffix for the subject of a status commit. The suffix describes the cluster's drift. Differences that result from a change
     /// in Git are not counted, because the cluster's summary already describes them.
     /// </summary>
-    public static string FormatSubjectSuffix(ClusterReport report) =>
-        report.Drifts.Count(entry => entry.IsOpen) switch
+    public static string FormatSubjectSuffix(ClusterReport report)
+    {
+        var openCount = report.Drifts.Count(drift => drift.IsOpen);
+        if (openCount > 0)
         {
-            0 => report.Drifts.Any(entry => entry.ResolvedAt is not null) ? ", drift corrected" : "",
-            var count => $", {Plural.Format(count, "difference")} from Git",
-        };
+            return $", {Plural.Format(openCount, "difference")} from Git";
+        }
+
+        return report.Drifts.Any(drift => drift.ResolvedAt is not null) ? ", drift corrected" : "";
+    }
 
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static string RenderMarkdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
@@ -60,15 +71,15 @@ internal static class DriftFiles
         }
 
         text.Append("| field | class | Git | live | changed by | action |\n|---|---|---|---|---|---|\n");
-        foreach (var entry in SortEntries(drifts))
+        foreach (var drift in SortEntries(drifts))
         {
-            var fact = entry.Fact;
-            var details = fact.IsNotChecked
+            var fact = drift.Fact;
+            var valueCells = fact.IsNotChecked
                 ? "| unknown |"
-                : $"{FormatValue(fact.Git)} | {FormatValue(fact.Live)} | {MarkdownText.Escape(entry.ChangedBy)}";
+                : $"{FormatValue(fact.Git)} | {FormatValue(fact.Live)} | {MarkdownText.Escape(drift.ChangedBy)}";
             text.Append(
                 $"| {MarkdownText.Escape(fact.Location)} | {FormatClass(fact)} "
-                    + $"| {details} | {MarkdownText.Escape(DescribeAction(entry))} |\n"
+                    + $"| {valueCells} | {MarkdownText.Escape(DescribeAction(drift))} |\n"
             );
         }
 
@@ -78,28 +89,27 @@ internal static class DriftFiles
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static string RenderText(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
-        var text = new StringBuilder($"{cluster}: ");
-        text.Append(
-            drifts.Count(entry => entry.IsOpen) switch
-            {
-                0 when drifts.Any(entry => entry.Fact.IsNotChecked) => "drift is unknown, because some comparisons did not run\n",
-                0 when isConverged => "matches the desired state\n",
-                0 => "no changes were made outside Git\n",
-                1 => "1 difference from Git\n",
-                var openCount => $"{openCount} differences from Git\n",
-            }
-        );
-        foreach (var entry in SortEntries(drifts))
+        var openCount = drifts.Count(drift => drift.IsOpen);
+        var headline = openCount switch
         {
-            var fact = entry.Fact;
+            0 when drifts.Any(drift => drift.Fact.IsNotChecked) => "drift is unknown, because some comparisons did not run",
+            0 when isConverged => "matches the desired state",
+            0 => "no changes were made outside Git",
+            1 => "1 difference from Git",
+            _ => $"{openCount} differences from Git",
+        };
+        var text = new StringBuilder($"{cluster}: {headline}\n");
+        foreach (var driftEntry in SortEntries(drifts))
+        {
+            var fact = driftEntry.Fact;
             text.Append($"► {ToPrintable(fact.Location)} ({FormatClass(fact)})\n");
             if (!fact.IsNotChecked)
             {
                 text.Append($"  - Git:  {ToPrintable(fact.Git)}\n  + live: {ToPrintable(fact.Live)}\n")
-                    .Append($"  changed by {ToPrintable(entry.ChangedBy)}\n");
+                    .Append($"  changed by {ToPrintable(driftEntry.ChangedBy)}\n");
             }
 
-            text.Append($"  {ToPrintable(DescribeAction(entry))}\n");
+            text.Append($"  {ToPrintable(DescribeAction(driftEntry))}\n");
         }
 
         return text.ToString();
@@ -109,32 +119,28 @@ internal static class DriftFiles
         JsonSerializer.Serialize(ToSerializable(cluster, drifts), Indented);
 
     private static Dictionary<string, object?> ToSerializable(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
-        new()
+        new() { ["cluster"] = cluster.ToString(), ["drifts"] = SortEntries(drifts).Select(ToSerializableFields).ToList() };
+
+    private static Dictionary<string, object?> ToSerializableFields(DriftEntry drift)
+    {
+        var fields = new Dictionary<string, object?>
         {
-            ["cluster"] = cluster.ToString(),
-            ["drifts"] = SortEntries(drifts)
-                .Select(entry =>
-                    new Dictionary<string, object?>
-                    {
-                        ["object"] = entry.Fact.Target,
-                        ["path"] = entry.Fact.Path,
-                        ["class"] = FormatClass(entry.Fact),
-                        ["git"] = entry.Fact.Git,
-                        ["live"] = entry.Fact.Live,
-                        ["changedBy"] = entry.Fact.IsNotChecked ? null : entry.ChangedBy,
-                        ["manager"] = entry.Fact.Actor?.Manager,
-                        ["operation"] = entry.Fact.Actor?.Operation,
-                        ["time"] = entry.Fact.Actor?.Time is { } time ? DriftTime.ToText(time) : null,
-                        ["firstSeen"] = DriftTime.ToText(entry.FirstSeen),
-                        ["curedAt"] = entry.ResolvedAt is { } repairedAt ? DriftTime.ToText(repairedAt) : null,
-                        ["action"] = entry.Action,
-                        ["when"] = entry.When,
-                    }
-                        .Where(pair => pair.Value is not null)
-                        .ToDictionary()
-                )
-                .ToList(),
+            ["object"] = drift.Fact.Target,
+            ["path"] = drift.Fact.Path,
+            ["class"] = FormatClass(drift.Fact),
+            ["git"] = drift.Fact.Git,
+            ["live"] = drift.Fact.Live,
+            ["changedBy"] = drift.Fact.IsNotChecked ? null : drift.ChangedBy,
+            ["manager"] = drift.Fact.Actor?.Manager,
+            ["operation"] = drift.Fact.Actor?.Operation,
+            ["time"] = drift.Fact.Actor?.Time is { } time ? DriftTime.ToText(time) : null,
+            ["firstSeen"] = DriftTime.ToText(drift.FirstSeen),
+            ["curedAt"] = drift.ResolvedAt is { } repairedAt ? DriftTime.ToText(repairedAt) : null,
+            ["action"] = drift.Action,
+            ["when"] = drift.When,
         };
+        return fields.Where(field => field.Value is not null).ToDictionary();
+    }
 
     public static string RenderSummary(IReadOnlyCollection<string> rows)
     {
@@ -150,22 +156,22 @@ internal static class DriftFiles
 
     private static IEnumerable<DriftEntry> SortEntries(ImmutableArray<DriftEntry> drifts) =>
         drifts
-            .OrderBy(entry => entry.Fact.Target, StringComparer.Ordinal)
-            .ThenBy(entry => entry.Fact.Path, StringComparer.Ordinal)
-            .ThenBy(entry => entry.ChangedBy, StringComparer.Ordinal);
+            .OrderBy(drift => drift.Fact.Target, StringComparer.Ordinal)
+            .ThenBy(drift => drift.Fact.Path, StringComparer.Ordinal)
+            .ThenBy(drift => drift.ChangedBy, StringComparer.Ordinal);
 
     private static string FormatClass(DriftFact fact) => JsonNamingPolicy.KebabCaseLower.ConvertName(fact.Class.ToString());
 
     private static string FormatValue(string? value) => value is null ? "absent" : MarkdownText.Escape(value);
 
-    private static string DescribeAction(DriftEntry entry)
+    private static string DescribeAction(DriftEntry drift)
     {
-        if (entry.ResolvedAt is { } repairedAt)
+        if (drift.ResolvedAt is { } repairedAt)
         {
             return $"corrected at {DriftTime.ToText(repairedAt)}";
         }
 
-        return entry.When is { } timing ? $"{entry.Action}, {timing}" : entry.Action;
+        return drift.When is { } timing ? $"{drift.Action}, {timing}" : drift.Action;
     }
 
     private static string ToPrintable(string? value) => value is null ? "absent" : MarkdownText.ToPrintable(value);

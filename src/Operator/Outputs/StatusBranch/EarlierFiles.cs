@@ -10,7 +10,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public static readonly EarlierFiles None = new(ImmutableDictionary<string, string>.Empty);
 
     /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.GetBasePath"/>.</summary>
-    private readonly SortedDictionary<ClusterKey, string> _basePaths = FindStatusPaths(files);
+    private readonly SortedDictionary<ClusterKey, string> _basePathsByCluster = FindBasePathsByCluster(files);
 
     private readonly string[] _statusRows = ReadRows(files, StatusFiles.SummaryPath);
     private readonly string[] _driftRows = ReadRows(files, "drift/README.md");
@@ -19,11 +19,12 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
     /// <summary>Returns a sorted list of the clusters whose files from before the restart must be kept.</summary>
-    public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) => [.. _basePaths.Keys.Where(isUnobserved)];
+    public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) =>
+        [.. _basePathsByCluster.Keys.Where(isUnobserved)];
 
     public RenderedCluster GetCluster(ClusterKey cluster)
     {
-        var basePath = _basePaths[cluster];
+        var basePath = _basePathsByCluster[cluster];
         string[] paths =
         [
             $"status/{basePath}.yaml",
@@ -40,16 +41,13 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
         );
     }
 
-    private static SortedDictionary<ClusterKey, string> FindStatusPaths(IReadOnlyDictionary<string, string> files)
+    private static SortedDictionary<ClusterKey, string> FindBasePathsByCluster(IReadOnlyDictionary<string, string> files)
     {
         var basePaths = new SortedDictionary<ClusterKey, string>();
         foreach (var (path, content) in files)
         {
-            if (
-                path.StartsWith("status/", StringComparison.Ordinal)
-                && path.EndsWith(".yaml", StringComparison.Ordinal)
-                && ClusterKey.TryParse(RecordedStatusReader.ReadClusterKey(content), out var cluster)
-            )
+            var isStatusFile = path.StartsWith("status/", StringComparison.Ordinal) && path.EndsWith(".yaml", StringComparison.Ordinal);
+            if (isStatusFile && ClusterKey.TryParse(RecordedStatusReader.ReadClusterKey(content), out var cluster))
             {
                 basePaths[cluster] = path["status/".Length..^".yaml".Length];
             }
@@ -58,8 +56,8 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
         return basePaths;
     }
 
-    private static string[] ReadRows(IReadOnlyDictionary<string, string> files, string summary) =>
-        files.TryGetValue(summary, out var text) ? text.Split('\n') : [];
+    private static string[] ReadRows(IReadOnlyDictionary<string, string> files, string summaryPath) =>
+        files.TryGetValue(summaryPath, out var text) ? text.Split('\n') : [];
 
     private static string? FindRow(string[] rows, string link) =>
         rows.FirstOrDefault(row => row.Contains(link, StringComparison.Ordinal)) is { } row ? $"{row}\n" : null;

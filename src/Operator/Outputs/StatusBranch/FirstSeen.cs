@@ -18,7 +18,7 @@ internal sealed class FirstSeen
         .IgnoreUnmatchedProperties()
         .Build();
 
-    private readonly Dictionary<Difference, DateTimeOffset> _times = [];
+    private readonly Dictionary<Difference, DateTimeOffset> _timesByDifference = [];
     private readonly HashSet<Difference> _repairedDrifts = [];
 
     /// <param name="files">The file contents of the branch's <c>drift</c> folder, keyed by path.</param>
@@ -44,57 +44,74 @@ internal sealed class FirstSeen
     /// </summary>
     private void RemoveStaleTimes(ClusterReport report)
     {
-        var openKeys = report
-            .Drifts.Where(entry => entry.ResolvedAt is null)
-            .Select(entry => Difference.FromDrift(report, entry))
+        var openDifferences = report
+            .Drifts.Where(drift => drift.ResolvedAt is null)
+            .Select(drift => Difference.FromDrift(report, drift))
             .ToHashSet();
-        var repairedKeys = report
-            .Drifts.Where(entry => entry.ResolvedAt is not null)
-            .Select(entry => Difference.FromDrift(report, entry))
-            .Except(openKeys)
+        var repairedDifferences = report
+            .Drifts.Where(drift => drift.ResolvedAt is not null)
+            .Select(drift => Difference.FromDrift(report, drift))
             .ToHashSet();
-        foreach (var key in _times.Keys.Where(key => key.Cluster == report.Cluster.ToString()).ToList())
+        var storedDifferences = _timesByDifference.Keys.Where(difference => difference.Cluster == report.Cluster.ToString()).ToList();
+        foreach (var difference in storedDifferences)
         {
-            if (repairedKeys.Contains(key))
+            if (openDifferences.Contains(difference))
             {
-                _repairedDrifts.Add(key);
+                var hasRecurred = _repairedDrifts.Remove(difference);
+                if (hasRecurred)
+                {
+                    _timesByDifference.Remove(difference);
+                }
             }
-            else if (!openKeys.Contains(key) || TryReopenDrift(key))
+            else if (repairedDifferences.Contains(difference))
             {
-                _times.Remove(key);
+                _repairedDrifts.Add(difference);
+            }
+            else
+            {
+                _timesByDifference.Remove(difference);
             }
         }
     }
 
-    private bool TryReopenDrift(Difference key) => _repairedDrifts.Remove(key);
+    private DriftEntry WithEarliestTime(ClusterReport report, DriftEntry drift)
+    {
+        if (_timesByDifference.TryGetValue(Difference.FromDrift(report, drift), out var storedTime) && storedTime < drift.FirstSeen)
+        {
+            return drift with { FirstSeen = storedTime };
+        }
 
-    private DriftEntry WithEarliestTime(ClusterReport report, DriftEntry entry) =>
-        _times.TryGetValue(Difference.FromDrift(report, entry), out var before) && before < entry.FirstSeen
-            ? entry with
-            {
-                FirstSeen = before,
-            }
-            : entry;
+        return drift;
+    }
 
     private void LoadFile(string content)
     {
+        var file = ParseDriftFile(content);
+        if (file?.Cluster is null || file.Drifts is null)
+        {
+            return;
+        }
+
+        foreach (var drift in file.Drifts)
+        {
+            if (drift is { CuredAt: null, Object: { } target, Path: { } path } && DriftTime.Parse(drift.FirstSeen) is { } time)
+            {
+                _timesByDifference[new(file.Cluster, target, path, drift.Live)] = time;
+            }
+        }
+    }
+
+    private static DriftFileDto? ParseDriftFile(string content)
+    {
         try
         {
-            if (Yaml.Deserialize<DriftFileDto?>(content) is { Cluster: { } cluster, Drifts: { } drifts })
-            {
-                foreach (var drift in drifts.Where(drift => drift is { CuredAt: null, Object: not null, Path: not null }))
-                {
-                    if (DriftTime.Parse(drift.FirstSeen) is { } time)
-                    {
-                        _times[new(cluster, drift.Object!, drift.Path!, drift.Live)] = time;
-                    }
-                }
-            }
+            return Yaml.Deserialize<DriftFileDto?>(content);
         }
         catch (YamlException)
         {
             // The file is unreadable because a user edited it or another operator version wrote it. The drift entries in the file are
             // treated as new.
+            return null;
         }
     }
 

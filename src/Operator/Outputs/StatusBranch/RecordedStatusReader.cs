@@ -12,6 +12,7 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// </summary>
 internal static class RecordedStatusReader
 {
+    private const int MaxValueLength = 300;
     private const string Cluster = "cluster: ";
     private const string Uid = "uid: ";
     private const string NextMember = "nextMember: ";
@@ -22,31 +23,39 @@ internal static class RecordedStatusReader
     public static RecordedClusterStatuses ReadStatuses(IReadOnlyDictionary<string, string> files)
     {
         // Identify the cluster by the file's content, because a cluster's file name can change.
-        var contents = files
-            .Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal))
-            .Select(file => (Cluster: ReadValue(file.Value, Cluster), Content: file.Value))
-            .Where(entry => entry.Cluster is not null)
-            .DistinctBy(entry => entry.Cluster)
-            .ToDictionary(entry => entry.Cluster!, entry => entry.Content, StringComparer.Ordinal);
-        var statuses = contents
-            .Select(entry => (entry.Key, Status: ParseStatus(entry.Value)))
-            .Where(entry => entry.Status is not null)
-            .ToImmutableDictionary(entry => entry.Key, entry => entry.Status!, StringComparer.Ordinal);
-        return new(statuses)
+        var contentsByCluster = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (path, content) in files)
         {
-            FindReport = cluster => contents.TryGetValue(cluster.ToString(), out var content) ? StatusFiles.ParseReport(content) : null,
-        };
+            if (path.EndsWith(".yaml", StringComparison.Ordinal) && ReadClusterKey(content) is { } clusterKey)
+            {
+                contentsByCluster.TryAdd(clusterKey, content);
+            }
+        }
+
+        var statusesByCluster = ImmutableDictionary.CreateBuilder<string, RecordedClusterStatus>(StringComparer.Ordinal);
+        foreach (var (clusterKey, content) in contentsByCluster)
+        {
+            if (ParseStatus(content) is { } status)
+            {
+                statusesByCluster.Add(clusterKey, status);
+            }
+        }
+
+        ClusterReport? FindReport(ClusterKey cluster) =>
+            contentsByCluster.TryGetValue(cluster.ToString(), out var content) ? StatusFiles.ParseReport(content) : null;
+
+        return new(statusesByCluster.ToImmutable()) { FindReport = FindReport };
     }
 
     /// <summary>Returns the cluster that a status file describes, or null if the file does not name a cluster.</summary>
-    public static string? ReadClusterKey(string content) => ReadValue(content, Cluster);
+    public static string? ReadClusterKey(string content) => ReadTopLevelValue(content, Cluster);
 
     private static RecordedClusterStatus? ParseStatus(string content) =>
-        ReadValue(content, Uid) is { } uid
-            ? new(uid, ReadValue(content, NextMember))
+        ReadTopLevelValue(content, Uid) is { } uid
+            ? new(uid, ReadTopLevelValue(content, NextMember))
             {
-                Revision = ReadValue(content, Revision),
-                IsSuspended = ReadValue(content, Phase) == nameof(ClusterPhase.Suspended),
+                Revision = ReadTopLevelValue(content, Revision),
+                IsSuspended = ReadTopLevelValue(content, Phase) == nameof(ClusterPhase.Suspended),
             }
             : null;
 
@@ -54,14 +63,14 @@ internal static class RecordedStatusReader
     /// Returns the value of a top-level YAML key. A YAML parser is not needed, because the keys that this class reads have simple
     /// single-line values.
     /// </summary>
-    private static string? ReadValue(string content, string key)
+    private static string? ReadTopLevelValue(string content, string keyPrefix)
     {
         foreach (var line in content.AsSpan().EnumerateLines())
         {
-            if (line.StartsWith(key, StringComparison.Ordinal))
+            if (line.StartsWith(keyPrefix, StringComparison.Ordinal))
             {
-                var value = line[key.Length..].Trim().Trim('"').Trim('\'');
-                return value.Length is > 0 and <= 300 ? value.ToString() : null;
+                var value = line[keyPrefix.Length..].Trim().Trim('"').Trim('\'');
+                return value.Length is > 0 and <= MaxValueLength ? value.ToString() : null;
             }
         }
 

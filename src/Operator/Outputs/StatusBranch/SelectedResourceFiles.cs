@@ -37,8 +37,12 @@ internal static class SelectedResourceFiles
             text.Append($"| {Escape(resource.Name)} | {Escape(resource.State)} | {Escape(resource.Location)} |\n");
         }
 
-        return report.SelectedResources.Length > MaxRows
-            ? text.Append($"\nAnd {report.SelectedResources.Length - MaxRows} more.\n").ToString()
-            : text.ToString();
+        var omittedCount = report.SelectedResources.Length - MaxRows;
+        if (omittedCount > 0)
+        {
+            text.Append($"\nAnd {omittedCount} more.\n");
+        }
+
+        return text.ToString();
     }
 }

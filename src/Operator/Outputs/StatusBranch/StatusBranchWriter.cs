@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// </summary>
 internal sealed partial class StatusBranchWriter
 {
-    private readonly string _repository;
+    private readonly string _repositoryName;
     private readonly OperatorState _state;
     private readonly StatusTree _tree;
     private readonly Branch _branch;
@@ -22,9 +22,9 @@ internal sealed partial class StatusBranchWriter
     private string? _writtenSyncError;
     private readonly Dictionary<ClusterKey, ClusterReport> _writtenReports = [];
     private readonly TimeProvider _time;
-    private readonly SemaphoreSlim _slots;
+    private readonly SemaphoreSlim _writeSlots;
     private FirstSeen? _firstSeen;
-    private string? _error;
+    private string? _lastWriteError;
 
     /// <param name="repository">The repository's name in the configuration.</param>
     /// <param name="slots">Limits the number of concurrent writes across all repositories, because each write starts a Git process.</param>
@@ -41,11 +41,11 @@ internal sealed partial class StatusBranchWriter
         ILogger<StatusBranchWriter> logger
     )
     {
-        _repository = repository;
+        _repositoryName = repository;
         _state = state;
         _tree = tree;
         _branch = branch;
-        _slots = slots;
+        _writeSlots = slots;
         _getWriterId = getWriterId;
         _time = time;
         _logger = logger;
@@ -70,7 +70,7 @@ internal sealed partial class StatusBranchWriter
     /// <summary>Schedules a write because a cluster's status may have changed.</summary>
     public void Notify(ClusterChangeNotice change)
     {
-        if (change.Repository == _repository)
+        if (change.Repository == _repositoryName)
         {
             _debouncer.Notify(change.Cluster);
         }
@@ -96,22 +96,28 @@ internal sealed partial class StatusBranchWriter
 
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
-        await _slots.WaitAsync(cancellationToken);
+        await _writeSlots.WaitAsync(cancellationToken);
         try
         {
             await CommitStatusAsync(cancellationToken);
         }
         finally
         {
-            _slots.Release();
+            _writeSlots.Release();
         }
     }
 
     private async Task CommitStatusAsync(CancellationToken cancellationToken)
     {
-        var repository = _state.Repositories[_repository];
+        var repository = _state.Repositories[_repositoryName];
         var hasNoStatus = repository is { Applied: null, Report.Error: null };
-        if (!_state.Leadership.IsLeader || hasNoStatus || await LoadEarlierFilesAsync(cancellationToken) is not { } firstSeen)
+        if (!_state.Leadership.IsLeader || hasNoStatus)
+        {
+            return;
+        }
+
+        var firstSeen = await LoadEarlierFilesAndFirstSeenTimesAsync(cancellationToken);
+        if (firstSeen is null)
         {
             return;
         }
@@ -120,17 +126,25 @@ internal sealed partial class StatusBranchWriter
         {
             // Read the branch again before the next write, because the branch may be deleted or replaced in the meantime.
             _firstSeen = null;
-            await WriteBannerAsync(repository.Report.Error!, cancellationToken);
+            await WriteSyncErrorBannerAsync(repository.Report.Error!, cancellationToken);
             return;
         }
 
         // Do not write until the existing statuses have been read. If a cluster's Kubernetes objects were deleted, an early write would
         // erase the cluster's recorded UID. The operator would then treat that cluster as new.
-        if (repository.AwaitsStatuses)
+        if (!repository.AwaitsStatuses)
         {
-            return;
+            await CommitClusterFilesAsync(repository, revision.Revision, firstSeen, cancellationToken);
         }
+    }
 
+    private async Task CommitClusterFilesAsync(
+        RepositorySnapshot repository,
+        string sourceCommit,
+        FirstSeen firstSeen,
+        CancellationToken cancellationToken
+    )
+    {
         _tree.Update(_debouncer.TakeBatch().Clusters, firstSeen);
         var files = _tree.GetFiles(repository.Report);
         var changedReports = ReferenceEquals(files, _writtenFiles) ? [] : ListChangedReports(files);
@@ -138,7 +152,7 @@ internal sealed partial class StatusBranchWriter
         var commit = new StatusCommit
         {
             Files = files,
-            SourceCommit = revision.Revision,
+            SourceCommit = sourceCommit,
             Time = _time.GetUtcNow(),
             Subject = StatusSubject.Format(changedReports, _writtenReports.GetValueOrDefault, hasNewSyncError),
             OwnedFolders = ["status", "drift"],
@@ -160,7 +174,7 @@ internal sealed partial class StatusBranchWriter
     /// Adds an error banner to <c>status/README.md</c> if this process has never been able to read the repository. The other status files
     /// are not modified, because they contain data that this process has not loaded.
     /// </summary>
-    private async Task WriteBannerAsync(string error, CancellationToken cancellationToken)
+    private async Task WriteSyncErrorBannerAsync(string error, CancellationToken cancellationToken)
     {
         if (_tree.EarlierSummary is not { } summary)
         {
@@ -193,16 +207,16 @@ internal sealed partial class StatusBranchWriter
             return false;
         }
 
-        var result = await _branch.WriteAsync(commit with { KubernetesCluster = writerId }, cancellationToken);
-        if (result is StatusWriteResult.Failed failure)
+        var writeResult = await _branch.WriteAsync(commit with { KubernetesCluster = writerId }, cancellationToken);
+        if (writeResult is StatusWriteResult.Failed failure)
         {
             ReportError(failure.Error.ToString());
             return false;
         }
 
-        if (result is StatusWriteResult.Written { Replaced: { } reason })
+        if (writeResult is StatusWriteResult.Written { Replaced: { } reason })
         {
-            LogReplaced(_repository, _branch.Name, reason);
+            LogReplaced(_repositoryName, _branch.Name, reason);
         }
 
         ClearError();
@@ -214,7 +228,7 @@ internal sealed partial class StatusBranchWriter
     /// The time when each drift entry was first seen. Null if the branch cannot be read, in which case the caller must not write the
     /// branch.
     /// </returns>
-    private async Task<FirstSeen?> LoadEarlierFilesAsync(CancellationToken cancellationToken)
+    private async Task<FirstSeen?> LoadEarlierFilesAndFirstSeenTimesAsync(CancellationToken cancellationToken)
     {
         if (_firstSeen is not null)
         {
@@ -247,27 +261,34 @@ internal sealed partial class StatusBranchWriter
 
     private void ReportError(string error)
     {
-        if (error != _error)
+        if (error != _lastWriteError)
         {
-            _error = error;
-            _state.StatusWriteErrors[_repository] = error;
-            LogNotWritten(_repository, error);
+            _lastWriteError = error;
+            _state.StatusWriteErrors[_repositoryName] = error;
+            LogNotWritten(_repositoryName, error);
         }
     }
 
     private void ClearError()
     {
-        _error = null;
-        _state.StatusWriteErrors.TryRemove(_repository, out _);
+        _lastWriteError = null;
+        _state.StatusWriteErrors.TryRemove(_repositoryName, out _);
     }
 
-    private List<ClusterReport> ListChangedReports(ImmutableSortedDictionary<string, string> files) =>
-        [
-            .. from cluster in _tree.Clusters
-            let paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml"))
-            where paths.Any(path => HasChanged(files, path))
-            select cluster.Report,
-        ];
+    private List<ClusterReport> ListChangedReports(ImmutableSortedDictionary<string, string> files)
+    {
+        List<ClusterReport> changedReports = [];
+        foreach (var cluster in _tree.Clusters)
+        {
+            var paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml"));
+            if (paths.Any(path => HasChanged(files, path)))
+            {
+                changedReports.Add(cluster.Report);
+            }
+        }
+
+        return changedReports;
+    }
 
     private bool HasChanged(ImmutableSortedDictionary<string, string> files, string path) =>
         _writtenFiles.GetValueOrDefault(path) != files.GetValueOrDefault(path);

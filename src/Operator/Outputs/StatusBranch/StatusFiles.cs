@@ -74,13 +74,15 @@ public static class StatusFiles
     /// <see cref="GetCollidingKey"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and
     /// cluster names cannot contain dots.
     /// </summary>
-    internal static string GetBasePath(ClusterKey cluster, bool hasCollision = false) =>
-        (cluster.Domain, hasCollision) switch
+    internal static string GetBasePath(ClusterKey cluster, bool hasCollision = false)
+    {
+        if (cluster.Domain != "etcd")
         {
-            ("etcd", false) => $"{cluster.Namespace}/{cluster.Name}",
-            ("etcd", true) => $"{cluster.Namespace}/{cluster.Domain}.{cluster.Name}",
-            _ => $"{cluster.Namespace}/{cluster.Domain}-{cluster.Name}",
-        };
+            return $"{cluster.Namespace}/{cluster.Domain}-{cluster.Name}";
+        }
+
+        return hasCollision ? $"{cluster.Namespace}/{cluster.Domain}.{cluster.Name}" : $"{cluster.Namespace}/{cluster.Name}";
+    }
 
     /// <summary>
     /// Returns the key of a cluster whose status file names would collide with those of the given cluster. The two clusters have different
@@ -116,7 +118,10 @@ public static class StatusFiles
         if (repository.Rollout is { } rollout)
         {
             text.Append($"**Rollout of {PlanText.ShortenCommit(rollout.Revision)}**, ").Append(Escape(rollout.Summary)).Append("\n\n");
-            text.Append(rollout.Stopped is { } stopReason ? $"**Stopped:** {Escape(stopReason)}\n\n" : "");
+            if (rollout.Stopped is { } stopReason)
+            {
+                text.Append($"**Stopped:** {Escape(stopReason)}\n\n");
+            }
         }
 
         if (rows.Count == 0)
@@ -128,6 +133,12 @@ public static class StatusFiles
             text.Append("| cluster | phase | since | current | desired | activity |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
         }
 
+        AppendFindings(text, repository, skipErrors);
+        return text.ToString();
+    }
+
+    private static void AppendFindings(StringBuilder text, RepositoryReport repository, IReadOnlyCollection<string> skipErrors)
+    {
         List<string> findings = [.. repository.ListedFindings.Select(finding => finding.ToString()), .. skipErrors.Take(MaxSkipped)];
         if (skipErrors.Count > MaxSkipped)
         {
@@ -142,25 +153,24 @@ public static class StatusFiles
                 text.Append("- ").Append(Escape(finding)).Append('\n');
             }
         }
-
-        return text.ToString();
     }
 
     /// <summary>Inserts the repository's current sync error above the table of a previously written summary.</summary>
     public static string WithBanner(string summary, string error)
     {
-        const int TitleAndIntroduction = 2;
-        const string Outdated = "**The status below may be out of date.** It was written before the operator last restarted.";
+        const int LeadingParagraphCount = 2;
+        const string OutdatedNotice = "**The status below may be out of date.** It was written before the operator last restarted.";
 
         var paragraphs = summary.Split("\n\n").ToList();
-        paragraphs.RemoveAll(paragraph =>
-            paragraph.EndsWith(BannerMarker, StringComparison.Ordinal)
-            || UnmarkedBannerPrefixes.Any(prefix => paragraph.StartsWith(prefix, StringComparison.Ordinal))
-        );
+        paragraphs.RemoveAll(IsBannerParagraph);
         paragraphs.InsertRange(
-            Math.Min(TitleAndIntroduction, paragraphs.Count),
-            [Banner + Escape(error) + BannerMarker, Outdated + BannerMarker]
+            Math.Min(LeadingParagraphCount, paragraphs.Count),
+            [Banner + Escape(error) + BannerMarker, OutdatedNotice + BannerMarker]
         );
         return string.Join("\n\n", paragraphs);
     }
+
+    private static bool IsBannerParagraph(string paragraph) =>
+        paragraph.EndsWith(BannerMarker, StringComparison.Ordinal)
+        || UnmarkedBannerPrefixes.Any(prefix => paragraph.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -26,7 +26,7 @@ internal static class StatusSubject
         var (report, change) = reports
             .Order(ReportOrder.BySeverity)
             .Select(candidate => (Report: candidate, Change: FindChange(findPrevious(candidate.Cluster), candidate)))
-            .MaxBy(entry => entry.Change.Importance);
+            .MaxBy(candidate => candidate.Change.Importance);
         if (hasNewSyncError && change.Importance < ChangeImportance.Failure)
         {
             return SyncFailure;
@@ -35,13 +35,13 @@ internal static class StatusSubject
         // A long subject is truncated, so a problem precedes the summary.
         var summary = report.Summary + DriftFiles.FormatSubjectSuffix(report);
         string?[] parts = change.Importance >= ChangeImportance.Warning ? [change.Text, summary] : [summary, change.Text];
-        var others = reports.Count > 1 ? $" (and {Plural.Format(reports.Count - 1, "other cluster")})" : "";
-        return $"status({report.Cluster}): {string.Join("; ", parts.OfType<string>())}{others}";
+        var otherClustersSuffix = reports.Count > 1 ? $" (and {Plural.Format(reports.Count - 1, "other cluster")})" : "";
+        return $"status({report.Cluster}): {string.Join("; ", parts.OfType<string>())}{otherClustersSuffix}";
     }
 
-    private static ReportChange FindChange(ClusterReport? before, ClusterReport report)
+    private static ReportChange FindChange(ClusterReport? previousReport, ClusterReport report)
     {
-        var change = ReportChange.Find(before, report);
+        var change = ReportChange.Find(previousReport, report);
         var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Rule == WaveWaitRule;
         return waitsForWave ? change with { Importance = ChangeImportance.None } : change;
     }

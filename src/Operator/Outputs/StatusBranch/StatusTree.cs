@@ -14,12 +14,12 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// </param>
 internal sealed class StatusTree(string repository, ClusterReportStore reports, Func<ClusterKey, ImmutableArray<DriftEntry>> getExtraDrifts)
 {
-    private readonly SortedDictionary<ClusterKey, RenderedCluster> _clusters = [];
-    private (RepositoryReport Report, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
+    private readonly SortedDictionary<ClusterKey, RenderedCluster> _renderedClusters = [];
+    private Rendering? _cachedRendering;
     private EarlierFiles _earlierFiles = EarlierFiles.None;
 
     /// <summary>The most recently rendered content of each cluster, in sorted order.</summary>
-    public IReadOnlyCollection<RenderedCluster> Clusters => _clusters.Values;
+    public IReadOnlyCollection<RenderedCluster> Clusters => _renderedClusters.Values;
 
     /// <summary>
     /// The content of <c>status/README.md</c> from before the operator restarted, or null if the branch has no such file.
@@ -33,19 +33,19 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     {
         foreach (var cluster in WithCollidingClusters(changedClusters))
         {
-            _files = null;
+            _cachedRendering = null;
             if (reports.Find(repository, cluster) is not { } report)
             {
-                _clusters.Remove(cluster);
+                _renderedClusters.Remove(cluster);
                 continue;
             }
 
             // Each step of a change skips other comparisons, which would add commits without information.
-            var drifts = report.Drifts.Where(entry => !entry.Fact.IsNotChecked || report.Phase != ClusterPhase.Progressing);
-            _clusters[cluster] = RenderedCluster.Render(
-                firstSeen.RestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] }),
-                StatusFiles.GetBasePath(cluster, HasReport(StatusFiles.GetCollidingKey(cluster)))
-            );
+            var isProgressing = report.Phase == ClusterPhase.Progressing;
+            var drifts = isProgressing ? report.Drifts.Where(drift => !drift.Fact.IsNotChecked) : report.Drifts;
+            var reportToWrite = firstSeen.RestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] });
+            var hasCollision = HasReport(StatusFiles.GetCollidingKey(cluster));
+            _renderedClusters[cluster] = RenderedCluster.Render(reportToWrite, StatusFiles.GetBasePath(cluster, hasCollision));
         }
     }
 
@@ -53,14 +53,14 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport report)
     {
         var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
-        if (_files is var (cachedReport, cachedKeys, cachedFiles) && cachedReport == report && cachedKeys.SequenceEqual(unobservedKeys))
+        if (_cachedRendering is { } cache && cache.Report == report && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
         {
-            return cachedFiles;
+            return cache.Files;
         }
 
-        var clusters = _clusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster));
+        var clusters = _renderedClusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster));
         var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], report);
-        _files = (report, unobservedKeys, files);
+        _cachedRendering = new(report, unobservedKeys, files);
         return files;
     }
 
@@ -68,8 +68,15 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     /// Returns true if the cluster has no report yet but may still be defined in the repository. If the repository could not be read
     /// completely, the unread files could define any cluster.
     /// </summary>
-    private bool IsUnobserved(ClusterKey cluster) =>
-        !_clusters.ContainsKey(cluster) && (reports.FindRepository(cluster) == repository || !reports.IsFullyListed(repository));
+    private bool IsUnobserved(ClusterKey cluster)
+    {
+        if (_renderedClusters.ContainsKey(cluster))
+        {
+            return false;
+        }
+
+        return reports.FindRepository(cluster) == repository || !reports.IsFullyListed(repository);
+    }
 
     /// <param name="clusters">The rendered clusters, in sorted order.</param>
     public static ImmutableSortedDictionary<string, string> RenderFiles(
@@ -83,27 +90,40 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
             files[path] = content;
         }
 
-        files[StatusFiles.SummaryPath] = StatusFiles.RenderSummary(
-            [.. clusters.Select(cluster => cluster.StatusRow)],
-            report,
-            [.. clusters.SelectMany(cluster => cluster.Report.Skipped.Select(error => $"{cluster.Report.Cluster}: {error}"))]
-        );
-        files["drift/README.md"] = DriftFiles.RenderSummary([.. clusters.Select(cluster => cluster.DriftRow).OfType<string>()]);
+        var statusRows = clusters.Select(cluster => cluster.StatusRow).ToList();
+        var skipErrors = clusters.SelectMany(cluster => ListSkipErrors(cluster.Report)).ToList();
+        var driftRows = clusters.Select(cluster => cluster.DriftRow).OfType<string>().ToList();
+        files[StatusFiles.SummaryPath] = StatusFiles.RenderSummary(statusRows, report, skipErrors);
+        files["drift/README.md"] = DriftFiles.RenderSummary(driftRows);
         return files.ToImmutable();
     }
+
+    private static IEnumerable<string> ListSkipErrors(ClusterReport report) => report.Skipped.Select(error => $"{report.Cluster}: {error}");
 
     /// <summary>
     /// Returns the given clusters and any other clusters that would have the same status file names. A cluster's files are renamed when a
     /// cluster with colliding file names is added or removed.
     /// </summary>
-    private List<ClusterKey> WithCollidingClusters(IEnumerable<ClusterKey> clusters) =>
-        [
-            .. clusters
-                .SelectMany(cluster =>
-                    StatusFiles.GetCollidingKey(cluster) is { } other && HasReport(other) ? [cluster, other] : new[] { cluster }
-                )
-                .Distinct(),
-        ];
+    private List<ClusterKey> WithCollidingClusters(IEnumerable<ClusterKey> clusters)
+    {
+        List<ClusterKey> affectedClusters = [];
+        foreach (var cluster in clusters)
+        {
+            affectedClusters.Add(cluster);
+            if (StatusFiles.GetCollidingKey(cluster) is { } collidingCluster && HasReport(collidingCluster))
+            {
+                affectedClusters.Add(collidingCluster);
+            }
+        }
+
+        return [.. affectedClusters.Distinct()];
+    }
 
     private bool HasReport(ClusterKey? cluster) => cluster is { } key && reports.Find(repository, key) is not null;
+
+    private sealed record Rendering(
+        RepositoryReport Report,
+        ImmutableArray<ClusterKey> UnobservedKeys,
+        ImmutableSortedDictionary<string, string> Files
+    );
 }

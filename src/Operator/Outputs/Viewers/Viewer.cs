@@ -14,5 +14,5 @@ internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Reposito
 
     public bool CanViewAll => Repositories is null;
 
-    public bool CanView(string repository) => Repositories is not { } names || names.Contains(repository);
+    public bool CanView(string repository) => Repositories is null || Repositories.Value.Contains(repository);
 }

@@ -37,24 +37,29 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
 
     private static string? ReadToken(HttpRequest request)
     {
-        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var header) || header.Parameter is not { } parameter)
+        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var header) || header.Parameter is null)
         {
             return null;
         }
 
         if (header.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))
         {
-            return parameter;
+            return header.Parameter;
         }
 
-        var bytes = new byte[parameter.Length];
-        var isBasic = header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase);
-        if (!isBasic || !Convert.TryFromBase64String(parameter, bytes, out var length))
+        return header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) ? DecodeBasicPassword(header.Parameter) : null;
+    }
+
+    private static string? DecodeBasicPassword(string base64Credentials)
+    {
+        var credentialBytes = new byte[base64Credentials.Length];
+        if (!Convert.TryFromBase64String(base64Credentials, credentialBytes, out var byteCount))
         {
             return null;
         }
 
-        return Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [_, var password] ? password : null;
+        var credentials = Encoding.UTF8.GetString(credentialBytes, 0, byteCount);
+        return credentials.Split(':', 2) is [_, var password] ? password : null;
     }
 
     /// <summary>
@@ -69,19 +74,19 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         }
 
         var digest = ComputeDigest(token);
-        Viewer? match = null;
+        Viewer? matchingViewer = null;
         foreach (var viewer in viewers)
         {
-            foreach (var line in await ReadTokensAsync(viewer.TokenFile, cancellationToken))
+            foreach (var validToken in await ReadTokensAsync(viewer.TokenFile, cancellationToken))
             {
-                if (CryptographicOperations.FixedTimeEquals(ComputeDigest(line), digest))
+                if (CryptographicOperations.FixedTimeEquals(ComputeDigest(validToken), digest))
                 {
-                    match ??= viewer;
+                    matchingViewer ??= viewer;
                 }
             }
         }
 
-        return match;
+        return matchingViewer;
     }
 
     /// <returns>The tokens in the file. If the file cannot be read, the result is empty and the viewer cannot authenticate.</returns>

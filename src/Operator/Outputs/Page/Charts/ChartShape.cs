@@ -40,8 +40,16 @@ internal static class ChartShape
     }
 
     /// <summary>Returns the Y coordinate of the limit, or null if the series has no limit.</summary>
-    public static string? GetLimitY(FigureSeries series) =>
-        series.Limit is { } limit && GetRange(series) is var (min, max) ? ComputeY(limit, min, max) : null;
+    public static string? GetLimitY(FigureSeries series)
+    {
+        if (series.Limit is not { } limit)
+        {
+            return null;
+        }
+
+        var (min, max) = GetRange(series);
+        return ComputeY(limit, min, max);
+    }
 
     private static (double Min, double Max) GetRange(FigureSeries series)
     {
@@ -51,8 +59,12 @@ internal static class ChartShape
 
     private static string ComputeX(int index, int count) => FormatNumber(count < 2 ? Width : (double)index / (count - 1) * Width);
 
-    private static string ComputeY(double value, double min, double max) =>
-        FormatNumber(Height - Margin - ((max > min ? (value - min) / (max - min) : 0) * (Height - (2 * Margin))));
+    private static string ComputeY(double value, double min, double max)
+    {
+        const int PlotHeight = Height - (2 * Margin);
+        var fractionOfRange = max > min ? (value - min) / (max - min) : 0;
+        return FormatNumber(Height - Margin - (fractionOfRange * PlotHeight));
+    }
 
     private static string FormatNumber(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,7 @@ internal sealed class FigureHistory
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<ClusterKey, OrderedDictionary<string, SampleBuffer>> _clusters = [];
+    private readonly Dictionary<ClusterKey, OrderedDictionary<string, SampleBuffer>> _buffersByCluster = [];
 
     private int _roundCount;
 
@@ -28,34 +28,41 @@ internal sealed class FigureHistory
     {
         lock (_lock)
         {
-            foreach (var removedCluster in _clusters.Keys.Except(clusters.Select(report => report.Cluster)).ToList())
+            foreach (var removedCluster in _buffersByCluster.Keys.Except(clusters.Select(report => report.Cluster)).ToList())
             {
-                _clusters.Remove(removedCluster);
+                _buffersByCluster.Remove(removedCluster);
             }
 
             foreach (var report in clusters)
             {
-                if (FindOrAdd(_clusters, report.Cluster, MaxClusters) is not { } buffersByFigure)
-                {
-                    continue;
-                }
-
-                foreach (var (name, value, limit, _) in ListMeasurements(report))
-                {
-                    if (FindOrAdd(buffersByFigure, name, MaxFigures) is { } buffer)
-                    {
-                        buffer.Set(_roundCount, (float)value);
-                        buffer.Limit = limit;
-                    }
-                }
+                RecordClusterSamples(report);
             }
 
             _roundCount++;
         }
     }
 
+    private void RecordClusterSamples(ClusterReport report)
+    {
+        var buffersByFigure = FindOrAddIfNotFull(_buffersByCluster, report.Cluster, MaxClusters);
+        if (buffersByFigure is null)
+        {
+            return;
+        }
+
+        foreach (var figure in ListMeasurements(report))
+        {
+            var buffer = FindOrAddIfNotFull(buffersByFigure, figure.Name, MaxFigures);
+            if (buffer is not null)
+            {
+                buffer.Set(_roundCount, (float)figure.Value);
+                buffer.Limit = figure.Limit;
+            }
+        }
+    }
+
     /// <returns>Null if the key is new and the dictionary is full.</returns>
-    private static TValue? FindOrAdd<TKey, TValue>(IDictionary<TKey, TValue> entries, TKey key, int maxCount)
+    private static TValue? FindOrAddIfNotFull<TKey, TValue>(IDictionary<TKey, TValue> entries, TKey key, int maxCount)
         where TKey : notnull
         where TValue : class, new()
     {
@@ -72,20 +79,22 @@ internal sealed class FigureHistory
     public ImmutableArray<FigureSeries> GetSeries(ClusterReport report)
     {
         // A sample can be a minute old, so the captions come from the current report.
-        var captions = ListMeasurements(report).ToLookup(figure => figure.Name, figure => figure.Text);
+        var captionsByFigure = ListMeasurements(report).ToLookup(figure => figure.Name, figure => figure.Text);
         lock (_lock)
         {
-            return _clusters.TryGetValue(report.Cluster, out var buffersByFigure)
-                ?
-                [
-                    .. buffersByFigure.Select(buffer => new FigureSeries(
-                        buffer.Key,
-                        buffer.Value.Read(_roundCount),
-                        buffer.Value.Limit,
-                        captions[buffer.Key].FirstOrDefault("unknown")
-                    )),
-                ]
-                : [];
+            if (!_buffersByCluster.TryGetValue(report.Cluster, out var buffersByFigure))
+            {
+                return [];
+            }
+
+            List<FigureSeries> series = [];
+            foreach (var (figureName, buffer) in buffersByFigure)
+            {
+                var caption = captionsByFigure[figureName].FirstOrDefault("unknown");
+                series.Add(new(figureName, buffer.Read(_roundCount), buffer.Limit, caption));
+            }
+
+            return [.. series];
         }
     }
 
@@ -93,49 +102,47 @@ internal sealed class FigureHistory
     /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because the member with that
     /// value is the first to reach a limit or the last to catch up.
     /// </summary>
-    private static IEnumerable<Figure> ListMeasurements(ClusterReport report) =>
-        report
-            .Members.SelectMany(member => member.Figures)
-            .GroupBy(figure => figure.Name)
-            .Select(figures => figures.MaxBy(figure => figure.Value)!)
-            .Append(
-                new(
-                    "healthy members",
-                    report.Members.Count(member => member.Healthy),
-                    report.Members.Length,
-                    $"{report.Members.Count(member => member.Healthy)} of {report.Members.Length}"
-                )
-            );
+    private static IEnumerable<Figure> ListMeasurements(ClusterReport report)
+    {
+        var figuresByName = report.Members.SelectMany(member => member.Figures).GroupBy(figure => figure.Name);
+        foreach (var memberFigures in figuresByName)
+        {
+            yield return memberFigures.MaxBy(figure => figure.Value)!;
+        }
+
+        var healthyCount = report.Members.Count(member => member.Healthy);
+        yield return new("healthy members", healthyCount, report.Members.Length, $"{healthyCount} of {report.Members.Length}");
+    }
 
     private sealed class SampleBuffer
     {
-        private readonly float[] _values = [.. Enumerable.Repeat(float.NaN, MaxPoints)];
+        private readonly float[] _samples = [.. Enumerable.Repeat(float.NaN, MaxPoints)];
         private int _newestPoint = -1;
 
         public double? Limit { get; set; }
 
         public void Set(int point, float value)
         {
-            for (var missed = Math.Max(_newestPoint + 1, point - MaxPoints); missed < point; missed++)
+            var firstMissedPoint = Math.Max(_newestPoint + 1, point - MaxPoints);
+            for (var missedPoint = firstMissedPoint; missedPoint < point; missedPoint++)
             {
-                _values[missed % MaxPoints] = float.NaN;
+                _samples[missedPoint % MaxPoints] = float.NaN;
             }
 
-            _values[point % MaxPoints] = value;
+            _samples[point % MaxPoints] = value;
             _newestPoint = point;
         }
 
         /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
-        public ImmutableArray<float?> Read(int count) =>
-            [
-                .. Enumerable
-                    .Range(Math.Max(0, count - MaxPoints), Math.Min(count, MaxPoints))
-                    .Select(Find)
-                    .SkipWhile(value => value is null),
-            ];
+        public ImmutableArray<float?> Read(int roundCount)
+        {
+            var retainedCount = Math.Min(roundCount, MaxPoints);
+            var retainedPoints = Enumerable.Range(roundCount - retainedCount, retainedCount);
+            return [.. retainedPoints.Select(FindSample).SkipWhile(sample => sample is null)];
+        }
 
-        private float? Find(int point) =>
-            point > _newestPoint || float.IsNaN(_values[point % MaxPoints]) ? null : _values[point % MaxPoints];
+        private float? FindSample(int point) =>
+            point > _newestPoint || float.IsNaN(_samples[point % MaxPoints]) ? null : _samples[point % MaxPoints];
     }
 }
 
