@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Cli;
@@ -30,14 +31,14 @@ internal static class CommandBuilder
         return option;
     }
 
-    /// <param name="explain">Describes an invalid value and the fix.</param>
-    public static Option<T> Require<T>(this Option<T> option, Func<T, bool> isValid, Func<T, string> explain)
+    /// <param name="describeError">Describes an invalid value and the fix.</param>
+    public static Option<T> Require<T>(this Option<T> option, Func<T, bool> isValid, Func<T, string> describeError)
     {
         option.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<T>() is { } value && !isValid(value))
             {
-                result.AddError($"{option.Name}: {explain(value)}");
+                result.AddError($"{option.Name}: {describeError(value)}");
             }
         });
         return option;
@@ -47,14 +48,14 @@ internal static class CommandBuilder
     public static void Reject(this Command command, Func<Func<Symbol, bool>, bool> isInvalid, string error) =>
         command.Validators.Add(result =>
         {
-            if (isInvalid(IsSet))
+            if (isInvalid(symbol => IsSetByUser(symbol, result)))
             {
                 result.AddError(error);
             }
-
-            bool IsSet(Symbol symbol) =>
-                symbol is Option<bool> flag ? result.GetValue(flag) : result.GetResult(symbol.Name)?.Tokens.Count > 0;
         });
+
+    private static bool IsSetByUser(Symbol symbol, SymbolResult result) =>
+        symbol is Option<bool> flag ? result.GetValue(flag) : result.GetResult(symbol.Name)?.Tokens.Count > 0;
 
     /// <summary>Sets the command's action. The verdict of the action determines the exit code.</summary>
     public static Command WithAction(this OperatorCommand command, Func<ParseResult, Terminal, CancellationToken, Task<Verdict>> run)

@@ -45,7 +45,8 @@ internal static class CommandLine
             return await parsed.InvokeAsync(invocation);
         }
 
-        await invocation.Output.WriteAsync(ProgramName.ReplaceIn(await FormatHelpAsync(parsed, invocation.Error), ProgramName.Current));
+        var help = await FormatHelpAsync(parsed, invocation.Error);
+        await invocation.Output.WriteAsync(ProgramName.ReplaceIn(help, ProgramName.Current));
         return (int)ExitCode.Success;
     }
 

@@ -20,11 +20,12 @@ internal static class CommonOptions
         const string Help = "When to use color: always, never or auto. With auto, terminal output is colored unless NO_COLOR is set";
         var option = command.AddOption<string>("--color", Help).WithDefault(() => "auto");
         option.AcceptOnlyFromAmong("always", "never", "auto");
-        command.OpenTerminal = parsed => new(parsed.InvocationConfiguration) { Colors = new(IsEnabled(parsed.GetRequiredValue(option))) };
-
-        static bool IsEnabled(string mode) =>
-            mode == "auto" ? ShouldUseColors(!Console.IsOutputRedirected, Environment.GetEnvironmentVariable) : mode == "always";
+        command.OpenTerminal = parsed =>
+            new(parsed.InvocationConfiguration) { Colors = new(IsColorEnabled(parsed.GetRequiredValue(option))) };
     }
+
+    private static bool IsColorEnabled(string mode) =>
+        mode == "auto" ? ShouldUseColors(isTerminal: !Console.IsOutputRedirected, Environment.GetEnvironmentVariable) : mode == "always";
 
     /// <summary>
     /// Returns whether <c>--color auto</c> enables colors. The terminal must support colors, and the <c>NO_COLOR</c> variable must be empty
@@ -38,14 +39,14 @@ internal static class CommonOptions
     /// must check <c>GITOPS_OPERATOR_KUBECONFIG</c>.
     /// </summary>
     public static Option<string?> AddKubeconfig(this Command command) =>
-        command.FindOrAdd(
+        command.GetOrAddOption(
             "--kubeconfig",
             "Path to the kubeconfig file (env: GITOPS_OPERATOR_KUBECONFIG). Defaults to KUBECONFIG or ~/.kube/config, "
                 + "with the pod's service account as a fallback"
         );
 
     public static Option<string?> AddContext(this Command command) =>
-        command.FindOrAdd("--context", "Kubeconfig context. Defaults to the current context");
+        command.GetOrAddOption("--context", "Kubeconfig context. Defaults to the current context");
 
     public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
@@ -56,8 +57,7 @@ internal static class CommonOptions
         option.CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
-            var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
-            var timeout = !isNumber && Duration.TryParse(text, out var duration) ? duration : TimeSpan.FromSeconds(seconds);
+            var timeout = ParseTimeoutOrZero(text);
             if (timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             {
                 result.AddError($"{name}: invalid duration '{text}'. Use a positive value up to one day, such as 90, 90s or 15m");
@@ -68,6 +68,16 @@ internal static class CommonOptions
         return option.WithDefault(() => defaultTimeout);
     }
 
-    private static Option<string?> FindOrAdd(this Command command, string name, string description) =>
+    private static TimeSpan ParseTimeoutOrZero(string text)
+    {
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
+        {
+            return TimeSpan.FromSeconds(seconds);
+        }
+
+        return Duration.TryParse(text, out var duration) ? duration : TimeSpan.Zero;
+    }
+
+    private static Option<string?> GetOrAddOption(this Command command, string name, string description) =>
         (Option<string?>?)command.Options.FirstOrDefault(option => option.Name == name) ?? command.AddOption<string?>(name, description);
 }

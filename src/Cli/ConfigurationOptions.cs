@@ -34,7 +34,7 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
     /// </summary>
     /// <inheritdoc cref="Read"/>
     public OperatorConfiguration ReadIfExists(ParseResult parsed, bool isOutside) =>
-        HasFile(parsed) ? Read(parsed, isOutside) : ReadWithFallback(parsed, "", []);
+        HasFile(parsed) ? Read(parsed, isOutside) : ReadWithFallback(parsed, settings: "", differingKeys: []);
 
     /// <param name="settings">
     /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for

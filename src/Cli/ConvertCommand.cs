@@ -9,7 +9,7 @@ internal static class ConvertCommand
     private const string StandardInput = "-";
 
     /// <summary>The maximum input size in bytes. A rendered Helm chart with its CRDs has several megabytes.</summary>
-    private const int MaxInput = 16 * 1024 * 1024;
+    private const int MaxInputBytes = 16 * 1024 * 1024;
 
     public static Command Create(ImmutableArray<IManifestConverter> converters, ProgramAccess program)
     {
@@ -31,17 +31,20 @@ internal static class ConvertCommand
                 var request = new ConversionRequest(file, parsed, terminal, program, parsed.GetValue(kubeconfig), parsed.GetValue(context));
                 foreach (var converter in converters)
                 {
-                    if (await converter.ConvertAsync(request, cancellationToken) is { } verdict)
+                    var verdict = await converter.ConvertAsync(request, cancellationToken);
+                    if (verdict is not null)
                     {
-                        return verdict;
+                        return verdict.Value;
                     }
                 }
 
-                throw new CommandException(
-                    file is null
-                        ? "missing input. Specify a file, - for standard input, or --release NAMESPACE/NAME"
-                        : $"{file.Path} contains no {string.Join(", and no ", converters.Select(converter => converter.ExpectedInput))}"
-                );
+                if (file is null)
+                {
+                    throw new CommandException("missing input. Specify a file, - for standard input, or --release NAMESPACE/NAME");
+                }
+
+                var expectedInputs = converters.Select(converter => converter.ExpectedInput);
+                throw new CommandException($"{file.Path} contains no {string.Join(", and no ", expectedInputs)}");
             }
         );
     }
@@ -56,11 +59,11 @@ internal static class ConvertCommand
 
         var name = isPiped ? "standard input" : path;
         await using var input = isPiped ? Console.OpenStandardInput() : File.OpenRead(path);
-        var content = new byte[MaxInput + 1];
+        var content = new byte[MaxInputBytes + 1];
         var length = await input.ReadAtLeastAsync(content, content.Length, throwOnEndOfStream: false, cancellationToken);
-        if (length > MaxInput)
+        if (length > MaxInputBytes)
         {
-            throw new CommandException($"{name} is too large for a manifest file (more than {MaxInput} bytes)");
+            throw new CommandException($"{name} is too large for a manifest file (more than {MaxInputBytes} bytes)");
         }
 
         return new(name, "", content.AsMemory(0, length)) { IsExplicit = isPiped };

@@ -44,73 +44,105 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
                 var clusterName = parsed.GetRequiredValue(cluster);
                 var isJson = parsed.GetValue(output) == "json";
                 var colors = isJson ? TerminalColors.Disabled : terminal.Colors;
-                var run = new ExplainCommand(clusterName, parsed, terminal);
-                var (text, isUsable) = parsed.GetValue(path) is { } folder
-                    ? await run.ExplainManifestAsync(allModules, new(folder, allModules, render.Read(parsed)), cancellationToken)
-                    : (await run.ExplainClusterAsync(options, colors, cancellationToken), true);
-                if (isJson)
+                var explainCommand = new ExplainCommand(clusterName, parsed, terminal);
+                if (parsed.GetValue(path) is { } folderPath)
                 {
-                    terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", clusterName), ("explanation", text.TrimEnd('\n'))));
-                }
-                else
-                {
-                    terminal.PrintText(text);
+                    var folder = new LocalFolder(folderPath, allModules, render.Read(parsed));
+                    var explanation = await explainCommand.ExplainManifestAsync(allModules, folder, cancellationToken);
+                    explainCommand.PrintExplanation(explanation.Text, isJson);
+                    return explanation.IsUsable ? Verdict.Done : Verdict.Blocked;
                 }
 
-                return isUsable ? Verdict.Done : Verdict.Blocked;
+                var liveExplanation = await explainCommand.ExplainClusterAsync(options, colors, cancellationToken);
+                explainCommand.PrintExplanation(liveExplanation, isJson);
+                return Verdict.Done;
             }
         );
     }
 
-    private async Task<(string Text, bool IsUsable)> ExplainManifestAsync(
+    private void PrintExplanation(string explanation, bool isJson)
+    {
+        if (isJson)
+        {
+            terminal.PrintJson(ResultJson.Write(_findings, ("cluster", clusterName), ("explanation", explanation.TrimEnd('\n'))));
+        }
+        else
+        {
+            terminal.PrintText(explanation);
+        }
+    }
+
+    private async Task<OfflineExplanation> ExplainManifestAsync(
         ImmutableArray<IDomainModule> modules,
         LocalFolder folder,
         CancellationToken cancellationToken
     )
     {
-        var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
-        ReportFindings(state.Findings);
-        if (state.Manifests.FirstOrDefault(manifest => IsNamed(manifest.Key)) is not { } manifest)
-        {
-            var clusterNames = string.Join(", ", state.Manifests.Select(manifest => manifest.Key));
-            var hint = clusterNames.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {clusterNames}";
-            throw new CommandException($"Cannot find {clusterName} in {folder.Path}. {hint}");
-        }
-
+        var reader = new ManifestReader(modules.SelectMany(module => module.Kinds));
+        var desiredState = folder.Read().Interpret(reader);
+        RecordAndPrintFindings(desiredState.Findings);
+        var manifest = GetRequestedManifest(desiredState, folder.Path);
         if (manifest.AwaitsSpec)
         {
             throw new CommandException($"Cannot explain {clusterName} offline, because its spec comes from Kubernetes. Omit the path");
         }
 
         var explainer =
-            FindExplainer(manifest)
+            FindExplainer(modules, manifest)
             ?? throw new CommandException(
                 $"Cannot explain {clusterName} offline, because this kind of cluster must be inspected live. Omit the path, or run "
                     + $"gitops-operator validate {folder.Path} to check the manifest"
             );
         var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
-        if (explainer is not IOfflineAlertRouter router || router.ReadRoutes(manifest, parsed) is not { } routes)
+        if (explainer is IOfflineAlertRouter router && router.ReadRoutes(manifest, parsed) is { } routes)
         {
-            return (explanation.Text, explanation.IsUsable);
+            var routing = await OfflineRouting.DescribeAsync(
+                manifest.Key,
+                routes,
+                ReadAlertRules(modules, desiredState),
+                cancellationToken
+            );
+            return new($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
         }
 
-        var sources =
-            from document in state.Manifests
-            let source = FindExplainer(document) as IOfflineAlertSource
-            where source is not null
-            select (document.Key, source.ReadRules(document));
-        var routing = await OfflineRouting.DescribeAsync(manifest.Key, routes, sources, cancellationToken);
-        return ($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
-
-        IManifestExplainer? FindExplainer(ClusterManifest document) =>
-            modules.First(module => module.Kinds.Any(kind => kind.Domain == document.Key.Domain)).Explainer;
+        return new(explanation.Text, explanation.IsUsable);
     }
+
+    private ClusterManifest GetRequestedManifest(DesiredState desiredState, string folderPath)
+    {
+        if (desiredState.Manifests.FirstOrDefault(manifest => MatchesClusterName(manifest.Key)) is { } requestedManifest)
+        {
+            return requestedManifest;
+        }
+
+        var clusterNames = string.Join(", ", desiredState.Manifests.Select(manifest => manifest.Key));
+        var hint = clusterNames.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {clusterNames}";
+        throw new CommandException($"Cannot find {clusterName} in {folderPath}. {hint}");
+    }
+
+    private static IEnumerable<(ClusterKey Cluster, AlertRuleSet Rules)> ReadAlertRules(
+        ImmutableArray<IDomainModule> modules,
+        DesiredState desiredState
+    )
+    {
+        foreach (var manifest in desiredState.Manifests)
+        {
+            if (FindExplainer(modules, manifest) is IOfflineAlertSource source)
+            {
+                yield return (manifest.Key, source.ReadRules(manifest));
+            }
+        }
+    }
+
+    private static IManifestExplainer? FindExplainer(ImmutableArray<IDomainModule> modules, ClusterManifest manifest) =>
+        modules.First(module => module.Kinds.Any(kind => kind.Domain == manifest.Key.Domain)).Explainer;
 
     private async Task<string> ExplainClusterAsync(PlanningOptions options, TerminalColors colors, CancellationToken cancellationToken)
     {
         var selection = ClusterSelection.Parse(clusterName, @namespace: null);
         var cluster = selection.Cluster!.Value;
-        using var shards = (await options.GroupByOperatorAsync(parsed, [cluster], cancellationToken))[0].Operator;
+        var operators = await options.GroupByOperatorAsync(parsed, [cluster], cancellationToken);
+        using var shards = operators[0].Operator;
         try
         {
             var shard = await shards.FindShardAsync(cluster, cancellationToken);
@@ -129,9 +161,9 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var revision = await session.ReadRepositoriesAsync(cancellationToken);
-        ReportFindings(revision.Findings);
+        RecordAndPrintFindings(revision.Findings);
         var manifest =
-            revision.Manifests.FirstOrDefault(entry => entry.Cluster == cluster)
+            revision.Manifests.FirstOrDefault(candidate => candidate.Cluster == cluster)
             ?? throw new CommandException(
                 $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
             );
@@ -139,7 +171,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
     }
 
     /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>
-    private void ReportFindings(ImmutableArray<Finding> findings)
+    private void RecordAndPrintFindings(ImmutableArray<Finding> findings)
     {
         _findings = findings;
         terminal.Warn(findings.Select(finding => finding.ToString()));
@@ -155,6 +187,8 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         return string.Join('\n', explanation.Split('\n').Where(line => !printedLines.Contains(line.TrimStart().TrimEnd('.'))));
     }
 
-    private bool IsNamed(ClusterKey key) =>
+    private bool MatchesClusterName(ClusterKey key) =>
         clusterName == $"{key.Domain}/{key.Name}" || clusterName == $"{key.Domain}/{key.Namespace}/{key.Name}";
+
+    private sealed record OfflineExplanation(string Text, bool IsUsable);
 }

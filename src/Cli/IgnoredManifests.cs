@@ -15,30 +15,43 @@ internal static class IgnoredManifests
         "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
     );
 
-    public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
-        from module in modules
-        where !module.IsEnabled
-        let reason = $"{module.Options?.Section}.enabled is false or missing in the configuration. "
-            + "This warning may not apply if a Kustomize component adds the missing setting during installation"
-        from warning in WarnAboutManifests(files, module.Kinds, DisabledRule, reason)
-        select warning;
+    public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules)
+    {
+        foreach (var module in modules.Where(module => !module.IsEnabled))
+        {
+            var reason =
+                $"{module.Options?.Section}.enabled is false or missing in the configuration. "
+                + "This warning may not apply if a Kustomize component adds the missing setting during installation";
+            foreach (var warning in CreateWarningForEachManifest(files, module.Kinds, DisabledRule, reason))
+            {
+                yield return warning;
+            }
+        }
+    }
 
     public static IEnumerable<Finding> FindOutside(
         ImmutableArray<SourceFile> files,
         IEnumerable<ManifestKind> kinds,
         FolderLocation location
-    ) => WarnAboutManifests(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
+    ) => CreateWarningForEachManifest(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
 
-    private static IEnumerable<Finding> WarnAboutManifests(
+    private static IEnumerable<Finding> CreateWarningForEachManifest(
         ImmutableArray<SourceFile> files,
         IEnumerable<ManifestKind> kinds,
         Rule rule,
         string reason
     )
     {
-        var state = new ManifestReader(kinds).Read(files);
+        var desiredState = new ManifestReader(kinds).Read(files);
         var message = $"the operator ignores this manifest, because {reason}";
-        return from manifest in state.Manifests.Concat(state.Resources)
-            select new Finding(FindingSeverity.Warning, manifest.Location, "", message, rule.Id, manifest.Key);
+        var manifests = desiredState.Manifests.Concat(desiredState.Resources);
+        return manifests.Select(manifest => new Finding(
+            FindingSeverity.Warning,
+            manifest.Location,
+            Field: "",
+            message,
+            rule.Id,
+            manifest.Key
+        ));
     }
 }

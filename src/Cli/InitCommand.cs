@@ -27,10 +27,11 @@ internal static partial class InitCommand
         {
             var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
             var template = GetTemplate(ListTemplates(modules), key.Domain);
-            var text = Regex.Replace(template.Text(), $@"\b{Regex.Escape(template.Name)}\b", _ => key.Name);
-            text = Namespace().Replace(text, $"namespace: {key.Namespace}");
-            ThrowIfRefused(text, modules());
-            return text;
+            var exampleNamePattern = $@"\b{Regex.Escape(template.Name)}\b";
+            var yaml = Regex.Replace(template.Text(), exampleNamePattern, _ => key.Name);
+            yaml = NamespaceLineRegex().Replace(yaml, $"namespace: {key.Namespace}");
+            ThrowIfManifestsInvalid(yaml, modules());
+            return yaml;
         });
     }
 
@@ -60,13 +61,13 @@ internal static partial class InitCommand
     }
 
     /// <exception cref="CommandException">The cluster's name or namespace is invalid.</exception>
-    private static void ThrowIfRefused(string text, ImmutableArray<IDomainModule> modules)
+    private static void ThrowIfManifestsInvalid(string yaml, ImmutableArray<IDomainModule> modules)
     {
-        var file = new SourceFile("document.yaml", "", Encoding.UTF8.GetBytes(text));
+        var file = new SourceFile("document.yaml", "", Encoding.UTF8.GetBytes(yaml));
         var findings = new ManifestReader([.. modules.SelectMany(module => module.Kinds)]).Read([file]).Findings;
-        if (findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error) is { } refusal)
+        if (findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error) is { } error)
         {
-            throw new CommandException($"{refusal.Field}: {refusal.Message}");
+            throw new CommandException($"{error.Field}: {error.Message}");
         }
     }
 
@@ -80,5 +81,5 @@ internal static partial class InitCommand
         );
 
     [GeneratedRegex("(?<=^  )namespace: .*$", RegexOptions.Multiline)]
-    private static partial Regex Namespace();
+    private static partial Regex NamespaceLineRegex();
 }

@@ -73,9 +73,11 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         {
             try
             {
-                var newest = await repository.ReadWithoutApplyingAsync(cancellationToken);
-                Commits = Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(newest.Revision!)}, the newest commit");
-                revisions.Add(newest);
+                var newestRevision = await repository.ReadWithoutApplyingAsync(cancellationToken);
+                Commits = Commits.Add(
+                    $"repository {repository.Name}: at {PlanText.ShortenCommit(newestRevision.Revision!)}, the newest commit"
+                );
+                revisions.Add(newestRevision);
             }
             catch (IOException exception)
             {

@@ -38,12 +38,19 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     )
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var entries = manifests.OrderBy(entry => entry.Cluster).ToList();
-        foreach (var (manifest, source) in entries)
+        var sortedManifests = manifests.OrderBy(manifest => manifest.Cluster).ToList();
+        foreach (var (manifest, source) in sortedManifests)
         {
             try
             {
-                await (result.IsDiff ? AddDriftAsync(manifest, source, cancellationToken) : AddPlanAsync(manifest, source));
+                if (result.IsDiff)
+                {
+                    await AddDriftAsync(manifest, source, cancellationToken);
+                }
+                else
+                {
+                    await AddPlansAsync(manifest, source, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
+                }
             }
             catch (SecretsDeniedException exception)
             {
@@ -53,21 +60,33 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
         if (!result.IsDiff && loss is null)
         {
-            var clusters = entries.Select(entry => new PreviewedCluster(entry.Manifest, Former: null));
+            var clusters = sortedManifests.Select(sourcedManifest => new PreviewedCluster(sourcedManifest.Manifest, Former: null));
             result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
         }
+    }
 
-        async Task AddPlanAsync(ClusterManifest manifest, ManifestRevision source)
+    private async Task AddPlansAsync(
+        ClusterManifest manifest,
+        ManifestRevision source,
+        ClusterReport? report,
+        CancellationToken cancellationToken
+    )
+    {
+        var domain = session.Domains[manifest.Key.Domain];
+        IEnumerable<PlanForecast> plans;
+        if (loss is { } simulatedLoss)
         {
-            var domain = session.Domains[manifest.Key.Domain];
-            var report = reportsByCluster.GetValueOrDefault(manifest.Key);
-            IEnumerable<PlanForecast> plans = loss is { } simulatedLoss
-                ? await domain.PlanAfterLossAsync(simulatedLoss, manifest, source, cancellationToken)
-                : [WithBlocker((await domain.PlanAsync(manifest, source, cancellationToken)).Plan, source, report)];
-            foreach (var plan in plans)
-            {
-                result.Add(source.IsDraft ? WithLocalPath(plan, manifest, source) : plan);
-            }
+            plans = await domain.PlanAfterLossAsync(simulatedLoss, manifest, source, cancellationToken);
+        }
+        else
+        {
+            var planAndDrift = await domain.PlanAsync(manifest, source, cancellationToken);
+            plans = [WithReportedBlocker(planAndDrift.Plan, source, report)];
+        }
+
+        foreach (var plan in plans)
+        {
+            result.Add(source.IsDraft ? WithLocalPath(plan, manifest, source) : plan);
         }
     }
 
@@ -82,13 +101,15 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             return true;
         }
 
-        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(entry => entry.Fact.IsInProgress))
+        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(drift => drift.Fact.IsInProgress))
         {
             return false;
         }
 
         // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
-        return drifts.Any(entry => entry.IsOpen) || (plan.Summary.Restart == 0 && plan.Stop is null);
+        var hasOpenDrift = drifts.Any(drift => drift.IsOpen);
+        var hasRestartsOrBlocker = plan.Summary.Restart != 0 || plan.Stop is not null;
+        return hasOpenDrift || !hasRestartsOrBlocker;
     }
 
     private async Task AddDriftAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
@@ -109,7 +130,9 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         if (!isApplied && !manifest.IsSuspended && plan.Verdict != PlanVerdict.Suspended)
         {
             const string Activity = "run gitops-operator plan to see the remaining steps";
-            result.Problems.Add(Problem.DescribeUnapplied(manifest.Key, plan.Stop, plan.Verdict == PlanVerdict.Refused, Activity));
+            result.Problems.Add(
+                Problem.DescribeUnapplied(manifest.Key, plan.Stop, isRefused: plan.Verdict == PlanVerdict.Refused, Activity)
+            );
         }
     }
 
@@ -128,21 +151,24 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
     /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanForecast WithBlocker(PlanForecast plan, ManifestRevision source, ClusterReport? report)
+    private static PlanForecast WithReportedBlocker(PlanForecast plan, ManifestRevision source, ClusterReport? report)
     {
-        if (
-            report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
-            || report.Revision != source.Commit
-            || plan.Verdict == PlanVerdict.Unknown
-            || ChangeControlBlockers.Contains(blocker.Rule)
-        )
+        if (report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker })
         {
             return plan;
         }
 
-        return plan.WithBlocker(
-            report.BlockedSince is { } since ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})" } : blocker,
-            report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits
-        );
+        if (report.Revision != source.Commit || plan.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
+        {
+            return plan;
+        }
+
+        if (report.BlockedSince is { } since)
+        {
+            blocker = blocker with { Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})" };
+        }
+
+        var verdict = report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits;
+        return plan.WithBlocker(blocker, verdict);
     }
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Cli;
 
 internal static class PlanCommand
 {
-    private static readonly Dictionary<string, Loss> Losses = new()
+    private static readonly Dictionary<string, Loss> LossesByName = new()
     {
         ["member-lost"] = Loss.Member,
         ["node-lost"] = Loss.Node,
@@ -57,7 +57,7 @@ internal static class PlanCommand
             "Simulate the loss of each member (including its data), node or zone, and show the resulting plans. Clusters that "
                 + "do not support this simulation are skipped"
         );
-        whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
+        whatIf.AcceptOnlyFromAmong([.. LossesByName.Keys]);
         var verbose = command.AddOption<bool>("--verbose", "Include the details of the fault analysis in the text output");
         var chartOutput = command.AddOption<string?>(
             "--chart-output",
@@ -81,7 +81,7 @@ internal static class PlanCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
-                var loss = parsed.GetValue(whatIf) is { } lossName ? Losses[lossName] : (Loss?)null;
+                var loss = parsed.GetValue(whatIf) is { } lossName ? LossesByName[lossName] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposedRef)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);

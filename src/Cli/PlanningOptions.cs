@@ -16,29 +16,29 @@ namespace GitOpsOperator.Cli;
 /// </summary>
 internal sealed class PlanningOptions(Command command, ModuleFactory modules)
 {
-    private readonly ConfigurationOptions _configuration = new(command, modules);
-    private readonly OperatorConnectionOptions _operator = new(command);
+    private readonly ConfigurationOptions _configurationOptions = new(command, modules);
+    private readonly OperatorConnectionOptions _connectionOptions = new(command);
 
-    public bool HasFile(ParseResult parsed) => _configuration.HasFile(parsed);
+    public bool HasFile(ParseResult parsed) => _configurationOptions.HasFile(parsed);
 
     /// <summary>
     /// Returns a client for the operator to query. The flags take precedence over the configuration file. The default is the operator that
     /// <c>deploy/</c> installs.
     /// </summary>
-    /// <param name="id">
+    /// <param name="operatorId">
     /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
     /// the ID <c>default</c>.
     /// </param>
-    public OperatorShards FindOperator(ParseResult parsed, string? id = null)
+    public OperatorShards FindOperator(ParseResult parsed, string? operatorId = null)
     {
         if (!HasFile(parsed))
         {
-            return _operator.CreateClient(parsed, id);
+            return _connectionOptions.CreateClient(parsed, operatorId);
         }
 
-        var configuration = _configuration.ReadWithFallback(parsed, "", [], requireComplete: false);
-        return _operator.IsOperatorSpecified(parsed)
-            ? _operator.CreateClient(parsed, id, configuration.Kubeconfig)
+        var configuration = _configurationOptions.ReadWithFallback(parsed, settings: "", differingKeys: [], requireComplete: false);
+        return _connectionOptions.IsOperatorSpecified(parsed)
+            ? _connectionOptions.CreateClient(parsed, operatorId, configuration.Kubeconfig)
             : new(OperatorClient.FromConfiguration(configuration));
     }
 
@@ -46,31 +46,36 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator that the flags or the configuration
     /// file specify. If neither specifies an operator, the default operator is used.
     /// </summary>
-    public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> GroupByOperatorAsync(
+    public async Task<IReadOnlyList<OperatorClusters>> GroupByOperatorAsync(
         ParseResult parsed,
         IReadOnlyCollection<ClusterKey> clusters,
         CancellationToken cancellationToken
     )
     {
-        if (HasFile(parsed) || _operator.IsOperatorSpecified(parsed))
+        if (HasFile(parsed) || _connectionOptions.IsOperatorSpecified(parsed))
         {
-            return [(FindOperator(parsed), clusters.ToHashSet())];
+            return [new(FindOperator(parsed), clusters.ToHashSet())];
         }
 
-        using var defaultOperator = _operator.CreateClient(parsed);
-        await ApiServerProbe.GetVersionAsync(defaultOperator.SharedClient.Client, TimeProvider.System, cancellationToken);
-        var owners = await ObjectOwners.FindAsync(
-            defaultOperator.SharedClient.Client,
+        using var defaultOperator = _connectionOptions.CreateClient(parsed);
+        var kubernetes = defaultOperator.SharedClient.Client;
+        await ApiServerProbe.GetVersionAsync(kubernetes, TimeProvider.System, cancellationToken);
+        var operatorIdsByCluster = await ObjectOwners.FindAsync(
+            kubernetes,
             OperatorConnectionOptions.Namespace,
             clusters,
             cancellationToken
         );
-        var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
+        var clustersByOperatorId = clusters.GroupBy(cluster => operatorIdsByCluster.GetValueOrDefault(cluster)).ToList();
 
         // If all existing clusters belong to one operator, assign the new clusters to that operator too.
-        return groups.Count(group => group.Key is not null) <= 1
-            ? [(FindOperator(parsed, owners.Values.FirstOrDefault()), clusters.ToHashSet())]
-            : [.. groups.Select(group => (FindOperator(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
+        var operatorCount = clustersByOperatorId.Count(group => group.Key is not null);
+        if (operatorCount <= 1)
+        {
+            return [new(FindOperator(parsed, operatorIdsByCluster.Values.FirstOrDefault()), clusters.ToHashSet())];
+        }
+
+        return [.. clustersByOperatorId.Select(group => new OperatorClusters(FindOperator(parsed, group.Key), group.ToHashSet()))];
     }
 
     /// <summary>
@@ -99,38 +104,40 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     {
         // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
         // continue with assumed settings.
-        var id = shards.SharedClient.Id;
-        var name = shards.SharedClient.Name;
+        var operatorId = shards.SharedClient.Id;
+        var operatorName = shards.SharedClient.Name;
         var terminal = new Terminal(parsed.InvocationConfiguration);
-        string? settings = null;
-        var reason = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
+        string? settingsYaml = null;
+        var failureReason = $"Cannot read the settings of operator {operatorName}, because the operator is older than this CLI";
         try
         {
             // All shards have the same settings.
             var shardClients = await shards.ListShardsAsync(cancellationToken);
-            settings = await shardClients[0].ReadSettingsAsync(cancellationToken);
+            settingsYaml = await shardClients[0].ReadSettingsAsync(cancellationToken);
         }
         catch (CommandException exception)
         {
-            reason = exception.Message.TrimEnd('.');
+            failureReason = exception.Message.TrimEnd('.');
         }
 
-        if (settings is null)
+        if (settingsYaml is null)
         {
             var sections = FindAssumedSections(parsed);
-            var options = sections.SelectMany(section => section.AssumedEnabled.Select(option => $"{section.Section}.{option}: true"));
-            terminal.Warn(sections.Count == 0 ? null : $"{reason}. Assuming these settings: {string.Join(", ", options)}");
+            if (sections.Count > 0)
+            {
+                terminal.Warn($"{failureReason}. Assuming these settings: {string.Join(", ", sections.SelectMany(ListAssumedSettings))}");
+            }
 
             // Include the operator ID, because the objects of managed clusters are labeled with that ID.
-            return _configuration.ReadWithFallback(parsed, $"operatorId: \"{id}\"\n{ToYaml(sections)}", differingKeys: []);
+            return _configurationOptions.ReadWithFallback(parsed, $"operatorId: \"{operatorId}\"\n{ToYaml(sections)}", differingKeys: []);
         }
 
         var differingKeys = new List<string>();
-        var configuration = _configuration.ReadWithFallback(parsed, settings, differingKeys);
+        var configuration = _configurationOptions.ReadWithFallback(parsed, settingsYaml, differingKeys);
         if (differingKeys.Count > 0)
         {
             terminal.Warn(
-                $"{configuration.File} and operator {name} have different values for {string.Join(", ", differingKeys)}. "
+                $"{configuration.File} and operator {operatorName} have different values for {string.Join(", ", differingKeys)}. "
                     + "The values in the file take precedence"
             );
         }
@@ -139,7 +146,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     }
 
     public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
-        _configuration.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
+        _configurationOptions.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
 
     /// <summary>
     /// Returns the workload sections, such as <c>prometheus</c>, that are missing from the configuration file and need assumed values. A
@@ -147,7 +154,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// </summary>
     private List<DomainOptions> FindAssumedSections(ParseResult parsed)
     {
-        if (HasFile(parsed) && !_configuration.IsSpecified(parsed))
+        if (HasFile(parsed) && !_configurationOptions.IsSpecified(parsed))
         {
             return [];
         }
@@ -157,14 +164,21 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
             .. modules()
                 .Select(module => module.Options)
                 .OfType<DomainOptions>()
-                .Where(section => !section.AssumedEnabled.IsEmpty && !_configuration.HasConfiguredSection(parsed, section.Section)),
+                .Where(section => !section.AssumedEnabled.IsEmpty && !_configurationOptions.HasConfiguredSection(parsed, section.Section)),
         ];
     }
 
-    private static string ToYaml(IEnumerable<DomainOptions> sections) =>
-        string.Concat(
-            sections.Select(section =>
-                $"{section.Section}: {{{string.Join(", ", section.AssumedEnabled.Select(option => $"{option}: true"))}}}\n"
-            )
-        );
+    private static IEnumerable<string> ListAssumedSettings(DomainOptions section) =>
+        section.AssumedEnabled.Select(option => $"{section.Section}.{option}: true");
+
+    private static string ToYaml(IEnumerable<DomainOptions> sections) => string.Concat(sections.Select(ToYamlLine));
+
+    private static string ToYamlLine(DomainOptions section)
+    {
+        var enabledOptions = string.Join(", ", section.AssumedEnabled.Select(option => $"{option}: true"));
+        return $"{section.Section}: {{{enabledOptions}}}\n";
+    }
 }
+
+/// <summary>An operator and the clusters that it manages.</summary>
+internal sealed record OperatorClusters(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters);

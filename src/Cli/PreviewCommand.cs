@@ -23,8 +23,8 @@ internal static class PreviewCommand
         );
         var path = command.AddArgument<string>("path", "Folder or file with rule manifests or plain rule files");
         var baseRef = command.AddOption<string>("--base", "Branch, tag or commit to compare with").WithDefault(() => "main");
-        var readLimits = AddLimits(command);
-        var readPolicy = AddPolicy(command);
+        var readLimits = AddLimitOptions(command);
+        var readPolicy = AddPolicyOptions(command);
         var validateOnly = command.AddOption<bool>("--validate-only", "Validate the changed files without querying any server");
         var fileUrl = command.AddOption<string?>("--file-url", "URL that precedes a file's path in the links of the Markdown output");
         fileUrl.HelpName = "URL";
@@ -33,8 +33,6 @@ internal static class PreviewCommand
         var identity = new IdentityOptions(command);
         var readers = Modules.CreateCheckoutReaders();
         readers.Rules.Options.Concat(readers.Routes.Options).ToList().ForEach(command.Options.Add);
-        return command.WithAction(RunAsync);
-
         async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
             using var ruleReader = readers.Rules;
@@ -55,9 +53,11 @@ internal static class PreviewCommand
             new PreviewResult(checkout, preview, summary, parsed.GetValue(fileUrl)).Print(terminal, parsed.GetRequiredValue(output));
             return summary.Verdict;
         }
+
+        return command.WithAction(RunAsync);
     }
 
-    private static Func<ParseResult, PreviewPolicy> AddPolicy(Command command)
+    private static Func<ParseResult, PreviewPolicy> AddPolicyOptions(Command command)
     {
         var failOnWarnings = command.AddOption<bool>(
             "--fail-on-warnings",
@@ -72,7 +72,7 @@ internal static class PreviewCommand
         return parsed => new(parsed.GetValue(failOnWarnings), parsed.GetValue(maxFirings));
     }
 
-    private static Func<ParseResult, PreviewLimits> AddLimits(Command command)
+    private static Func<ParseResult, PreviewLimits> AddLimitOptions(Command command)
     {
         var history = command.AddOption<string>("--history", "Length of the period to replay, from 1m to 365d").WithDefault(() => "7d");
         var end = command.AddOption<DateTimeOffset?>(
@@ -84,10 +84,10 @@ internal static class PreviewCommand
         var timeout = command.AddTimeout(TimeSpan.FromMinutes(10), "Time limit for all queries");
         return parsed =>
         {
-            var text = parsed.GetRequiredValue(history);
-            if (!Duration.TryParse(text, out var period) || !PreviewLimits.IsValidHistory(period))
+            var historyText = parsed.GetRequiredValue(history);
+            if (!Duration.TryParse(historyText, out var period) || !PreviewLimits.IsValidHistory(period))
             {
-                throw new CommandException($"{history.Name}: invalid duration '{text}'. Use 1m to 365d, such as 12h or 14d");
+                throw new CommandException($"{history.Name}: invalid duration '{historyText}'. Use 1m to 365d, such as 12h or 14d");
             }
 
             if (parsed.GetValue(end) < DateTimeOffset.UnixEpoch || parsed.GetValue(end) > TimeProvider.System.GetUtcNow())
@@ -112,6 +112,7 @@ internal static class PreviewCommand
         CancellationToken cancellationToken
     )
     {
+        const string ClearLine = "\r\e[K";
         var progress = Console.IsErrorRedirected ? TextWriter.Null : Console.Error;
         var engine = new PreviewEngine(_ => [routes], limits, TimeProvider.System)
         {
@@ -119,7 +120,7 @@ internal static class PreviewCommand
         };
 
         var preview = await engine.RunAsync([rules], [.. checkout.MissingTools, .. checkout.Notes], cancellationToken);
-        await progress.WriteAsync("\r\e[K");
+        await progress.WriteAsync(ClearLine);
         return preview;
     }
 }

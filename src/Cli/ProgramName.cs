@@ -22,12 +22,12 @@ internal static partial class ProgramName
             ? Plugin
             : Default;
 
-    public static string ReplaceIn(string text, string name) => name == Default ? text : Command().Replace(text, name);
+    public static string ReplaceIn(string text, string name) => name == Default ? text : ProgramNameRegex().Replace(text, name);
 
     private static IEnumerable<string?> ReadInvokedPath() =>
         File.Exists("/proc/self/cmdline") ? File.ReadAllText("/proc/self/cmdline").Split('\0').Take(1) : [];
 
     /// <summary>Matches the program's name, except where it is part of a path, an image reference or a longer name.</summary>
     [GeneratedRegex(@"(?<![\w/.-])gitops-operator(?=[ \n]|$)")]
-    private static partial Regex Command();
+    private static partial Regex ProgramNameRegex();
 }

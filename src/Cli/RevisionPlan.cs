@@ -21,7 +21,7 @@ namespace GitOpsOperator.Cli;
 internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, CommandResult result)
 {
     /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
-    private const string UnknownHolds =
+    private const string UncheckedWaveHoldsNote =
         "whether a cluster in an earlier wave holds the rollout. The operator's comment on the pull request includes this check";
 
     private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
@@ -39,15 +39,15 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         }
 
         var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
-        var proposed = head ?? throw new IOException(error!.Message);
+        var proposedCommit = head ?? throw new IOException(error!.Message);
         await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
         var (clusters, rollout) = session is null
-            ? (new NoClusters(), null)
+            ? new LiveState(new NoClusters(), Rollout: null)
             : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
         var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
-        var proposal = proposals.Compare(mirror.Revision!, proposed);
+        var proposal = proposals.Compare(mirror.Revision!, proposedCommit);
         var reviewer = new Reviewer(
             _repository.Url,
             _repository.Mode,
@@ -57,7 +57,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             clusters,
             loggers.CreateLogger<Reviewer>()
         );
-        var review = await reviewer.ReviewAsync(proposal, isLive ? null : "--documents-only was specified", cancellationToken);
+        var offlineReason = isLive ? null : "--documents-only was specified";
+        var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken);
         if (session is not null)
         {
             var previewer = new ProposalPreviewer(session.Previewer, proposals.FindManifests, clusters, account: null);
@@ -65,8 +66,13 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         }
 
         var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
-        result.Add(hasWaves ? review with { NotChecked = review.NotChecked.Add(UnknownHolds) } : review);
-        result.Findings.AddRange(WarnAboutIgnoredManifests(mirror, proposal));
+        if (hasWaves)
+        {
+            review = review with { NotChecked = review.NotChecked.Add(UncheckedWaveHoldsNote) };
+        }
+
+        result.Add(review);
+        result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
     }
 
     public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name)
@@ -87,33 +93,31 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     }
 
     /// <summary>Selects the render mode as the operator would, and returns the live state of the clusters and of the rollout.</summary>
-    private async Task<(ILiveClusters, LiveRollout?)> PrepareLiveReviewAsync(
-        LiveClusterSession session,
-        GitMirror mirror,
-        CancellationToken cancellationToken
-    )
+    private async Task<LiveState> PrepareLiveReviewAsync(LiveClusterSession session, GitMirror mirror, CancellationToken cancellationToken)
     {
         var name = _repository.Name;
         var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[name];
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
         await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
         var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
-        return (clusters, new(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange));
+        var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange);
+        return new(clusters, rollout);
     }
 
-    private ImmutableArray<Finding> WarnAboutIgnoredManifests(GitMirror mirror, Proposal proposal)
+    private ImmutableArray<Finding> ListIgnoredManifestWarnings(GitMirror mirror, Proposal proposal)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
         {
             return [];
         }
 
-        var targetFiles = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)
-            ?.Files.Select(file => (file.Path, file.BlobId))
-            .ToHashSet();
-        var changedFiles = head.Files.Where(file => targetFiles?.Contains((file.Path, file.BlobId)) != true);
+        var targetFiles = mirror.ReadFiles(proposal.Target) is RevisionFiles.Read target ? target.Files : [];
+        var targetFileVersions = targetFiles.Select(file => (file.Path, file.BlobId)).ToHashSet();
+        var changedFiles = head.Files.Where(file => !targetFileVersions.Contains((file.Path, file.BlobId)));
         return [.. IgnoredManifests.FindDisabled([.. changedFiles], configuration.Modules)];
     }
+
+    private sealed record LiveState(ILiveClusters Clusters, LiveRollout? Rollout);
 
     /// <summary>A stub for reviews that must not read any live cluster.</summary>
     private sealed class NoClusters : ILiveClusters

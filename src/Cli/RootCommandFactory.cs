@@ -15,16 +15,8 @@ internal static class RootCommandFactory
 {
     public static RootCommand Create(ModuleFactory modules)
     {
-        var root = CreateBuiltIn(modules);
-        var program = new ProgramAccess(
-            (kubeconfig, context) =>
-                ApiConnection.Open(
-                    KubernetesAccess.LoadConfiguration(kubeconfig ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? "", context),
-                    new CacheOptions().MaxAge,
-                    TimeProvider.System
-                ),
-            () => OperatorLogging.Create(LogLevel.Warning)
-        );
+        var root = CreateRootWithBuiltInCommands(modules);
+        var program = new ProgramAccess(OpenApiConnection, () => OperatorLogging.Create(LogLevel.Warning));
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
         root.Subcommands.Add(StoreCommands.CreateFetch());
         root.Subcommands.Add(StoreBackupCommand.Create());
@@ -32,7 +24,14 @@ internal static class RootCommandFactory
         return root;
     }
 
-    private static RootCommand CreateBuiltIn(ModuleFactory modules) =>
+    private static ApiConnection OpenApiConnection(string? kubeconfig, string? context)
+    {
+        var kubeconfigPath = kubeconfig ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? "";
+        var clientConfiguration = KubernetesAccess.LoadConfiguration(kubeconfigPath, context);
+        return ApiConnection.Open(clientConfiguration, new CacheOptions().MaxAge, TimeProvider.System);
+    }
+
+    private static RootCommand CreateRootWithBuiltInCommands(ModuleFactory modules) =>
         new(
             """
             Manage etcd, Valkey, Prometheus and Alertmanager on Kubernetes from Git.

@@ -12,31 +12,40 @@ internal static partial class UsageError
     public static string? Find(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var unknownToken = FindUnknownOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
+        var firstUnmatchedToken = parsed.UnmatchedTokens.Count > 0 ? parsed.UnmatchedTokens[0] : null;
+        var unknownToken = FindUnknownOption(parsed) ?? firstUnmatchedToken;
         var wouldRunWithUnknownToken = unknownToken is not null && parsed.Action == command.Action;
         if (parsed.Action is not ParseErrorAction && !wouldRunWithUnknownToken)
         {
             return null;
         }
 
-        var name = command is RootCommand ? ProgramName.Current : $"{ProgramName.Current} {command.Name}";
-        var message = unknownToken is not null
-            ? DescribeUnknownToken(command, unknownToken)
-            : string.Join("; ", parsed.Errors.Select(error => WhitespaceRegex().Replace(error.Message, " ").Trim())).TrimEnd('.');
-        return $"{name}: {message}{(message.EndsWith('?') ? "" : ".")} See {name} --help";
+        var commandName = command is RootCommand ? ProgramName.Current : $"{ProgramName.Current} {command.Name}";
+        var message = unknownToken is null ? JoinParseErrors(parsed) : DescribeUnknownToken(command, unknownToken);
+        var sentence = message.EndsWith('?') ? message : $"{message}.";
+        return $"{commandName}: {sentence} See {commandName} --help";
+    }
+
+    private static string JoinParseErrors(ParseResult parsed)
+    {
+        var singleLineMessages = parsed.Errors.Select(error => WhitespaceRegex().Replace(error.Message, " ").Trim());
+        return string.Join("; ", singleLineMessages).TrimEnd('.');
     }
 
     /// <summary>
     /// Returns an unknown option that the parser treated as a positional argument. The check is skipped if the command line contains the
     /// <c>--</c> separator, because arguments after the separator may start with dashes.
     /// </summary>
-    private static string? FindUnknownOption(ParseResult parsed) =>
-        parsed
-            .CommandResult.Children.OfType<ArgumentResult>()
-            .SelectMany(argument => argument.Tokens.Select(token => token.Value))
-            .FirstOrDefault(token =>
-                token.StartsWith("--", StringComparison.Ordinal) && parsed.Tokens.All(other => other.Type != TokenType.DoubleDash)
-            );
+    private static string? FindUnknownOption(ParseResult parsed)
+    {
+        if (parsed.Tokens.Any(token => token.Type == TokenType.DoubleDash))
+        {
+            return null;
+        }
+
+        var positionalTokens = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+        return positionalTokens.FirstOrDefault(token => token.Value.StartsWith("--", StringComparison.Ordinal))?.Value;
+    }
 
     private static string DescribeUnknownToken(Command command, string token)
     {
@@ -46,8 +55,9 @@ internal static partial class UsageError
             : command.Subcommands.Where(subcommand => !subcommand.Hidden).Select(subcommand => subcommand.Name);
         var positionalKind = command.Subcommands.Count > 0 ? "command" : "argument";
         var tokenKind = isOption ? "option" : positionalKind;
-        return $"unknown {tokenKind} '{token}'"
-            + (NearestName.Find(token, [.. validNames]) is { Length: > 0 } nearest ? $". Did you mean {nearest}?" : "");
+        var nearestName = NearestName.Find(token, [.. validNames]);
+        var suggestion = string.IsNullOrEmpty(nearestName) ? "" : $". Did you mean {nearestName}?";
+        return $"unknown {tokenKind} '{token}'{suggestion}";
     }
 
     [GeneratedRegex(@"\s+")]

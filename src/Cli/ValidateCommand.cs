@@ -8,7 +8,7 @@ namespace GitOpsOperator.Cli;
 
 internal static class ValidateCommand
 {
-    public static Command Create(ModuleFactory factory)
+    public static Command Create(ModuleFactory moduleFactory)
     {
         var command = new OperatorCommand(
             "validate",
@@ -25,7 +25,7 @@ internal static class ValidateCommand
             OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid")
         );
-        var allModules = factory();
+        var allModules = moduleFactory();
         var checks = allModules.Select(module => module.Check).OfType<IManifestCheck>().ToList();
         var pathArgument = command.AddArgument<string>("path", "Folder or file with the manifests to validate");
         var alsoRead = command.AddOption<string[]>(
@@ -52,8 +52,6 @@ internal static class ValidateCommand
         command.AddColor();
         checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
         command.Reject(isSet => isSet(repositoryOption) && !isSet(configOption), "--repository requires --config");
-        return command.WithAction(RunAsync);
-
         async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
             var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), allModules, render.Read(parsed))
@@ -68,13 +66,15 @@ internal static class ValidateCommand
                 IsVerbose: parsed.GetValue(verbose),
                 IsJson: parsed.GetValue(output) == "json"
             );
-            return await ValidateAsync(request, factory, checks, parsed, terminal, cancellationToken);
+            return await ValidateAsync(request, moduleFactory, checks, parsed, terminal, cancellationToken);
         }
+
+        return command.WithAction(RunAsync);
     }
 
     private static async Task<Verdict> ValidateAsync(
         Request request,
-        ModuleFactory factory,
+        ModuleFactory moduleFactory,
         List<IManifestCheck> checks,
         ParseResult parsed,
         Terminal terminal,
@@ -82,55 +82,41 @@ internal static class ValidateCommand
     )
     {
         var path = request.Folder.Path;
-        var config = request.ConfigFile;
-        var repository = request.Repository;
-        var configuration = ReadConfiguration(config, repository, factory);
+        var hasConfigFile = request.ConfigFile is not null;
+        var configuration = ReadConfiguration(request.ConfigFile, request.Repository, moduleFactory);
         var modules = configuration.Modules;
         var kinds = ListValidatedKinds(configuration);
 
-        var location = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
-        var (manifests, pathWarnings) = FolderManifests.SplitByTrackedPath(
-            request.Folder.Read(configuration, location),
-            location,
-            [.. kinds]
-        );
-        if (repository is not null && manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
-        {
-            throw new ConfigurationException([
-                $"--repository {repository}: {path} has no manifests under {location!.TrackedFolders}, the repository's configured path",
-            ]);
-        }
-
-        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
-        pathWarnings = repository is null ? pathWarnings : [];
+        var location = hasConfigFile ? FolderLocation.Find(path, configuration.Repositories, manifests: [], reports: []) : null;
+        var (manifests, pathWarnings) = ReadTrackedManifests(request, configuration, location, kinds);
         var foreignKinds = Modules.ListForeignKinds(modules, request.ForeignGroups);
         var validation = manifests.Validate([.. kinds, .. foreignKinds], configuration, location);
-        var state = validation.State;
-        var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, manifests.Files, parsed, cancellationToken)));
-        var findings = MergeFindings(state.Findings, [.. results.SelectMany(result => result.Findings)]);
-        if (config is not null)
+        var desiredState = validation.State;
+        var checkResults = await Task.WhenAll(
+            checks.Select(check => check.CheckAsync(desiredState, manifests.Files, parsed, cancellationToken))
+        );
+        var findings = MergeFindings(desiredState.Findings, [.. checkResults.SelectMany(result => result.Findings)]);
+        if (hasConfigFile)
         {
             findings = [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
         }
 
         findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : CombineWarnings(findings);
-        var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
-        string[] notChecked =
+        var summary = new ValidationSummary(desiredState, manifests.Files, findings, kinds);
+        string[] skippedCheckNotes =
         [
-            .. results.SelectMany(result => result.SkippedChecks),
+            .. checkResults.SelectMany(result => result.SkippedChecks),
             .. summary.ListNotChecked(),
-            .. from manifest in state.Manifests
-            where manifest.AwaitsSpec
-            select $"Not checked: the spec of {manifest.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
+            .. desiredState.Manifests.Where(manifest => manifest.AwaitsSpec).Select(DescribeUncheckedSpec),
         ];
         if (request.IsJson)
         {
-            PrintJson(terminal, validation, findings, summary, notChecked);
+            PrintJson(terminal, validation, findings, summary, skippedCheckNotes);
         }
         else
         {
             terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
-            terminal.Print([.. notChecked, validation.Describe(), summary.ToText()]);
+            terminal.Print([.. skippedCheckNotes, validation.Describe(), summary.ToText()]);
         }
 
         // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
@@ -148,14 +134,42 @@ internal static class ValidateCommand
         return Verdicts.Combine(findings.Select(Verdicts.From));
     }
 
-    private static OperatorConfiguration ReadConfiguration(string? config, string? repository, ModuleFactory factory)
+    private static TrackedManifests ReadTrackedManifests(
+        Request request,
+        OperatorConfiguration configuration,
+        FolderLocation? location,
+        ImmutableArray<ManifestKind> kinds
+    )
     {
-        var configuration = config is null
-            ? new OperatorConfiguration(factory())
-            : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
-        if (repository is not null)
+        var (manifests, pathWarnings) = FolderManifests.SplitByTrackedPath(request.Folder.Read(configuration, location), location, kinds);
+        if (request.Repository is null)
         {
-            configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repository)];
+            return new(manifests, pathWarnings);
+        }
+
+        if (manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
+        {
+            throw new ConfigurationException([
+                $"--repository {request.Repository}: {request.Folder.Path} has no manifests under {location!.TrackedFolders}, "
+                    + "the repository's configured path",
+            ]);
+        }
+
+        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
+        return new(manifests, UntrackedWarnings: []);
+    }
+
+    private static string DescribeUncheckedSpec(ClusterManifest manifest) =>
+        $"Not checked: the spec of {manifest.Key}, which comes from Kubernetes. Use plan --chart-output to check it.";
+
+    private static OperatorConfiguration ReadConfiguration(string? configFile, string? repositoryName, ModuleFactory moduleFactory)
+    {
+        var configuration = configFile is null
+            ? new OperatorConfiguration(moduleFactory())
+            : ConfigurationReader.ReadWithoutCredentials(configFile, Environment.GetEnvironmentVariable, moduleFactory);
+        if (repositoryName is not null)
+        {
+            configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repositoryName)];
         }
 
         return configuration;
@@ -167,9 +181,10 @@ internal static class ValidateCommand
         // type that the file does not mention.
         var settings = configuration.FileContent;
         var modules = configuration.Modules;
-        return Modules.ListKinds([
-            .. modules.Where(module => module.IsEnabled || !SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled")),
-        ]);
+        bool IsExplicitlyDisabled(IDomainModule module) =>
+            !module.IsEnabled && SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled");
+
+        return Modules.ListKinds([.. modules.Where(module => !IsExplicitlyDisabled(module))]);
     }
 
     private static ImmutableArray<Finding> MergeFindings(ImmutableArray<Finding> findings, List<Finding> checkFindings)
@@ -181,10 +196,10 @@ internal static class ValidateCommand
     /// <summary>A Kustomize base or component repeats its warnings for each build that includes it.</summary>
     private static ImmutableArray<Finding> CombineWarnings(ImmutableArray<Finding> findings)
     {
-        var withCauses = WarningGroups
+        var findingsWithCauses = WarningGroups
             .Split(findings)
             .Select(finding => finding with { Cause = finding.Cause ?? $"{finding.Location} {finding.Field} {finding.Message}" });
-        return [.. WarningGroups.Combine(withCauses)];
+        return [.. WarningGroups.Combine(findingsWithCauses)];
     }
 
     private static void PrintJson(
@@ -192,14 +207,14 @@ internal static class ValidateCommand
         ValidatedFolder validation,
         ImmutableArray<Finding> findings,
         ValidationSummary summary,
-        string[] notChecked
+        string[] skippedCheckNotes
     ) =>
         terminal.PrintJson(
             ResultJson.Write(
                 findings,
                 ("clusters", ResultJson.ToArray(validation.State.Manifests.Select(manifest => manifest.Key.ToString()))),
                 ("counts", summary.ToJson()),
-                ("notChecked", ResultJson.ToArray(notChecked)),
+                ("notChecked", ResultJson.ToArray(skippedCheckNotes)),
                 ("repositories", ResultJson.ToArray(validation.Repositories)),
                 ("repositoryGuessed", validation.IsGuessed)
             )

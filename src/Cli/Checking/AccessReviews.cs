@@ -34,14 +34,14 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
     public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> permissions, CancellationToken cancellationToken)
     {
-        var denied = new List<RbacPermission>();
+        var deniedPermissions = new List<RbacPermission>();
         foreach (var batch in permissions.Distinct().Chunk(BatchSize))
         {
             var isAllowed = await Task.WhenAll(batch.Select(permission => IsAllowedAsync(permission, cancellationToken)));
-            denied.AddRange(batch.Where((_, index) => !isAllowed[index]));
+            deniedPermissions.AddRange(batch.Where((_, index) => !isAllowed[index]));
         }
 
-        return denied;
+        return deniedPermissions;
     }
 
     /// <returns>
@@ -50,16 +50,18 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     /// </returns>
     public async Task<string?> FindDeniedSecretsAsync(IEnumerable<string> namespaces, CancellationToken cancellationToken)
     {
-        var listSecrets = new RbacPermission("", "secrets", "list", Name: null);
-        var permissions = namespaces.DefaultIfEmpty().Select(name => listSecrets with { Namespace = name });
+        var listSecrets = new RbacPermission(Group: "", "secrets", "list", Name: null);
+        var permissions = namespaces.DefaultIfEmpty().Select(namespaceName => listSecrets with { Namespace = namespaceName });
         try
         {
-            if (await FindDeniedAsync(permissions, cancellationToken) is not [var denied, ..])
+            var deniedPermissions = await FindDeniedAsync(permissions, cancellationToken);
+            if (deniedPermissions.Count == 0)
             {
                 return null;
             }
 
-            var deniedScope = denied.Namespace is null ? "all namespaces" : $"namespace {denied.Namespace}";
+            var deniedNamespace = deniedPermissions[0].Namespace;
+            var deniedScope = deniedNamespace is null ? "all namespaces" : $"namespace {deniedNamespace}";
             return $"the current user cannot list Secrets in {deniedScope}. "
                 + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster";
         }
@@ -75,35 +77,52 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
 
     private async Task<bool> IsAllowedAsync(RbacPermission permission, CancellationToken cancellationToken)
     {
+        var resourceParts = permission.Resource.Split('/');
         var attributes = new V1ResourceAttributes
         {
             Group = permission.Group,
-            Resource = permission.Resource.Split('/')[0],
-            Subresource = permission.Resource.Split('/') is [_, var subresource] ? subresource : null,
+            Resource = resourceParts[0],
+            Subresource = resourceParts is [_, var subresource] ? subresource : null,
             Verb = permission.Verb,
             Name = permission.Name,
             NamespaceProperty = permission.Namespace,
         };
-        var user = $"system:serviceaccount:{account?.Replace('/', ':')}";
-        if (account is null || isImpersonated)
+        if (account is null)
         {
-            using var response = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
-                new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
-                customHeaders: account is null ? null : new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [user] },
-                cancellationToken: cancellationToken
-            );
-            return response.Body.Status.Allowed;
+            return await IsCallerAllowedAsync(attributes, headers: null, cancellationToken);
         }
 
+        var userName = $"system:serviceaccount:{account.Replace('/', ':')}";
+        if (isImpersonated)
+        {
+            var headers = new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [userName] };
+            return await IsCallerAllowedAsync(attributes, headers, cancellationToken);
+        }
+
+        var accountNamespace = account.Split('/')[0];
         var review = new V1SubjectAccessReview
         {
             Spec = new()
             {
                 ResourceAttributes = attributes,
-                User = user,
-                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{account.Split('/')[0]}", "system:authenticated"],
+                User = userName,
+                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{accountNamespace}", "system:authenticated"],
             },
         };
         return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
+    }
+
+    private async Task<bool> IsCallerAllowedAsync(
+        V1ResourceAttributes attributes,
+        Dictionary<string, IReadOnlyList<string>>? headers,
+        CancellationToken cancellationToken
+    )
+    {
+        using var response = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
+            new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
+            customHeaders: headers,
+            cancellationToken: cancellationToken
+        );
+        return response.Body.Status.Allowed;
     }
 }

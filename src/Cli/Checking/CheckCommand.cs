@@ -46,37 +46,41 @@ internal static class CheckCommand
             {
                 var isJson = parsed.GetValue(output) == "json";
                 var results = new List<CheckResult>();
-                if (ReadConfiguration(options, parsed, ReportResult) is { } configuration)
+
+                // Print each result immediately, because some checks are slow.
+                void RecordAndPrintResult(CheckResult result)
                 {
-                    await RunAsync(configuration, parsed.GetValue(account), ReportResult, cancellationToken);
+                    results.Add(result);
+                    if (!isJson)
+                    {
+                        terminal.Print(result.ToText(terminal.Colors));
+                    }
+                }
+                if (ReadAndCheckConfiguration(options, parsed, RecordAndPrintResult) is { } configuration)
+                {
+                    await RunAllChecksAsync(configuration, parsed.GetValue(account), RecordAndPrintResult, cancellationToken);
                 }
 
                 if (isJson)
                 {
-                    terminal.PrintJson(ResultJson.Write([], ("checks", new JsonArray([.. results.Select(result => result.ToJson())]))));
+                    var checks = new JsonArray([.. results.Select(result => result.ToJson())]);
+                    terminal.PrintJson(ResultJson.Write(findings: [], ("checks", checks)));
                 }
 
                 return results.Exists(result => result.Severity == CheckSeverity.Error) ? Verdict.Blocked : Verdict.Done;
-
-                // Print each result immediately, because some checks are slow.
-                void ReportResult(CheckResult result)
-                {
-                    results.Add(result);
-                    terminal.Print(isJson ? null : result.ToText(terminal.Colors));
-                }
             }
         );
     }
 
-    private static async Task RunAsync(
+    private static async Task RunAllChecksAsync(
         OperatorConfiguration configuration,
         string? account,
         Action<CheckResult> report,
         CancellationToken cancellationToken
     )
     {
-        var access = KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context);
-        using var connection = ApiConnection.Open(access, KubernetesAccess.Timeout, TimeProvider.System);
+        var clientConfiguration = KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context);
+        using var connection = ApiConnection.Open(clientConfiguration, KubernetesAccess.Timeout, TimeProvider.System);
         var clusterChecks = new ClusterChecks(connection.Client, configuration, account);
         var serverResult = await clusterChecks.CheckServerAsync(cancellationToken);
         report(serverResult);
@@ -98,7 +102,11 @@ internal static class CheckCommand
     }
 
     /// <returns>The configuration, or null if it is invalid.</returns>
-    private static OperatorConfiguration? ReadConfiguration(ConfigurationOptions options, ParseResult parsed, Action<CheckResult> report)
+    private static OperatorConfiguration? ReadAndCheckConfiguration(
+        ConfigurationOptions options,
+        ParseResult parsed,
+        Action<CheckResult> report
+    )
     {
         const string Check = "configuration";
         const string Fix = "To check repositories, specify a configuration file with --config";
@@ -148,11 +156,11 @@ internal static class CheckCommand
             return CheckResult.Warning(OperatorCheck, stopReason, "To resume the operator, run gitops-operator resume");
         }
 
-        if (status.Repositories?.Find(repository => repository.Error is not null) is { } failing)
+        if (status.Repositories?.Find(repository => repository.Error is not null) is { } failingRepository)
         {
             return CheckResult.Warning(
                 OperatorCheck,
-                $"cannot sync repository {failing.Name}: {failing.Error}",
+                $"cannot sync repository {failingRepository.Name}: {failingRepository.Error}",
                 "For details, run gitops-operator status"
             );
         }

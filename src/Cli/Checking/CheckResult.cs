@@ -26,9 +26,14 @@ internal sealed record CheckResult(CheckSeverity Severity, string Check, string 
     public static CheckResult Error(string check, string message, string remediation) =>
         new(CheckSeverity.Error, check, message, remediation);
 
-    public string ToText(TerminalColors colors) =>
-        $"{colors.Colorize(Label.Word, Label.Color)}{new string(' ', 9 - Label.Word.Length)}{Check}: {Message.TrimEnd('.')}"
-        + (Remediation is null ? "" : $". {Remediation}");
+    public string ToText(TerminalColors colors)
+    {
+        const int LabelWidth = 9;
+        var coloredLabel = colors.Colorize(Label.Word, Label.Color);
+        var padding = new string(' ', LabelWidth - Label.Word.Length);
+        var remediationSuffix = Remediation is null ? "" : $". {Remediation}";
+        return $"{coloredLabel}{padding}{Check}: {Message.TrimEnd('.')}{remediationSuffix}";
+    }
 
     public JsonObject ToJson() =>
         new()

@@ -12,7 +12,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 {
     public const string InstallHint = "To install the operator, run kubectl apply -k deploy";
 
-    private const string Server = "api-server";
+    private const string ServerCheckName = "api-server";
 
     /// <summary>Checks that the API server responds. All other Kubernetes checks depend on this check.</summary>
     public async Task<CheckResult> CheckServerAsync(CancellationToken cancellationToken)
@@ -20,12 +20,16 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         try
         {
             return await ApiServerProbe.GetVersionAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
-                ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
-                : CheckResult.Warning(Server, $"cannot read the version from {client.BaseUri}", "Check the kubeconfig credentials");
+                ? CheckResult.Ok(ServerCheckName, $"{client.BaseUri} runs Kubernetes {version}")
+                : CheckResult.Warning(
+                    ServerCheckName,
+                    $"cannot read the version from {client.BaseUri}",
+                    "Check the kubeconfig credentials"
+                );
         }
         catch (IOException exception)
         {
-            return new(CheckSeverity.Error, Server, exception.Message);
+            return new(CheckSeverity.Error, ServerCheckName, exception.Message);
         }
     }
 
@@ -33,7 +37,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     {
         using var operatorClient = OperatorClient.FromConfiguration(configuration);
         var lease = (operatorClient.Lease.Namespace, operatorClient.Lease.Name);
-        (await new PermissionsCheck(new(client, account), configuration, lease).RunAsync(cancellationToken)).ForEach(report);
+        var permissionsCheck = new PermissionsCheck(new AccessReviews(client, account), configuration, lease);
+        (await permissionsCheck.RunAsync(cancellationToken)).ForEach(report);
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
             var teamCheck = new TeamAccountCheck(client, configuration, repository, account, lease.Namespace);
@@ -42,7 +47,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 
         foreach (var @namespace in configuration.Namespaces.Append(lease.Namespace).Distinct())
         {
-            report(await CheckNamespaceAsync(@namespace, @namespace == lease.Namespace, cancellationToken));
+            report(await CheckNamespaceAsync(@namespace, hostsOperator: @namespace == lease.Namespace, cancellationToken));
         }
 
         report(await CheckCrdsAsync(cancellationToken));
@@ -51,21 +56,21 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 
     private async Task<CheckResult> CheckNamespaceAsync(string @namespace, bool hostsOperator, CancellationToken cancellationToken)
     {
-        var check = $"namespace {@namespace}";
+        var checkName = $"namespace {@namespace}";
         try
         {
             await client.CoreV1.ReadNamespaceAsync(@namespace, cancellationToken: cancellationToken);
-            return CheckResult.Ok(check, "exists");
+            return CheckResult.Ok(checkName, "exists");
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return hostsOperator
-                ? CheckResult.Warning(check, "the operator's namespace does not exist", InstallHint)
-                : CheckResult.Error(check, "does not exist", "Create the namespace, or remove it from the namespaces setting");
+                ? CheckResult.Warning(checkName, "the operator's namespace does not exist", InstallHint)
+                : CheckResult.Error(checkName, "does not exist", "Create the namespace, or remove it from the namespaces setting");
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return CheckResult.Ok(check, "skipped, because the current user lacks the optional permission to read this namespace");
+            return CheckResult.Ok(checkName, "skipped, because the current user lacks the optional permission to read this namespace");
         }
     }
 
@@ -74,15 +79,17 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     /// </summary>
     private async Task<CheckResult> CheckCrdsAsync(CancellationToken cancellationToken)
     {
-        const string Check = "definitions";
+        const string CheckName = "definitions";
         var request = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
-        if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound) is not { } kinds)
+        var resourceList = await request.IgnoreStatusAsync(HttpStatusCode.NotFound);
+        if (resourceList is null)
         {
-            const string Missing = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";
-            return CheckResult.Warning(Check, Missing, "To install the CRDs, apply deploy/definitions.yaml");
+            const string Message = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";
+            return CheckResult.Warning(CheckName, Message, "To install the CRDs, apply deploy/definitions.yaml");
         }
 
-        var names = kinds.Resources.Where(kind => !kind.Name.Contains('/', StringComparison.Ordinal)).Select(kind => kind.Kind);
-        return CheckResult.Ok(Check, string.Join(", ", names.Order(StringComparer.Ordinal)));
+        var topLevelResources = resourceList.Resources.Where(resource => !resource.Name.Contains('/', StringComparison.Ordinal));
+        var kindNames = topLevelResources.Select(resource => resource.Kind).Order(StringComparer.Ordinal);
+        return CheckResult.Ok(CheckName, string.Join(", ", kindNames));
     }
 }

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Cli.Checking;
 /// </summary>
 internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration configuration)
 {
-    private const string Check = "members";
+    private const string CheckName = "members";
     private const int MaxMembers = 10;
 
     public async Task<CheckResult> RunAsync(CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
         catch (HttpOperationException exception)
         {
             return CheckResult.Warning(
-                Check,
+                CheckName,
                 $"cannot list pods in all namespaces (HTTP {(int)exception.Response.StatusCode})",
                 "The connectivity check was skipped"
             );
@@ -44,9 +44,15 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             .ToList();
         if (sampledPods.Count == 0)
         {
-            return CheckResult.Ok(Check, "there are no cluster members to connect to yet");
+            return CheckResult.Ok(CheckName, "there are no cluster members to connect to yet");
         }
 
+        var failures = await ListConnectionFailuresAsync(sampledPods, cancellationToken);
+        return CreateResult(sampledPods.Count, failures);
+    }
+
+    private async Task<List<string>> ListConnectionFailuresAsync(List<V1Pod> pods, CancellationToken cancellationToken)
+    {
         var connections = KubernetesAccess.CreatePodConnections(
             client,
             configuration.Kubeconfig,
@@ -58,29 +64,30 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             Timeout = PodConnections.Deadline,
         };
         var failures = new List<string>();
-        foreach (var pod in sampledPods)
+        foreach (var pod in pods)
         {
             connections.AddHost(pod.Status.PodIP, new(pod.Metadata.NamespaceProperty, pod.Metadata.Name));
-            if (await ProbeMemberAsync(http, pod, cancellationToken) is { } error)
+            if (await FindConnectionErrorAsync(http, pod, cancellationToken) is { } error)
             {
                 failures.Add($"{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}: {error}");
             }
         }
 
-        return CreateResult(Plural.Format(sampledPods.Count, "cluster"), failures);
+        return failures;
     }
 
-    private CheckResult CreateResult(string clusters, List<string> failures)
+    private CheckResult CreateResult(int clusterCount, List<string> failures)
     {
+        var clusterCountText = Plural.Format(clusterCount, "cluster");
         if (failures.Count == 0)
         {
-            return CheckResult.Ok(Check, $"connected to one member per cluster ({clusters} tested)");
+            return CheckResult.Ok(CheckName, $"connected to one member per cluster ({clusterCountText} tested)");
         }
 
-        var message = $"cannot connect to a member in {failures.Count} of {clusters}: {string.Join("; ", failures)}";
+        var message = $"cannot connect to a member in {failures.Count} of {clusterCountText}: {string.Join("; ", failures)}";
         return LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
-            ? CheckResult.Error(Check, message, "Check that the pods are running and that network policies let the operator connect")
-            : CheckResult.Warning(Check, message, "The operator may still be able to connect. Rerun this check in the operator's pod");
+            ? CheckResult.Error(CheckName, message, "Check that the pods are running and that network policies let the operator connect")
+            : CheckResult.Warning(CheckName, message, "The operator may still be able to connect. Rerun this check in the operator's pod");
     }
 
     private static int? FindPort(V1Pod pod) =>
@@ -90,7 +97,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
     /// The connection error, or null if the member accepts the connection. Protocol errors count as success, because many members require
     /// TLS.
     /// </returns>
-    private static async Task<string?> ProbeMemberAsync(HttpClient http, V1Pod pod, CancellationToken cancellationToken)
+    private static async Task<string?> FindConnectionErrorAsync(HttpClient http, V1Pod pod, CancellationToken cancellationToken)
     {
         try
         {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Cli.Checking;
 
 internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) lease)
 {
-    private const string Check = "rights";
+    private const string CheckName = "rights";
 
     public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
@@ -13,35 +13,32 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         var permissions = files.SelectMany(ListPermissions).ToList();
         try
         {
-            var denied = await reviews.FindDeniedAsync(permissions, cancellationToken);
-            if (denied.Count == 0)
+            var deniedPermissions = await reviews.FindDeniedAsync(permissions, cancellationToken);
+            if (deniedPermissions.Count == 0)
             {
                 var message = $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}";
-                return [CheckResult.Ok(Check, message)];
+                return [CheckResult.Ok(CheckName, message)];
             }
 
-            var groups = denied
+            var groups = deniedPermissions
                 .GroupBy(permission => (permission.File, permission.Group, permission.Resource, permission.Namespace))
                 .OrderBy(group => group.Key);
-            return [.. groups.Select(group => DescribeDenied([.. group]))];
+            return [.. groups.Select(group => CreateDenialResult([.. group]))];
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [reviews.DescribeRejection(Check, exception)];
+            return [reviews.DescribeRejection(CheckName, exception)];
         }
     }
 
-    /// <param name="denied">The missing permissions for one resource in one namespace.</param>
-    private CheckResult DescribeDenied(List<RbacPermission> denied)
+    /// <param name="deniedPermissions">The missing permissions for one resource in one namespace.</param>
+    private CheckResult CreateDenialResult(List<RbacPermission> deniedPermissions)
     {
-        var permission = denied[0];
-        return new(
-            IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error,
-            Check,
-            $"{reviews.Subject} cannot {AccessReviews.Format(denied, permission.FullResource)} "
-                + $"in {permission.Namespace ?? "all namespaces"}",
-            DescribeFix(permission.File, permission.Namespace)
-        );
+        var permission = deniedPermissions[0];
+        var severity = IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error;
+        var deniedActions = AccessReviews.Format(deniedPermissions, permission.FullResource);
+        var message = $"{reviews.Subject} cannot {deniedActions} in {permission.Namespace ?? "all namespaces"}";
+        return new(severity, CheckName, message, DescribeFix(permission.File, permission.Namespace));
     }
 
     private static bool IsOptional(RbacPermission permission) =>
@@ -77,18 +74,18 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
             {
                 Namespace = namespaceName,
             };
-        return clusterRolePermissions.Concat(RoleFiles.ReadRoles(file).SelectMany(ScopeToOperator));
+        return clusterRolePermissions.Concat(RoleFiles.ReadRoles(file).SelectMany(ScopeToOperatorNamespaceAndLease));
     }
 
     /// <summary>
     /// The name of the Lease depends on the operator ID, so the name from the RBAC file is replaced with the actual name. A shard needs its
     /// own Lease in addition to the Lease that all shards share.
     /// </summary>
-    private IEnumerable<RbacPermission> ScopeToOperator(RbacPermission permission)
+    private IEnumerable<RbacPermission> ScopeToOperatorNamespaceAndLease(RbacPermission permission)
     {
-        string?[] names = permission is { Group: "coordination.k8s.io", Name: not null }
+        string?[] objectNames = permission is { Group: "coordination.k8s.io", Name: not null }
             ? [lease.Name, configuration.Shard.Shard.GetInstanceName(lease.Name)]
             : [permission.Name];
-        return names.Distinct().Select(name => permission with { Namespace = lease.Namespace, Name = name });
+        return objectNames.Distinct().Select(name => permission with { Namespace = lease.Namespace, Name = name });
     }
 }

@@ -10,19 +10,18 @@ namespace GitOpsOperator.Cli.Checking;
 
 internal sealed class RepositoryChecks(OperatorConfiguration configuration, RepositoryConfiguration repository)
 {
-    private const string CheckInPod =
+    private const string RunInPodHint =
         "After installation, run the check there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
         + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml";
 
-    private readonly string _check = $"repository {repository.Name}";
+    private readonly string _checkName = $"repository {repository.Name}";
 
     public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
     {
-        if (CredentialFiles.FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
+        if (CredentialFiles.FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } missingFile)
         {
-            report(
-                CheckResult.Warning(_check, $"cannot check {repository.Url}, because {file} exists only in the operator's pod", CheckInPod)
-            );
+            var message = $"cannot check {repository.Url}, because {missingFile} exists only in the operator's pod";
+            report(CheckResult.Warning(_checkName, message, RunInPodHint));
             return;
         }
 
@@ -32,9 +31,9 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             report(await CheckSigningAsync(cancellationToken));
         }
 
-        if (repository.PullRequests is { } pulls && PullRequestValidation.CreateOptions(repository, pulls) is { } forge)
+        if (repository.PullRequests is { } settings && PullRequestValidation.CreateOptions(repository, settings) is { } forgeOptions)
         {
-            report(await CheckForgeAsync(forge, cancellationToken));
+            report(await CheckForgeAsync(forgeOptions, cancellationToken));
         }
     }
 
@@ -60,51 +59,57 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         const string Consequence = "Until this error is fixed, the operator cannot apply changes from this repository";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
-            return [CheckResult.Error(_check, error.Message, Consequence)];
+            return [CheckResult.Error(_checkName, error.Message, Consequence)];
         }
 
         var files = mirror.ReadFiles(mirror.Revision!);
         if (files is not RevisionFiles.Read revision)
         {
-            return [CheckResult.Error(_check, $"{repository.Url}: {((RevisionFiles.Unusable)files).Message}", Consequence)];
+            return [CheckResult.Error(_checkName, $"{repository.Url}: {((RevisionFiles.Unusable)files).Message}", Consequence)];
         }
 
         const string NoEffect = "This setting currently has no effect";
         var warnings = FindUnusedPatterns(revision)
-            .Select(finding => CheckResult.Warning(_check, $"{finding.Field}: {finding.Message}", NoEffect));
-        return [CheckResult.Ok(_check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. warnings];
+            .Select(finding => CheckResult.Warning(_checkName, $"{finding.Field}: {finding.Message}", NoEffect));
+        return [CheckResult.Ok(_checkName, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. warnings];
     }
 
     private IEnumerable<Finding> FindUnusedPatterns(RevisionFiles.Read revision)
     {
         var reader = new ManifestReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository));
-        var state = reader.Read(revision.Files, revision.Refused, revision.Skipped);
-        var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
-        if (errors.Exists(finding => finding.Subject is null))
+        var desiredState = reader.Read(revision.Files, revision.Refused, revision.Skipped);
+        var errors = desiredState.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
+        var hasErrorOfUnknownCluster = errors.Exists(error => error.Subject is null);
+        if (hasErrorOfUnknownCluster)
         {
             return [];
         }
 
+        var invalidClusters = errors.Select(error => error.Subject!.Value).Distinct();
         return UnusedPatterns.Find(
             repository.RolloutWaves,
             new(repository.Windows, TimeProvider.System),
-            state.Manifests,
-            [.. errors.Select(finding => finding.Subject!.Value).Distinct()]
+            desiredState.Manifests,
+            [.. invalidClusters]
         );
     }
 
     private async Task<CheckResult> CheckSigningAsync(CancellationToken cancellationToken)
     {
-        var check = $"status of {repository.Name}";
+        var checkName = $"status of {repository.Name}";
         var author = repository.StatusAuthor;
         try
         {
             await SigningKey.SignAsync(author.SigningKeyFile, "a trial", cancellationToken);
-            return CheckResult.Ok(check, $"commits by {author.Email} are signed with the key in {author.SigningKeyFile}");
+            return CheckResult.Ok(checkName, $"commits by {author.Email} are signed with the key in {author.SigningKeyFile}");
         }
         catch (IOException exception)
         {
-            return CheckResult.Error(check, exception.Message, "Until this error is fixed, the operator cannot write the status to Git");
+            return CheckResult.Error(
+                checkName,
+                exception.Message,
+                "Until this error is fixed, the operator cannot write the status to Git"
+            );
         }
     }
 
@@ -114,21 +119,21 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
     /// </summary>
     private async Task<CheckResult> CheckForgeAsync(ForgeOptions options, CancellationToken cancellationToken)
     {
-        var check = $"forge of {repository.Name}";
+        var checkName = $"forge of {repository.Name}";
         var branch = PullRequestValidation.FindBranch(repository)!;
         try
         {
             var openPulls = await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken);
             var pulls = openPulls.ListByTarget(branch);
             return CheckResult.Ok(
-                check,
+                checkName,
                 $"the token can list pull requests for {options.Repository} at {options.Api} ({pulls.Count} open)"
             );
         }
         catch (ForgeException exception)
         {
             return CheckResult.Error(
-                check,
+                checkName,
                 exception.Message,
                 "Until this error is fixed, the operator cannot post plans on pull requests"
             );

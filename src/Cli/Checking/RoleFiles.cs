@@ -25,15 +25,22 @@ internal static class RoleFiles
 {
     public const string Common = "deploy/rbac.yaml";
 
-    public static List<string> List(IEnumerable<IDomainModule> modules) =>
-        [
-            .. modules
-                .SelectMany(module =>
-                    module.Options is { } options ? options.AdditionalRoles().Prepend($"deploy/{options.Section}/rbac.yaml") : []
-                )
-                .Prepend(Common)
-                .Where(file => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null),
-        ];
+    public static List<string> List(IEnumerable<IDomainModule> modules)
+    {
+        List<string> files = [Common];
+        foreach (var module in modules)
+        {
+            if (module.Options is { } options)
+            {
+                files.Add($"deploy/{options.Section}/rbac.yaml");
+                files.AddRange(options.AdditionalRoles());
+            }
+        }
+
+        return files.FindAll(IsEmbedded);
+    }
+
+    private static bool IsEmbedded(string file) => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null;
 
     public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
         ListPermissions(file, ReadObjects(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));

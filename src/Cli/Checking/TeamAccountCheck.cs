@@ -20,40 +20,43 @@ internal sealed class TeamAccountCheck(
     string operatorNamespace
 )
 {
-    private readonly string _check = $"account of {repository.Name}";
-    private readonly string _namespace = repository.Impersonate.Split('/')[0];
-    private readonly string _name = repository.Impersonate.Split('/')[1];
+    private readonly string _checkName = $"account of {repository.Name}";
+    private readonly string _accountNamespace = repository.Impersonate.Split('/')[0];
+    private readonly string _accountName = repository.Impersonate.Split('/')[1];
     private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
-    private readonly AccessReviews _operator = new(client, operatorAccount);
+    private readonly AccessReviews _operatorAccess = new(client, operatorAccount);
 
     // The operator is not allowed to query the permissions of other accounts, so it impersonates the team's account for the access review.
-    private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
+    private readonly AccessReviews _teamAccess = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
 
     public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _namespace };
-            var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
-            var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
-            var results = await WarnAboutMissingObjectsAsync(namespaces, cancellationToken);
-            if (!mayImpersonate)
+            var impersonatePermission = new RbacPermission("", "serviceaccounts", "impersonate", _accountName)
             {
-                results.Add(DescribeImpersonationDenied());
+                Namespace = _accountNamespace,
+            };
+            var canImpersonate = (await _operatorAccess.FindDeniedAsync([impersonatePermission], cancellationToken)).Count == 0;
+            var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
+            var results = await ListMissingObjectWarningsAsync(namespaces, cancellationToken);
+            if (!canImpersonate)
+            {
+                results.Add(CreateImpersonationDenialResult());
             }
 
             // Without --service-account, checking the team's permissions requires impersonation.
-            if (!mayImpersonate && operatorAccount is null)
+            if (!canImpersonate && operatorAccount is null)
             {
                 return results;
             }
 
             results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
-            return results.Count == 0 ? [DescribeSuccess(namespaces)] : results;
+            return results.Count == 0 ? [CreateSuccessResult(namespaces)] : results;
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [_team.DescribeRejection(_check, exception)];
+            return [_teamAccess.DescribeRejection(_checkName, exception)];
         }
     }
 
@@ -61,40 +64,43 @@ internal sealed class TeamAccountCheck(
     /// Reports that the permission to impersonate the team's account is missing. Without <c>--service-account</c>, the result is only a
     /// warning, because the current user might not be the operator.
     /// </summary>
-    private CheckResult DescribeImpersonationDenied() =>
-        new(
-            operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
-            _check,
-            $"{_operator.Subject} lacks permission to impersonate {_team.Subject}",
-            $"Grant the operator this permission: kubectl -n {_namespace} create role impersonate-{_name} --verb=impersonate "
-                + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_namespace} create rolebinding impersonate-{_name} "
-                + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
-        );
+    private CheckResult CreateImpersonationDenialResult()
+    {
+        var severity = operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error;
+        var message = $"{_operatorAccess.Subject} lacks permission to impersonate {_teamAccess.Subject}";
+        var fix =
+            $"Grant the operator this permission: kubectl -n {_accountNamespace} create role impersonate-{_accountName} --verb=impersonate "
+            + $"--resource=serviceaccounts --resource-name={_accountName} && "
+            + $"kubectl -n {_accountNamespace} create rolebinding impersonate-{_accountName} "
+            + $"--role=impersonate-{_accountName} --serviceaccount={_operatorSubject}";
+        return new(severity, _checkName, message, fix);
+    }
 
     /// <summary>
     /// Reports success and names the account that is allowed to impersonate the team's service account. Without <c>--service-account</c>,
     /// the command checks the current user. The current user is the operator only if the command runs in the operator's pod.
     /// </summary>
-    private CheckResult DescribeSuccess(List<string> namespaces) =>
+    private CheckResult CreateSuccessResult(List<string> namespaces) =>
         CheckResult.Ok(
-            _check,
-            $"{_operator.Subject} can impersonate {_team.Subject}, which has all required permissions in {string.Join(", ", namespaces)}"
+            _checkName,
+            $"{_operatorAccess.Subject} can impersonate {_teamAccess.Subject}, "
+                + $"which has all required permissions in {string.Join(", ", namespaces)}"
         );
 
     /// <summary>
     /// Returns a warning for each missing namespace of the team, and then a warning if the service account is missing. The warnings are in
     /// the order in which the user must create the objects.
     /// </summary>
-    private async Task<List<CheckResult>> WarnAboutMissingObjectsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    private async Task<List<CheckResult>> ListMissingObjectWarningsAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
-        var missing = new List<CheckResult>();
-        foreach (var namespaceName in namespaces.Prepend(_namespace).Distinct())
+        var warnings = new List<CheckResult>();
+        foreach (var namespaceName in namespaces.Prepend(_accountNamespace).Distinct())
         {
             if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(namespaceName, cancellationToken: cancellationToken)))
             {
-                missing.Add(
+                warnings.Add(
                     CheckResult.Warning(
-                        _check,
+                        _checkName,
                         $"missing namespace {namespaceName}",
                         $"Create it: kubectl create namespace {namespaceName}"
                     )
@@ -102,18 +108,23 @@ internal sealed class TeamAccountCheck(
             }
         }
 
-        if (await IsMissingAsync(client.CoreV1.ReadNamespacedServiceAccountAsync(_name, _namespace, cancellationToken: cancellationToken)))
+        var accountRequest = client.CoreV1.ReadNamespacedServiceAccountAsync(
+            _accountName,
+            _accountNamespace,
+            cancellationToken: cancellationToken
+        );
+        if (await IsMissingAsync(accountRequest))
         {
-            missing.Add(
+            warnings.Add(
                 CheckResult.Warning(
-                    _check,
-                    $"{_team.Subject} does not exist. Role bindings that refer to this account still take effect",
-                    $"Create the account: kubectl -n {_namespace} create serviceaccount {_name}"
+                    _checkName,
+                    $"{_teamAccess.Subject} does not exist. Role bindings that refer to this account still take effect",
+                    $"Create the account: kubectl -n {_accountNamespace} create serviceaccount {_accountName}"
                 )
             );
         }
 
-        return missing;
+        return warnings;
     }
 
     /// <summary>
@@ -139,43 +150,48 @@ internal sealed class TeamAccountCheck(
         {
             const string Fix =
                 "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them";
-            var reason = $"cannot check the permissions of {_team.Subject}, because no namespace was found for the team";
-            return [CheckResult.Warning(_check, reason, Fix)];
+            var reason = $"cannot check the permissions of {_teamAccess.Subject}, because no namespace was found for the team";
+            return [CheckResult.Warning(_checkName, reason, Fix)];
         }
 
-        var policy = configuration.GetPolicy(repository);
-        var permissions =
-            from namespaceName in namespaces
-            let modules = configuration.Modules.Where(module => module.IsEnabled && MayDefineCluster(module, namespaceName))
-            from file in RoleFiles.List(modules)
-            from permission in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
-            select permission with
-            {
-                Namespace = namespaceName,
-            };
-        var denied = await _team.FindDeniedAsync(permissions, cancellationToken);
-        return denied
+        var deniedPermissions = await _teamAccess.FindDeniedAsync(namespaces.SelectMany(ListRequiredPermissions), cancellationToken);
+        return deniedPermissions
             .GroupBy(permission => (permission.Namespace, permission.File))
-            .Select(group => DescribeDenied(group.Key.Namespace!, group.Key.File, group));
+            .Select(group => CreateDenialResult(group.Key.Namespace!, group.Key.File, group));
+    }
 
-        bool MayDefineCluster(IDomainModule module, string namespaceName) =>
+    private IEnumerable<RbacPermission> ListRequiredPermissions(string namespaceName)
+    {
+        var policy = configuration.GetPolicy(repository);
+        bool HasAllowedClusterKind(IDomainModule module) =>
             module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, namespaceName));
+
+        var allowedModules = configuration.Modules.Where(module => module.IsEnabled && HasAllowedClusterKind(module));
+        return RoleFiles
+            .List(allowedModules)
+            .SelectMany(RoleFiles.ReadClusterRoles)
+            .Where(IsRequiredOfTeamAccount)
+            .Select(permission => permission with { Namespace = namespaceName });
     }
 
     /// <summary>
     /// Reports missing permissions. If only one workload type, such as Prometheus, needs a permission, the result is a warning, because the
     /// team might not use that workload type.
     /// </summary>
-    private CheckResult DescribeDenied(string namespaceName, string file, IEnumerable<RbacPermission> denied)
+    private CheckResult CreateDenialResult(string namespaceName, string file, IEnumerable<RbacPermission> deniedPermissions)
     {
         var role = RoleFiles.ReadName(file);
-        var permissions = denied.GroupBy(permission => permission.FullResource).Select(group => AccessReviews.Format(group, group.Key));
+        var permissions = deniedPermissions
+            .GroupBy(permission => permission.FullResource)
+            .Select(group => AccessReviews.Format(group, group.Key));
+        var severity = file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning;
         return new(
-            file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
-            _check,
-            $"{_team.Subject} lacks these permissions in namespace {namespaceName}: {string.Join("; ", permissions)}",
-            $"Grant the permissions listed in {file}: kubectl -n {namespaceName} create rolebinding {_name}-{role} --clusterrole={role} "
-                + $"--serviceaccount={_namespace}:{_name}"
+            severity,
+            _checkName,
+            $"{_teamAccess.Subject} lacks these permissions in namespace {namespaceName}: {string.Join("; ", permissions)}",
+            $"Grant the permissions listed in {file}: "
+                + $"kubectl -n {namespaceName} create rolebinding {_accountName}-{role} --clusterrole={role} "
+                + $"--serviceaccount={_accountNamespace}:{_accountName}"
         );
     }
 
@@ -183,7 +199,7 @@ internal sealed class TeamAccountCheck(
     /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
     /// resources and statuses.
     /// </summary>
-    private static bool IsUsedByClusters(RbacPermission permission) =>
+    private static bool IsRequiredOfTeamAccount(RbacPermission permission) =>
         permission switch
         {
             { Resource: "events" } => permission.Verb == "list",
@@ -198,12 +214,13 @@ internal sealed class TeamAccountCheck(
     private async Task<List<string>> ListAllowedNamespacesAsync(CancellationToken cancellationToken)
     {
         var patterns = repository.Allow.Namespaces;
-        var names = patterns.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
-        if (names.Count < patterns.Count)
+        var names = patterns.Where(pattern => !pattern.AsSpan().ContainsAny('*', '?')).ToList();
+        var hasWildcards = names.Count < patterns.Count;
+        if (hasWildcards)
         {
             // Exclude the operator's namespace from wildcard matches. The check must never advise granting a team permissions in that
             // namespace.
-            var candidates = patterns.Contains("*") ? [_namespace] : await ListExistingNamespacesAsync(cancellationToken);
+            var candidates = patterns.Contains("*") ? [_accountNamespace] : await ListExistingNamespacesAsync(cancellationToken);
             names.AddRange(candidates.Where(name => name != operatorNamespace));
         }
 
@@ -219,6 +236,6 @@ internal sealed class TeamAccountCheck(
         var namespaces = await client
             .CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)
             .IgnoreStatusAsync(HttpStatusCode.Forbidden);
-        return namespaces?.Items.Select(item => item.Metadata.Name) ?? configuration.Namespaces.Append(_namespace);
+        return namespaces?.Items.Select(@namespace => @namespace.Metadata.Name) ?? configuration.Namespaces.Append(_accountNamespace);
     }
 }

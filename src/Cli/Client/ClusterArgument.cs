@@ -32,15 +32,22 @@ internal sealed class ClusterArgument(Command command, string? defaultHelp = nul
 /// <param name="Namespace">The selected namespace, or null for all namespaces.</param>
 internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 {
-    public bool Contains(ClusterKey cluster) =>
-        Cluster is { } selectedKey ? cluster == selectedKey : Namespace is null || cluster.Namespace == Namespace;
+    public bool Contains(ClusterKey cluster)
+    {
+        if (Cluster is { } selectedKey)
+        {
+            return cluster == selectedKey;
+        }
+
+        return Namespace is null || cluster.Namespace == Namespace;
+    }
 
     /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
     public static ClusterSelection Parse(string? name, string? @namespace)
     {
         if (name is null)
         {
-            return new(null, @namespace);
+            return new(Cluster: null, @namespace);
         }
 
         if (ClusterKey.TryParse(name, out var key, @namespace))
@@ -48,25 +55,33 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
             return new(key, @namespace);
         }
 
+        if (ClusterKey.TryParse(name, out var conflictingKey))
+        {
+            throw new CommandException(
+                $"Conflicting namespaces: '{name}' is in namespace {conflictingKey.Namespace}, but --namespace is {@namespace}"
+            );
+        }
+
         throw new CommandException(
-            ClusterKey.TryParse(name, out var other)
-                ? $"Conflicting namespaces: '{name}' is in namespace {other.Namespace}, but --namespace is {@namespace}"
-                : $"Invalid cluster name '{name}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
+            $"Invalid cluster name '{name}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
         );
     }
 
     /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
     public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
     {
-        var reports = status.Clusters ?? [];
-        if (Cluster is not { } selectedKey)
+        if (Cluster is { } selectedKey)
         {
-            return reports.Where(cluster => ClusterKey.TryParse(cluster.Cluster, out var key) && Contains(key));
+            return [GetReportOrThrow(selectedKey, status)];
         }
 
-        var report = reports.FirstOrDefault(cluster => cluster.Cluster == selectedKey.ToString());
-        return [report ?? throw new CommandException(DescribeUnknownCluster(selectedKey, status))];
+        return (status.Clusters ?? []).Where(report => ClusterKey.TryParse(report.Cluster, out var key) && Contains(key));
     }
+
+    /// <exception cref="CommandException">The operator does not know the cluster.</exception>
+    public static ClusterReportDto GetReportOrThrow(ClusterKey cluster, OperatorStatusDto status) =>
+        status.Clusters?.Find(report => report.Cluster == cluster.ToString())
+        ?? throw new CommandException(DescribeUnknownCluster(cluster, status));
 
     private static string DescribeUnknownCluster(ClusterKey selectedKey, OperatorStatusDto status)
     {
@@ -78,8 +93,8 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
                 .Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}")
         );
         return $"Unknown cluster {selectedKey}. {hint}{syncProblems}";
-
-        static string DescribeSyncProblem(RepositoryStatusDto repository) =>
-            repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";
     }
+
+    private static string DescribeSyncProblem(RepositoryStatusDto repository) =>
+        repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";
 }

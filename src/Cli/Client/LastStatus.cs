@@ -23,17 +23,13 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var rows = new List<Row>();
         var kinds = Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>();
-        foreach (var kind in kinds.Where(kind => selection.Cluster is not { } key || key.Domain == kind.Domain))
+        var selectedKinds = kinds.Where(kind => selection.Cluster is null || selection.Cluster.Value.Domain == kind.Domain);
+        foreach (var kind in selectedKinds)
         {
             try
             {
-                rows.AddRange(
-                    from resource in await ListResourcesAsync(kind, cancellation.Token)
-                    let cluster = new ClusterKey(kind.Domain, resource.Namespace(), resource.Name())
-                    where selection.Contains(cluster) && resource.Status is not null
-                    orderby cluster
-                    select ReadRow(cluster, resource, time.GetUtcNow())
-                );
+                var resources = await ListResourcesAsync(kind, cancellation.Token);
+                rows.AddRange(CreateRows(kind, resources, time).OrderBy(row => row.Cluster));
             }
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested && DescribeFailure(exception) is { } failure)
             {
@@ -47,6 +43,18 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
         }
     }
 
+    private IEnumerable<Row> CreateRows(ProjectedKind kind, IList<CustomObject> resources, TimeProvider time)
+    {
+        foreach (var resource in resources)
+        {
+            var cluster = new ClusterKey(kind.Domain, resource.Namespace(), resource.Name());
+            if (selection.Contains(cluster) && resource.Status is not null)
+            {
+                yield return CreateRow(cluster, resource, time.GetUtcNow());
+            }
+        }
+    }
+
     private static void PrintRows(Terminal terminal, List<Row> rows)
     {
         terminal.Print(
@@ -56,8 +64,10 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
         );
 
         // Print the blockers in full, because the table may truncate them.
-        var blocked = rows.Where(row => row.Phase is nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused));
-        terminal.Print(blocked.SelectMany(row => (string[])[$"{row.Cluster}: {row.Phase}: {row.Activity}", ""]));
+        foreach (var row in rows.Where(row => row.Phase is nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused)))
+        {
+            terminal.Print($"{row.Cluster}: {row.Phase}: {row.Activity}", "");
+        }
 
         TextCell[] header = ["CLUSTER", "PHASE", "UPDATED", "CURRENT", "ACTIVITY"];
         var cells = rows.Select(row => (TextCell[])[$"{row.Cluster}", row.Phase, row.Age, row.Summary, row.Activity]);
@@ -70,7 +80,8 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
         var objects = client.Client.CustomObjects;
         var selector = $"{ObjectLabels.Owner}={new OwnerId(client.Id).Label}";
 
-        var listing = (selection.Cluster?.Namespace ?? selection.Namespace) is { } namespaceName
+        var namespaceName = selection.Cluster?.Namespace ?? selection.Namespace;
+        var listing = namespaceName is not null
             ? objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
                 ProjectedKind.Group,
                 ProjectedKind.Version,
@@ -99,13 +110,13 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
             _ => null,
         };
 
-    private static Row ReadRow(ClusterKey cluster, CustomObject resource, DateTimeOffset now)
+    private static Row CreateRow(ClusterKey cluster, CustomObject resource, DateTimeOffset now)
     {
         var status = resource.Status!;
         var updatedAt = resource
-            .Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager)
-            .Max(entry => entry.Time);
-        var activity = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
+            .Metadata.ManagedFields?.Where(managedField => managedField.Manager == ObjectLabels.FieldManager)
+            .Max(managedField => managedField.Time);
+        var activity = status["blocked"] is JsonObject blocker ? $"{blocker["rule"]}: {blocker["reason"]}" : $"{status["currentStep"]}";
         var age = updatedAt is { } time ? $"{AgeText.Format(now.UtcDateTime - time)} ago" : "unknown";
         return new(cluster, $"{status["phase"]}", age, $"{status["summary"]}", activity);
     }

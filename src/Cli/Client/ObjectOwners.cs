@@ -27,56 +27,62 @@ internal static partial class ObjectOwners
     )
     {
         // A forbidden list counts as empty. Missing permissions are reported later, when the clusters are observed.
-        var owners = new Dictionary<ClusterKey, string>();
+        var idsByCluster = new Dictionary<ClusterKey, string>();
         var idsByLabel = await ReadOperatorIdsByLabelAsync(client, @namespace, cancellationToken);
         if (idsByLabel.Count == 0)
         {
-            return owners;
+            return idsByCluster;
         }
 
-        foreach (var group in clusters.GroupBy(cluster => cluster.Namespace))
+        foreach (var namespaceClusters in clusters.GroupBy(cluster => cluster.Namespace))
         {
-            var sets = client.AppsV1.ListNamespacedStatefulSetAsync(
-                group.Key,
-                labelSelector: Selector,
-                cancellationToken: cancellationToken
-            );
-            AddOwners(group, (await sets.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items);
-            if (!group.All(owners.ContainsKey))
+            var statefulSets = await client
+                .AppsV1.ListNamespacedStatefulSetAsync(namespaceClusters.Key, labelSelector: Selector, cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+            AddOperatorIds(idsByCluster, namespaceClusters, statefulSets?.Items, idsByLabel);
+            if (!namespaceClusters.All(idsByCluster.ContainsKey))
             {
                 // A PrometheusAgent that runs on every node has a DaemonSet instead of a StatefulSet.
-                var agents = client.AppsV1.ListNamespacedDaemonSetAsync(
-                    group.Key,
-                    labelSelector: Selector,
-                    cancellationToken: cancellationToken
-                );
-                AddOwners(group, (await agents.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items);
+                var daemonSets = await client
+                    .AppsV1.ListNamespacedDaemonSetAsync(
+                        namespaceClusters.Key,
+                        labelSelector: Selector,
+                        cancellationToken: cancellationToken
+                    )
+                    .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+                AddOperatorIds(idsByCluster, namespaceClusters, daemonSets?.Items, idsByLabel);
             }
         }
 
-        return owners;
+        return idsByCluster;
+    }
 
-        void AddOwners(IEnumerable<ClusterKey> keys, IEnumerable<IMetadata<V1ObjectMeta>>? sets)
+    private static void AddOperatorIds(
+        Dictionary<ClusterKey, string> idsByCluster,
+        IEnumerable<ClusterKey> clusters,
+        IEnumerable<IMetadata<V1ObjectMeta>>? workloads,
+        Dictionary<string, string> idsByLabel
+    )
+    {
+        foreach (var cluster in clusters)
         {
-            foreach (var cluster in keys)
+            var workload = workloads?.FirstOrDefault(candidate => BelongsToCluster(candidate, cluster));
+            if (workload is not null && idsByLabel.TryGetValue(workload.GetLabel(ObjectLabels.Owner), out var operatorId))
             {
-                var workload = sets?.FirstOrDefault(set =>
-                    set.GetLabel(ObjectLabels.Cluster) == cluster.Name && BelongsToDomain(set, cluster.Domain)
-                );
-                if (workload is not null && idsByLabel.TryGetValue(workload.GetLabel(ObjectLabels.Owner), out var id))
-                {
-                    owners.TryAdd(cluster, id);
-                }
+                idsByCluster.TryAdd(cluster, operatorId);
             }
         }
     }
+
+    private static bool BelongsToCluster(IMetadata<V1ObjectMeta> workload, ClusterKey cluster) =>
+        workload.GetLabel(ObjectLabels.Cluster) == cluster.Name && BelongsToDomain(workload, cluster.Domain);
 
     /// <summary>
     /// Returns true if an object belongs to the given workload type. Hyphens in the application label are ignored because a PrometheusAgent
     /// is labeled <c>prometheus-agent</c>.
     /// </summary>
-    public static bool BelongsToDomain(IMetadata<V1ObjectMeta> item, string domain) =>
-        item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
+    public static bool BelongsToDomain(IMetadata<V1ObjectMeta> resource, string domain) =>
+        resource.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
 
     private static async Task<Dictionary<string, string>> ReadOperatorIdsByLabelAsync(
         IKubernetes client,

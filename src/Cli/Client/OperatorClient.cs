@@ -22,7 +22,7 @@ namespace GitOpsOperator.Cli.Running;
 internal sealed partial class OperatorClient(string operatorName, Uri? server, string kubeconfig, string? context, TimeProvider time)
     : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     private Kubernetes? _client;
     private OperatorConnection? _connection;
@@ -49,7 +49,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// ID.
     /// </summary>
     /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
-    public string Id => ShardSuffix().Replace(ParsedName.Id, "");
+    public string Id => ShardSuffixRegex().Replace(ParsedName.Id, "");
 
     /// <summary>
     /// The Lease that the operator's replicas share. If the Lease has a custom name, users can specify that name instead of the operator
@@ -71,14 +71,11 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     {
         var election = configuration.LeaderElection;
         var @namespace = election.Namespace.Length > 0 ? election.Namespace : OperatorConnectionOptions.Namespace;
-        var hasLease = election.Enabled == true || LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
-        var localUrl =
-            !hasLease && configuration.Http.Endpoint is { Port: > 0 } endpoint && IPAddress.IsLoopback(endpoint.Address)
-                ? new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri
-                : null;
+        var hasLease = election.Enabled is true || LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
+        var serverUrl = hasLease ? null : FindLoopbackUrl(configuration);
         return new(
             $"{@namespace}/{configuration.OperatorId}",
-            localUrl,
+            serverUrl,
             configuration.Kubeconfig,
             configuration.Context,
             TimeProvider.System
@@ -86,6 +83,16 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         {
             LeaseKey = election.Name.Length > 0 ? (@namespace, election.Name) : null,
         };
+    }
+
+    private static Uri? FindLoopbackUrl(OperatorConfiguration configuration)
+    {
+        if (configuration.Http.Endpoint is { Port: > 0 } endpoint && IPAddress.IsLoopback(endpoint.Address))
+        {
+            return new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri;
+        }
+
+        return null;
     }
 
     public Kubernetes Client => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
@@ -110,7 +117,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// </param>
     /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
-    public async Task<(bool IsMet, OperatorStatusDto Status)> WaitAsync(
+    public async Task<StatusWaitResult> WaitAsync(
         Func<OperatorStatusDto, bool> condition,
         TimeSpan timeout,
         CancellationToken cancellationToken,
@@ -119,14 +126,14 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     )
     {
         OperatorStatusDto? lastStatus = null;
-        var isMet = await RetryUntilAsync(PollStatusAsync, timeout, onUnresponsive, cancellationToken);
-        return (isMet, lastStatus!);
-
-        async Task<bool> PollStatusAsync()
+        async Task<bool> ReadAndTestStatusAsync()
         {
             lastStatus = await ReadAsync(cancellationToken, revision);
             return condition(lastStatus);
         }
+
+        var isMet = await RetryUntilAsync(ReadAndTestStatusAsync, timeout, onUnresponsive, cancellationToken);
+        return new(isMet, lastStatus!);
     }
 
     /// <param name="poll">Sends one request and returns true if the wait is over.</param>
@@ -138,7 +145,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     )
     {
         var startedAt = time.GetTimestamp();
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(RetryInterval, time);
         while (true)
         {
             try
@@ -201,31 +208,34 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// <param name="query"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
     public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken)
     {
-        var response = await QueryAsync(CommandRoutes.GetPath(cluster, query) + (isVerbose ? "?verbose=true" : ""), cancellationToken);
+        var queryString = isVerbose ? "?verbose=true" : "";
+        var response = await QueryAsync(CommandRoutes.GetPath(cluster, query) + queryString, cancellationToken);
         return response is null ? null : JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json);
     }
 
     /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
     /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
-    public async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> FindShardsAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ShardClient>> FindShardsAsync(CancellationToken cancellationToken)
     {
         if (server is not null)
         {
-            return [(Shard.Unsharded, this)];
+            return [new(Shard.Unsharded, this)];
         }
 
         await ApiServerProbe.GetVersionAsync(Client, ResponseTimeout, time, cancellationToken);
         var lease = await Lease.ReadAsync(cancellationToken);
-        return
-        [
-            .. Shard
-                .ListFromHolder(lease.Spec?.HolderIdentity)
-                .Select(shard => (shard, shard.IsUnsharded ? this : CreateShardClient(shard))),
-        ];
+        var shardClients = new List<ShardClient>();
+        foreach (var shard in Shard.ListFromHolder(lease.Spec?.HolderIdentity))
+        {
+            var client = shard.IsUnsharded ? this : CreateShardClient(shard);
+            shardClients.Add(new(shard, client));
+        }
+
+        return shardClients;
     }
 
     private OperatorClient CreateShardClient(Shard shard) =>
-        new(shard.GetInstanceName(operatorName), null, kubeconfig, context, time)
+        new(shard.GetInstanceName(operatorName), server: null, kubeconfig, context, time)
         {
             ResponseTimeout = ResponseTimeout,
             LeaseKey = (Lease.Namespace, shard.GetInstanceName(Lease.Name)),
@@ -246,18 +256,19 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     public Task<bool> WaitForPollAsync(TimeSpan timeout, Action onPending, CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
-        return RetryUntilAsync(TryPollAsync, timeout, onPending, cancellationToken);
-
-        async Task<bool> TryPollAsync()
+        async Task<bool> TryCompletePollAsync()
         {
-            if (await RequestPollAsync(time.GetElapsedTime(startedAt), cancellationToken) != HttpStatusCode.Accepted)
+            var statusCode = await RequestPollAsync(time.GetElapsedTime(startedAt), cancellationToken);
+            var isPending = statusCode == HttpStatusCode.Accepted;
+            if (isPending)
             {
-                return true;
+                onPending();
             }
 
-            onPending();
-            return false;
+            return !isPending;
         }
+
+        return RetryUntilAsync(TryCompletePollAsync, timeout, onUnresponsive: onPending, cancellationToken);
     }
 
     /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
@@ -284,5 +295,10 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     }
 
     [GeneratedRegex(@"-shard-\d+$")]
-    private static partial Regex ShardSuffix();
+    private static partial Regex ShardSuffixRegex();
 }
+
+/// <param name="IsMet">True if the condition was met before the timeout.</param>
+internal sealed record StatusWaitResult(bool IsMet, OperatorStatusDto LastStatus);
+
+internal sealed record ShardClient(Shard Shard, OperatorClient Operator);

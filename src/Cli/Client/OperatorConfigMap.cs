@@ -15,17 +15,17 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 
     /// <summary>Sets an annotation. A null value removes the annotation. This method needs no permission to read the ConfigMap.</summary>
     public Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken) =>
-        WriteAnnotationAsync(annotation, _ => value, readsFirst: false, cancellationToken);
+        WriteAnnotationAsync(annotation, _ => value, shouldReadFirst: false, cancellationToken);
 
     /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
-    /// <param name="change">Computes the new value from the current value. The current value is null if the annotation is absent.</param>
-    public Task UpdateAnnotationAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken) =>
-        WriteAnnotationAsync(annotation, change, readsFirst: true, cancellationToken);
+    /// <param name="computeValue">Computes the new value from the current value, which is null if the annotation is absent.</param>
+    public Task UpdateAnnotationAsync(string annotation, Func<string?, string> computeValue, CancellationToken cancellationToken) =>
+        WriteAnnotationAsync(annotation, computeValue, shouldReadFirst: true, cancellationToken);
 
     private async Task WriteAnnotationAsync(
         string annotation,
-        Func<string?, string?> change,
-        bool readsFirst,
+        Func<string?, string?> computeValue,
+        bool shouldReadFirst,
         CancellationToken cancellationToken
     )
     {
@@ -33,35 +33,42 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         V1ConfigMap? savedConfigMap = null;
         while (savedConfigMap is null)
         {
-            savedConfigMap = await PatchOrCreateAsync()
+            savedConfigMap = await PatchOrCreateAsync(annotation, computeValue, shouldReadFirst, cancellationToken)
                 .IgnoreStatusAsync(HttpStatusCode.Conflict)
                 .ExplainRefusalAsync($"annotate the ConfigMap {this}");
         }
+    }
 
-        async Task<V1ConfigMap> PatchOrCreateAsync()
+    private async Task<V1ConfigMap> PatchOrCreateAsync(
+        string annotation,
+        Func<string?, string?> computeValue,
+        bool shouldReadFirst,
+        CancellationToken cancellationToken
+    )
+    {
+        var coreApi = client.CoreV1;
+        try
         {
-            var coreApi = client.CoreV1;
-            try
+            var configMap = shouldReadFirst
+                ? await coreApi.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
+                : null;
+            var annotations = new Dictionary<string, string?> { [annotation] = computeValue(configMap?.GetAnnotation(annotation)) };
+            object metadata = configMap is null ? new { annotations } : new { annotations, resourceVersion = configMap.ResourceVersion() };
+            var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
+            return await coreApi.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
+        }
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            var newConfigMap = new V1ConfigMap { Metadata = new() { Name = name } };
+            var initialValue = computeValue(null);
+            newConfigMap.SetAnnotation(annotation, initialValue);
+            var isRemoval = initialValue is null;
+            if (isRemoval)
             {
-                var configMap = readsFirst
-                    ? await coreApi.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
-                    : null;
-                var annotations = new Dictionary<string, string?> { [annotation] = change(configMap?.GetAnnotation(annotation)) };
-                object metadata = configMap is null
-                    ? new { annotations }
-                    : new { annotations, resourceVersion = configMap.ResourceVersion() };
-                var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
-                return await coreApi.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
+                return newConfigMap;
             }
-            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
-            {
-                var configMap = new V1ConfigMap { Metadata = new() { Name = name } };
-                var value = change(null);
-                configMap.SetAnnotation(annotation, value);
-                return value is null
-                    ? configMap
-                    : await coreApi.CreateNamespacedConfigMapAsync(configMap, @namespace, cancellationToken: cancellationToken);
-            }
+
+            return await coreApi.CreateNamespacedConfigMapAsync(newConfigMap, @namespace, cancellationToken: cancellationToken);
         }
     }
 }

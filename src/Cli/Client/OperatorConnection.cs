@@ -27,13 +27,13 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     /// The operator does not respond. The message includes the operator's last known state.
     /// </exception>
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
-    public async Task<(HttpStatusCode Code, string Body)> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
+    public async Task<OperatorResponse> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(owner.ResponseTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            Address ??= server ?? await DiscoverAddressAsync(linkedSource.Token);
+            Address ??= server ?? await DiscoverAddressAndPrepareClientAsync(linkedSource.Token);
             _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
@@ -44,13 +44,13 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
             }
 
             // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
-            var isExpected = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
-            if (!isExpected)
+            var isHandledByCaller = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
+            if (!isHandledByCaller)
             {
                 response.EnsureSuccessStatusCode();
             }
 
-            return (response.StatusCode, await response.Content.ReadAsStringAsync(linkedSource.Token));
+            return new(response.StatusCode, await response.Content.ReadAsStringAsync(linkedSource.Token));
         }
         catch (Exception exception)
             when (!cancellationToken.IsCancellationRequested
@@ -60,9 +60,9 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
             var reason =
                 exception is OperationCanceledException ? $"timed out after {owner.ResponseTimeout.TotalSeconds:0} s" : exception.Message;
             var addressSuffix = Address is null ? "" : $" at {Address}";
-            var renewal = server is null ? owner.Lease.LastRenewal : "";
+            var renewalSuffix = server is null ? owner.Lease.LastRenewal : "";
             Disconnect();
-            throw new OperatorUnresponsiveException($"The operator{addressSuffix} does not respond: {reason}{renewal}");
+            throw new OperatorUnresponsiveException($"The operator{addressSuffix} does not respond: {reason}{renewalSuffix}");
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
         Address = null;
     }
 
-    private async Task<Uri> DiscoverAddressAsync(CancellationToken cancellationToken)
+    private async Task<Uri> DiscoverAddressAndPrepareClientAsync(CancellationToken cancellationToken)
     {
         var (lease, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
         if (lease.GetAnnotation(LeaseCalls.PageAnnotation) is not { } pageUrl)
@@ -112,3 +112,5 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
         return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 }
+
+internal sealed record OperatorResponse(HttpStatusCode Code, string Body);

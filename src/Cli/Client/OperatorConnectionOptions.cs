@@ -46,12 +46,15 @@ internal sealed class OperatorConnectionOptions(Command command)
     /// <param name="timeout">The timeout for each request, or null for the default.</param>
     public OperatorShards CreateClient(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null)
     {
-        var name = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
-        var server = (parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable)) is { } url ? new Uri(url) : null;
+        var operatorName = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
+        var serverUrl = parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable);
+        var server = serverUrl is null ? null : new Uri(serverUrl);
         var kubeconfigPath = parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? kubeconfig ?? "";
         var context = parsed.GetValue(_context);
-        return new(
-            new(name, server, kubeconfigPath, context, TimeProvider.System) { ResponseTimeout = timeout ?? KubernetesAccess.Timeout }
-        );
+        var sharedClient = new OperatorClient(operatorName, server, kubeconfigPath, context, TimeProvider.System)
+        {
+            ResponseTimeout = timeout ?? KubernetesAccess.Timeout,
+        };
+        return new(sharedClient);
     }
 }

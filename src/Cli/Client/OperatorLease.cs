@@ -32,7 +32,8 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
         {
             var request = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
             var operation = $"read the operator's Lease {@namespace}/{name}";
-            if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(operation) is { } lease)
+            var lease = await request.IgnoreStatusAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(operation);
+            if (lease is not null)
             {
                 _resolvedName = name;
                 LastRenewal = DescribeRenewal(lease.Spec);
@@ -50,22 +51,27 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
         var leases = (await listTask.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
         var leaseNames = leases
             .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
-            .Select(lease => $"{@namespace}/{lease.Metadata.Name}");
-        var hint = string.Join(", ", leaseNames) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
+            .Select(lease => $"{@namespace}/{lease.Metadata.Name}")
+            .ToList();
+        var hint = leaseNames.Count > 0 ? $". Other operators found: {string.Join(", ", leaseNames)}" : "";
         return $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
             + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes";
     }
 
     /// <exception cref="OperatorUnresponsiveException">The Lease has no holder.</exception>
     /// <exception cref="CommandException">The Lease does not exist, or the user lacks permission to read it.</exception>
-    public async Task<(V1Lease Lease, string Holder)> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)
+    public async Task<HeldLease> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)
     {
         var lease = await ReadAsync(cancellationToken);
-        return lease.Spec?.HolderIdentity is { Length: > 0 } holder
-            ? (lease, holder)
-            : throw new OperatorUnresponsiveException(
+        var holder = lease.Spec?.HolderIdentity;
+        if (string.IsNullOrEmpty(holder))
+        {
+            throw new OperatorUnresponsiveException(
                 $"The operator {owner.Name} is not running: Lease {@namespace}/{Name} has no holder{LastRenewal}"
             );
+        }
+
+        return new(lease, holder);
     }
 
     private string DescribeRenewal(V1LeaseSpec? lease)
@@ -81,3 +87,5 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
             : $". The Lease was last renewed {age} ago by {lease.HolderIdentity}";
     }
 }
+
+internal sealed record HeldLease(V1Lease Lease, string Holder);

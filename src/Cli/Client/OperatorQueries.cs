@@ -24,19 +24,13 @@ internal static class OperatorQueries
     public static async Task AddResultsAsync(OperatorShards shards, CommandResult result, CancellationToken cancellationToken)
     {
         var query = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
-        var responses = new SortedDictionary<ClusterKey, CommandResponse>();
+        var responsesByCluster = new SortedDictionary<ClusterKey, CommandResponse>();
         foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
-            if (await shard.ReadSettingsAsync(cancellationToken) is null)
-            {
-                throw new CommandException(
-                    $"The operator {shard.Name} is older than this CLI and does not support the {query} query. {DirectQueryHint}"
-                );
-            }
-
-            var isFresh = await shard.PollAsync(cancellationToken);
-            var (_, status) = await shard.WaitAsync(HasObservedAll, ObservationTimeout, cancellationToken);
-            status.Repositories?.ForEach(repository => AddRepository(result, repository, status.Timestamp, isFresh));
+            await ThrowIfQueryUnsupportedAsync(shard, query, cancellationToken);
+            var wasJustPolled = await shard.PollAsync(cancellationToken);
+            var (_, status) = await shard.WaitAsync(HasObservedAllClusters, ObservationTimeout, cancellationToken);
+            status.Repositories?.ForEach(repository => AddRepositoryStatus(result, repository, status.Timestamp, wasJustPolled));
             foreach (var cluster in status.Clusters ?? [])
             {
                 if (cluster.ToReport() is not { } report)
@@ -48,20 +42,38 @@ internal static class OperatorQueries
                 var response = await shard.QueryAsync(report.Cluster, query, result.IsVerbose, cancellationToken);
                 if (response is not null)
                 {
-                    responses[report.Cluster] = response;
+                    responsesByCluster[report.Cluster] = response;
                 }
 
-                result.Problems.AddRange(FindProblems(report, cluster.Pending == true, hasResponse: response is not null, result.IsDiff));
+                result.Problems.AddRange(
+                    FindProblems(report, isPending: cluster.Pending is true, hasResponse: response is not null, result.IsDiff)
+                );
             }
         }
 
-        responses.ToList().ForEach(response => result.Add(response.Key, response.Value));
-        if (responses.Count + result.Problems.Count + result.Findings.Count == 0)
+        foreach (var (cluster, response) in responsesByCluster)
+        {
+            result.Add(cluster, response);
+        }
+
+        if (responsesByCluster.Count == 0 && result.Problems.Count == 0 && result.Findings.Count == 0)
         {
             result.Problems.Add(Problem.NothingDefined);
         }
+    }
 
-        static bool HasObservedAll(OperatorStatusDto status) => (status.Clusters ?? []).TrueForAll(cluster => cluster.Pending != true);
+    private static bool HasObservedAllClusters(OperatorStatusDto status) =>
+        !(status.Clusters ?? []).Exists(cluster => cluster.Pending is true);
+
+    private static async Task ThrowIfQueryUnsupportedAsync(OperatorClient shard, string query, CancellationToken cancellationToken)
+    {
+        var isOlderOperator = await shard.ReadSettingsAsync(cancellationToken) is null;
+        if (isOlderOperator)
+        {
+            throw new CommandException(
+                $"The operator {shard.Name} is older than this CLI and does not support the {query} query. {DirectQueryHint}"
+            );
+        }
     }
 
     private static async Task<IReadOnlyList<OperatorClient>> FindShardsAsync(OperatorShards shards, CancellationToken cancellationToken)
@@ -78,13 +90,13 @@ internal static class OperatorQueries
     }
 
     /// <summary>Adds the commit that the operator has read, and states whether a newer commit may exist.</summary>
-    private static void AddRepository(CommandResult result, RepositoryStatusDto repository, DateTimeOffset now, bool isFresh)
+    private static void AddRepositoryStatus(CommandResult result, RepositoryStatusDto repository, DateTimeOffset now, bool wasJustPolled)
     {
-        result.Findings.AddRange(repository.ListFindings().Select(entry => entry.Finding));
+        result.Findings.AddRange(repository.ListFindings().Select(repositoryFinding => repositoryFinding.Finding));
         if (repository.Revision is { } revision)
         {
             var age = DriftTime.Parse(repository.Polled) is { } polledAt ? $", last polled {AgeText.Format(now - polledAt)} ago" : "";
-            var freshness = isFresh && repository.Error is null ? ", the newest commit" : $"{age}. Newer commits are not included";
+            var freshness = wasJustPolled && repository.Error is null ? ", the newest commit" : $"{age}. Newer commits are not included";
             result.Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(revision)}{freshness}");
         }
 
@@ -100,27 +112,34 @@ internal static class OperatorQueries
     /// <summary>Returns the problems that are missing from the operator's answer for a cluster.</summary>
     private static IEnumerable<Problem> FindProblems(ClusterReport report, bool isPending, bool hasResponse, bool isDiff)
     {
+        Problem CreateUnknownProblem(string reason) => new(Verdict.Unknown, $"{report.Cluster}: {reason}");
+
         var isRefused = report.Phase == ClusterPhase.Refused;
-        var unapplied = Problem.DescribeUnapplied(report.Cluster, report.Blocker, isRefused, report.Activity);
+        var syncProblem = Problem.DescribeUnapplied(report.Cluster, report.Blocker, isRefused, report.Activity);
         if (report.Blocker?.Kind == ReconcileBlockers.PassFailed)
         {
-            return [CreateUnknown($"the operator cannot observe the cluster: {report.Blocker.Reason}")];
+            return [CreateUnknownProblem($"the operator cannot observe the cluster: {report.Blocker.Reason}")];
         }
 
         if (!hasResponse && report.Phase != ClusterPhase.Orphaned)
         {
-            return [unapplied.Verdict == Verdict.Blocked ? unapplied : CreateUnknown("the operator has not reconciled the cluster yet")];
+            var needsCommit = syncProblem.Verdict == Verdict.Blocked;
+            return needsCommit ? [syncProblem] : [CreateUnknownProblem("the operator has not reconciled the cluster yet")];
         }
 
         if (isPending && hasResponse)
         {
-            return [CreateUnknown("the operator has not reconciled the cluster since the latest commit")];
+            return [CreateUnknownProblem("the operator has not reconciled the cluster since the latest commit")];
         }
 
         // A plan includes its blocker and its skipped resources, but a drift report does not.
-        Problem[] syncProblems = isRefused || report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked ? [unapplied] : [];
-        return isDiff ? [.. syncProblems, .. report.Skipped.Select(Problem.FromSkipped)] : [];
+        if (!isDiff)
+        {
+            return [];
+        }
 
-        Problem CreateUnknown(string reason) => new(Verdict.Unknown, $"{report.Cluster}: {reason}");
+        var skippedResourceProblems = report.Skipped.Select(Problem.FromSkipped);
+        var isOutOfSync = report.Phase is ClusterPhase.Refused or ClusterPhase.Progressing or ClusterPhase.Blocked;
+        return isOutOfSync ? skippedResourceProblems.Prepend(syncProblem) : skippedResourceProblems;
     }
 }

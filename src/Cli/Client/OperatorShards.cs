@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 
@@ -10,7 +9,7 @@ namespace GitOpsOperator.Cli.Running;
 /// </remarks>
 internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
 {
-    private IReadOnlyList<(Shard Shard, OperatorClient Operator)>? _shards;
+    private IReadOnlyList<ShardClient>? _shards;
 
     /// <summary>The operator as the user specified it. This client refers to the Lease that all shards share.</summary>
     public OperatorClient SharedClient => sharedClient;
@@ -23,44 +22,47 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
             statuses.Add(await shard.ReadAsync(cancellationToken));
         }
 
-        var merged = statuses[0];
-        if (statuses.Count == 1)
-        {
-            return merged;
-        }
+        return statuses.Count == 1 ? statuses[0] : MergeIntoFirstStatus(statuses);
+    }
 
-        merged.Operator!.Stopped = statuses.Select(status => status.Operator?.Stopped).FirstOrDefault(stopped => stopped is not null);
-        merged.Clusters =
+    private static OperatorStatusDto MergeIntoFirstStatus(List<OperatorStatusDto> statuses)
+    {
+        var mergedStatus = statuses[0];
+
+        mergedStatus.Operator!.Stopped = statuses
+            .Select(status => status.Operator?.Stopped)
+            .FirstOrDefault(stopReason => stopReason is not null);
+        mergedStatus.Clusters =
         [
             .. statuses.SelectMany(status => status.Clusters ?? []).OrderBy(cluster => cluster.Cluster, StringComparer.Ordinal),
         ];
-        foreach (var repository in merged.Repositories ?? [])
+        foreach (var repository in mergedStatus.Repositories ?? [])
         {
             MergeRepository(repository, statuses);
         }
 
-        return merged;
+        return mergedStatus;
     }
 
     private static void MergeRepository(RepositoryStatusDto repository, List<OperatorStatusDto> statuses)
     {
-        var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
-        var failedCopy = repository.Error is null ? copies.Find(copy => copy.Error is not null) : repository;
+        var shardCopies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
+        var failedCopy = repository.Error is null ? shardCopies.Find(copy => copy.Error is not null) : repository;
         repository.Error = failedCopy?.Error;
         repository.ErrorKind = failedCopy?.ErrorKind;
-        repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
-        repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
-        repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
-        repository.FindingDetails = [.. copies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
+        repository.StatusError ??= shardCopies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
+        repository.Polled = shardCopies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
+        repository.Findings = [.. shardCopies.SelectMany(copy => copy.Findings ?? []).Distinct()];
+        repository.FindingDetails = [.. shardCopies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
     }
 
     public async Task<OperatorClient> FindShardAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        (await LoadShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
+        (await LoadShardsAsync(cancellationToken)).First(shardClient => shardClient.Shard.Contains(cluster)).Operator;
 
     public async Task<IReadOnlyList<OperatorClient>> ListShardsAsync(CancellationToken cancellationToken) =>
-        [.. (await LoadShardsAsync(cancellationToken)).Select(entry => entry.Operator)];
+        [.. (await LoadShardsAsync(cancellationToken)).Select(shardClient => shardClient.Operator)];
 
-    private async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> LoadShardsAsync(CancellationToken cancellationToken) =>
+    private async Task<IReadOnlyList<ShardClient>> LoadShardsAsync(CancellationToken cancellationToken) =>
         _shards ??= await sharedClient.FindShardsAsync(cancellationToken);
 
     public void Dispose()

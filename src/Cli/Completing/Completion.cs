@@ -24,37 +24,45 @@ internal static class Completion
         return candidates.Where(candidate => candidate.StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    private static async Task<IEnumerable<string>> ListCandidatesAsync(RootCommand root, string[] before, string prefix)
+    private static async Task<IEnumerable<string>> ListCandidatesAsync(RootCommand root, string[] precedingWords, string prefix)
     {
-        if (before is not [var name, .. var arguments])
+        if (precedingWords is [var commandName, .. var arguments])
         {
-            return prefix.StartsWith('-')
-                ? ["--help", "--version"]
-                : root.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
+            var command = root.Subcommands.FirstOrDefault(subcommand => subcommand.Name == commandName);
+            return command is null ? [] : await CompleteArgumentAsync(command, arguments, prefix);
         }
 
-        return root.Subcommands.FirstOrDefault(child => child.Name == name) is { } command
-            ? await CompleteArgumentAsync(command, arguments, prefix)
-            : [];
+        if (prefix.StartsWith('-'))
+        {
+            return ["--help", "--version"];
+        }
+
+        return root.Subcommands.Where(subcommand => !subcommand.Hidden).Select(subcommand => subcommand.Name);
     }
 
     private static async Task<IEnumerable<string>> CompleteArgumentAsync(Command command, string[] arguments, string prefix)
     {
-        var position = 0;
-        Option? pendingOption = null;
+        var argumentIndex = 0;
+        Option? optionAwaitingValue = null;
         foreach (var word in arguments)
         {
-            var isValue = pendingOption is not null;
-            pendingOption = isValue ? null : command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
-            if (!isValue && !word.StartsWith('-'))
+            if (optionAwaitingValue is not null)
             {
-                position++;
+                // This word is the option's value.
+                optionAwaitingValue = null;
+                continue;
+            }
+
+            optionAwaitingValue = command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
+            if (!word.StartsWith('-'))
+            {
+                argumentIndex++;
             }
         }
 
-        if (pendingOption is not null)
+        if (optionAwaitingValue is not null)
         {
-            return ListValues(pendingOption);
+            return ListValues(optionAwaitingValue);
         }
 
         if (prefix.StartsWith('-'))
@@ -63,12 +71,13 @@ internal static class Completion
         }
 
         var variadicArgument = command.Arguments.LastOrDefault(argument => argument.Arity.MaximumNumberOfValues > 1);
-        return (command.Arguments.ElementAtOrDefault(position) ?? variadicArgument) switch
+        var currentArgument = command.Arguments.ElementAtOrDefault(argumentIndex) ?? variadicArgument;
+        return currentArgument switch
         {
             null => [],
             { Name: ClusterArgument.Name } => await QueryNamesAsync(arguments, withRepositories: false),
             { Name: ReconcileCommand.Target } => await QueryNamesAsync(arguments, withRepositories: true),
-            var argument => ListValues(argument),
+            _ => ListValues(currentArgument),
         };
     }
 
@@ -92,8 +101,8 @@ internal static class Completion
         {
             using var shards = options.CreateClient(command.Parse(arguments));
             var status = await shards.ReadStatusAsync(deadline.Token);
-            var repositories = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
-            return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
+            var repositoryNames = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
+            return repositoryNames.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
         }
         catch (Exception exception)
             when (exception is CommandException or KubeConfigException or IOException or HttpRequestException or OperationCanceledException)

@@ -50,14 +50,14 @@ internal static class CompletionCommand
             """,
             OperatorCommand.DescribeExit(ExitCode.Success, "the script was printed")
         );
-        var scripts = new Dictionary<string, string>
+        var scriptsByShell = new Dictionary<string, string>
         {
             ["bash"] = Bash,
             ["zsh"] = Zsh,
             ["fish"] = Fish,
         };
         var shell = command.AddArgument<string>("shell", "Shell to generate the script for: bash, zsh or fish");
-        shell.AcceptOnlyFromAmong([.. scripts.Keys]);
-        return command.WithOutput(parsed => $"{scripts[parsed.GetRequiredValue(shell)]}\n");
+        shell.AcceptOnlyFromAmong([.. scriptsByShell.Keys]);
+        return command.WithOutput(parsed => $"{scriptsByShell[parsed.GetRequiredValue(shell)]}\n");
     }
 }

@@ -52,9 +52,8 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
                 var verdicts = new List<Verdict>();
                 foreach (var shard in shards)
                 {
-                    verdicts.Add(
-                        await new ReconcileCommand(targetName, failedPass: Verdict.Waiting, terminal).RunAsync(shard, cancellationToken)
-                    );
+                    var reconcileCommand = new ReconcileCommand(targetName, failedPass: Verdict.Waiting, terminal);
+                    verdicts.Add(await reconcileCommand.RunAsync(shard, cancellationToken));
                 }
 
                 return Verdicts.Combine(verdicts);
@@ -69,7 +68,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         var request = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
         await configMap.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
         var (isHandled, status) = await client.WaitAsync(
-            latest => latest.Operator?.Request?.Value == request,
+            latestStatus => latestStatus.Operator?.Request?.Value == request,
             ResponseTimeout,
             cancellationToken
         );
@@ -84,13 +83,14 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         }
 
         var outcome = status.Operator!.Request!;
-        if (outcome.Error is { } error && outcome.GoesOn != true)
+        var isStillRunning = outcome.GoesOn is true;
+        if (outcome.Error is { } error && !isStillRunning)
         {
             throw new CommandException($"Cannot reconcile: {error}");
         }
 
         (_, status) = await client.WaitAsync(
-            latest => ListRequestedClusters(latest, outcome).TrueForAll(entry => entry.Pending != true),
+            latestStatus => !HasPendingClusters(latestStatus, outcome),
             ObservationTimeout,
             cancellationToken
         );
@@ -99,31 +99,44 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
 
     private Verdict PrintOutcome(OperatorStatusDto status, ReconcileRequestDto outcome)
     {
-        var cluster = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
-        var repositories = (status.Repositories ?? []).FindAll(entry => outcome.Repositories?.Contains(entry.Name!) == true);
-        var clusters = ListRequestedClusters(status, outcome).FindAll(entry => cluster is null || entry.Cluster == cluster);
+        var targetClusterName = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
+        var repositories = (status.Repositories ?? []).FindAll(repository => IsRepositoryRequested(repository.Name!, outcome));
+        var clusters = ListRequestedClusters(status, outcome)
+            .FindAll(cluster => targetClusterName is null || cluster.Cluster == targetClusterName);
         var problems = new List<Problem>();
         foreach (var repository in repositories)
         {
             var skippedErrors = StatusFindings.ListSkippedErrors(status, repository, clusters);
-            var findings = Plural.Format((repository.Findings ?? []).Count, "validation issue");
-            var skippedSuffix = skippedErrors.Count == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedErrors.Count)}";
-            terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skippedSuffix}"}");
+            terminal.Print($"repository {repository.Name}: {DescribePollResult(repository, skippedErrors.Count)}");
             var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(skippedErrors);
             problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
         }
 
-        var report = cluster is not null && clusters.Count == 1 ? clusters[0].ToReport() : null;
-        terminal.Print(report is null ? null : StatusText.Summarize(report));
-        problems.AddRange(clusters.Select(FindReconcileProblem).OfType<Problem>());
+        if (targetClusterName is not null && clusters.Count == 1 && clusters[0].ToReport() is { } report)
+        {
+            terminal.Print(StatusText.Summarize(report));
+        }
 
-        if (outcome.GoesOn == true)
+        problems.AddRange(clusters.Select(FindReconcileProblem).OfType<Problem>());
+        if (outcome.GoesOn is true)
         {
             problems.Add(new(Verdict.Waiting, $"{outcome.Error}"));
         }
 
         var verdict = Problem.Report(terminal, problems);
         return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
+    }
+
+    private static string DescribePollResult(RepositoryStatusDto repository, int skippedCount)
+    {
+        if (repository.Error is { } error)
+        {
+            return error;
+        }
+
+        var issues = Plural.Format((repository.Findings ?? []).Count, "validation issue");
+        var skippedSuffix = skippedCount == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedCount)}";
+        return $"at {repository.Revision}, {issues}{skippedSuffix}";
     }
 
     private Problem? FindReconcileProblem(ClusterReportDto cluster)
@@ -138,5 +151,11 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
     }
 
     private static List<ClusterReportDto> ListRequestedClusters(OperatorStatusDto status, ReconcileRequestDto request) =>
-        (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || request.Repositories?.Contains(name) == true);
+        (status.Clusters ?? []).FindAll(cluster => cluster.Repository is null || IsRepositoryRequested(cluster.Repository, request));
+
+    private static bool HasPendingClusters(OperatorStatusDto status, ReconcileRequestDto request) =>
+        ListRequestedClusters(status, request).Exists(cluster => cluster.Pending is true);
+
+    private static bool IsRepositoryRequested(string repositoryName, ReconcileRequestDto request) =>
+        request.Repositories?.Contains(repositoryName) ?? false;
 }

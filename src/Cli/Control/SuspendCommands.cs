@@ -18,6 +18,8 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     /// </summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
+    private bool IsResume => reason is null;
+
     public static Command CreateSuspend() =>
         Create(
             "suspend",
@@ -49,8 +51,8 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
             async (parsed, terminal, cancellationToken) =>
             {
                 using var client = options.CreateClient(parsed);
-                var suspension = new SuspendCommands(reasonOption is null ? null : parsed.GetRequiredValue(reasonOption), terminal);
-                return await suspension.SetSuspensionAsync(client, cancellationToken);
+                var suspendReason = reasonOption is null ? null : parsed.GetRequiredValue(reasonOption);
+                return await new SuspendCommands(suspendReason, terminal).SetSuspensionAsync(client, cancellationToken);
             }
         );
     }
@@ -62,60 +64,74 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
 
         // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
         // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
-        var queriesFirst = reason is null || !client.SharedClient.IsFoundByLease;
-        var previousStatuses = queriesFirst
+        var shouldQueryFirst = IsResume || !client.SharedClient.IsFoundByLease;
+        var previousStatuses = shouldQueryFirst
             ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).IgnoreFailureAsync()))
             : new OperatorStatusDto?[shards.Count];
-        var results = new List<Problem>();
+        var outcomes = new List<Problem>();
         if (shards.Count > 1)
         {
             // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
-            if (await TryAnnotateAsync(client.SharedClient.GetConfigMap(status: null)) is { } refusal)
+            var sharedConfigMap = client.SharedClient.GetConfigMap(status: null);
+            var refusal = await AnnotateOrGetRefusalAsync(sharedConfigMap, cancellationToken);
+            if (refusal is not null)
             {
-                results.Add(refusal);
+                outcomes.Add(refusal);
             }
         }
 
-        results.AddRange(await Task.WhenAll(shards.Zip(previousStatuses, UpdateShardAsync)));
-        terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
-        return Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done));
+        var shardUpdates = shards.Zip(previousStatuses, (shard, status) => UpdateShardAsync(shard, status, cancellationToken));
+        outcomes.AddRange(await Task.WhenAll(shardUpdates));
+        terminal.Print(outcomes.Where(outcome => outcome.Verdict == Verdict.Done).Select(outcome => outcome.Text).Distinct());
+        return Problem.Report(terminal, outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done));
+    }
 
-        async Task<Problem> UpdateShardAsync(OperatorClient shard, OperatorStatusDto? status)
+    private async Task<Problem> UpdateShardAsync(
+        OperatorClient shard,
+        OperatorStatusDto? previousStatus,
+        CancellationToken cancellationToken
+    )
+    {
+        var configMap = shard.GetConfigMap(previousStatus);
+        var refusal = await AnnotateOrGetRefusalAsync(configMap, cancellationToken);
+        if (refusal is not null)
         {
-            var configMap = shard.GetConfigMap(status);
-            if (await TryAnnotateAsync(configMap) is { } refusal)
-            {
-                return refusal;
-            }
-
-            if (await WaitForAcknowledgementAsync(shard, cancellationToken) is { } waitError)
-            {
-                var request = reason is null ? "resume" : "suspend";
-                return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {configMap}. {waitError}");
-            }
-
-            var resumeMessage = status is { Operator.Stopped: null } ? "The operator was not suspended" : "The operator has resumed";
-            return new(Verdict.Done, reason is null ? resumeMessage : $"All changes are suspended: {StopSwitch.FormatMessage(reason)}");
+            return refusal;
         }
 
-        async Task<Problem?> TryAnnotateAsync(OperatorConfigMap configMap)
+        var waitError = await WaitForAcknowledgementOrErrorAsync(shard, cancellationToken);
+        if (waitError is not null)
         {
-            try
-            {
-                await configMap.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
-                return null;
-            }
-            catch (CommandException exception)
-            {
-                return new(Verdict.Unknown, exception.Message);
-            }
+            var requestName = IsResume ? "resume" : "suspend";
+            return new(Verdict.Waiting, $"The {requestName} request was saved in ConfigMap {configMap}. {waitError}");
+        }
+
+        if (reason is not null)
+        {
+            return new(Verdict.Done, $"All changes are suspended: {StopSwitch.FormatMessage(reason)}");
+        }
+
+        var wasRunning = previousStatus is { Operator.Stopped: null };
+        return new(Verdict.Done, wasRunning ? "The operator was not suspended" : "The operator has resumed");
+    }
+
+    private async Task<Problem?> AnnotateOrGetRefusalAsync(OperatorConfigMap configMap, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await configMap.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+            return null;
+        }
+        catch (CommandException exception)
+        {
+            return new(Verdict.Unknown, exception.Message);
         }
     }
 
     /// <summary>
     /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
     /// </summary>
-    private async Task<string?> WaitForAcknowledgementAsync(OperatorClient shard, CancellationToken cancellationToken)
+    private async Task<string?> WaitForAcknowledgementOrErrorAsync(OperatorClient shard, CancellationToken cancellationToken)
     {
         try
         {
@@ -126,8 +142,11 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         {
             return exception.Message;
         }
+    }
 
-        bool IsAcknowledged(OperatorStatusDto status) =>
-            reason is null ? status.Operator?.Stopped is null : status.Operator?.Stopped is not null;
+    private bool IsAcknowledged(OperatorStatusDto status)
+    {
+        var isStopped = status.Operator?.Stopped is not null;
+        return IsResume ? !isStopped : isStopped;
     }
 }

@@ -26,23 +26,20 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     /// <returns>The location, or null if the folder is not in a configured repository.</returns>
     public static FolderLocation? Find(
         string folder,
-        IEnumerable<RepositoryConfiguration> configured,
+        IEnumerable<RepositoryConfiguration> configuredRepositories,
         IEnumerable<ClusterManifest> manifests,
         IReadOnlyCollection<ClusterReportDto> reports
     )
     {
-        var matches =
-            from manifest in manifests
-            join report in reports on manifest.Key.ToString() equals report.Cluster
-            where $"/{report.Path}".EndsWith($"/{manifest.Entry.Path}", StringComparison.Ordinal)
-            select (manifest.Entry.Path, report);
-        var (localPath, runningCluster) = matches.FirstOrDefault();
+        var runningCluster = FindRunningCluster(manifests, reports);
         var checkout = WorkingCopy.Find(folder);
-        var repositories = configured.Where(repository => checkout?.MatchesUrl(repository.Url) == true).ToImmutableArray();
+        var repositories = configuredRepositories
+            .Where(repository => checkout is not null && checkout.MatchesUrl(repository.Url))
+            .ToImmutableArray();
         var isGuessed = repositories.IsEmpty;
         if (isGuessed && runningCluster is not null)
         {
-            repositories = [.. configured.Where(repository => MayBelongTo(runningCluster, repository))];
+            repositories = [.. configuredRepositories.Where(repository => MayBelongTo(runningCluster.Report, repository))];
         }
 
         if (repositories.IsEmpty)
@@ -50,8 +47,25 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
             return null;
         }
 
-        var path = checkout?.GetRelativePath(folder) ?? runningCluster!.Path![..^localPath.Length].TrimEnd('/');
-        return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
+        var path = checkout is null ? runningCluster!.FolderPathInRepository : checkout.GetRelativePath(folder);
+        return new(path, IsFile: File.Exists(folder), repositories) { IsGuessed = isGuessed };
+    }
+
+    private static RunningCluster? FindRunningCluster(IEnumerable<ClusterManifest> manifests, IReadOnlyCollection<ClusterReportDto> reports)
+    {
+        var reportsByClusterName = reports.ToLookup(report => report.Cluster);
+        foreach (var manifest in manifests)
+        {
+            var localPath = manifest.Entry.Path;
+            var matchingReport = reportsByClusterName[manifest.Key.ToString()]
+                .FirstOrDefault(report => $"/{report.Path}".EndsWith($"/{localPath}", StringComparison.Ordinal));
+            if (matchingReport is not null)
+            {
+                return new(matchingReport, localPath);
+            }
+        }
+
+        return null;
     }
 
     public bool IsTracked(string file) => FindRepository(file) is not null;
@@ -74,4 +88,10 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
 
     private static bool MayBelongTo(ClusterReportDto cluster, RepositoryConfiguration repository) =>
         cluster.Repository is null || cluster.Repository == repository.Name;
+
+    /// <param name="LocalPath">The path of the cluster's manifest, relative to the local folder.</param>
+    private sealed record RunningCluster(ClusterReportDto Report, string LocalPath)
+    {
+        public string FolderPathInRepository => Report.Path![..^LocalPath.Length].TrimEnd('/');
+    }
 }

@@ -33,31 +33,33 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
             .ToImmutableArray();
         var location = FindLocation(folder, configuration, kinds, reports);
         var (trackedFiles, pathWarnings) = SplitByTrackedPath(folder.Read(configuration, location), location, kinds);
-        var state = trackedFiles.Validate(kinds, configuration, location).State;
-        var source = new ManifestRevision(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
-        return new(
-            [.. state.Manifests.Select(manifest => new SourcedManifest(manifest, GetSource(manifest)))],
-            [.. state.Findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules)],
-            new(state.Manifests, state.Findings) { ManagedPaths = ListManagedPaths(location, reports) }
-        )
+        var desiredState = trackedFiles.Validate(kinds, configuration, location).State;
+        var source = new ManifestRevision(folder.Path, "the working folder") { Approvals = desiredState.Approvals, IsDraft = true };
+        var manifests = desiredState.Manifests.Select(manifest => AttachSource(manifest, source, location)).ToImmutableArray();
+        var disabledKindWarnings = IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules);
+        ImmutableArray<Finding> findings = [.. desiredState.Findings, .. pathWarnings, .. disabledKindWarnings];
+        var revision = new RevisionInput(desiredState.Manifests, desiredState.Findings)
         {
-            Location = location,
-            Files = trackedFiles.Files,
+            ManagedPaths = GetManagedPathsByCluster(location, reports),
         };
+        return new(manifests, findings, revision) { Location = location, Files = trackedFiles.Files };
+    }
 
-        ManifestRevision GetSource(ClusterManifest manifest) =>
-            location?.FindRepository(manifest.Entry.Path) is { } repository
-                ? source with
-                {
-                    Mode = repository.Mode,
-                    Note = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(manifest.Key)?.Reason,
-                }
-                : source;
+    private static SourcedManifest AttachSource(ClusterManifest manifest, ManifestRevision source, FolderLocation? location)
+    {
+        var repository = location?.FindRepository(manifest.Entry.Path);
+        if (repository is null)
+        {
+            return new(manifest, source);
+        }
+
+        var windowDenial = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(manifest.Key);
+        return new(manifest, source with { Mode = repository.Mode, Note = windowDenial?.Reason });
     }
 
     /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
     /// <param name="location">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
-    public static (LocalManifests Followed, ImmutableArray<Finding> Outside) SplitByTrackedPath(
+    public static TrackedManifests SplitByTrackedPath(
         LocalManifests manifests,
         FolderLocation? location,
         ImmutableArray<ManifestKind> kinds
@@ -65,17 +67,13 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
     {
         if (location is null || manifests.Files.All(file => location.IsTracked(file.EntryPath)))
         {
-            return (manifests, []);
+            return new(manifests, UntrackedWarnings: []);
         }
 
-        var byTracking = manifests.Files.ToLookup(file => location.IsTracked(file.EntryPath));
-        return (
-            manifests with
-            {
-                Files = [.. byTracking[true]],
-            },
-            [.. IgnoredManifests.FindOutside([.. byTracking[false]], kinds, location)]
-        );
+        var trackedFiles = manifests.Files.Where(file => location.IsTracked(file.EntryPath));
+        var untrackedFiles = manifests.Files.Where(file => !location.IsTracked(file.EntryPath));
+        var warnings = IgnoredManifests.FindOutside([.. untrackedFiles], kinds, location);
+        return new(manifests with { Files = [.. trackedFiles] }, [.. warnings]);
     }
 
     private static FolderLocation? FindLocation(
@@ -101,17 +99,20 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         return location;
     }
 
-    private static Dictionary<ClusterKey, string?> ListManagedPaths(FolderLocation? location, IEnumerable<ClusterReportDto> reports)
+    private static Dictionary<ClusterKey, string?> GetManagedPathsByCluster(FolderLocation? location, IEnumerable<ClusterReportDto> reports)
     {
-        var paths = new Dictionary<ClusterKey, string?>();
+        var pathsByCluster = new Dictionary<ClusterKey, string?>();
         foreach (var report in reports.Where(report => report.Revision is not null && report.Phase != nameof(ClusterPhase.Orphaned)))
         {
             if (location is not null && location.Contains(report) && ClusterKey.TryParse(report.Cluster, out var key))
             {
-                paths[key] = report.Path;
+                pathsByCluster[key] = report.Path;
             }
         }
 
-        return paths;
+        return pathsByCluster;
     }
 }
+
+/// <param name="UntrackedWarnings">A warning for each manifest outside the folders that the operator reads.</param>
+internal sealed record TrackedManifests(LocalManifests Manifests, ImmutableArray<Finding> UntrackedWarnings);

@@ -13,36 +13,38 @@ namespace GitOpsOperator.Cli;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
-internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? loss, Terminal terminal, IChartOutput? chart)
+internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, Loss? loss, Terminal terminal, IChartOutput? chart)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var isEmpty = true;
-        var operators = await options.GroupByOperatorAsync(parsed, local.ListClusters(), cancellationToken);
-        foreach (var (shards, clusters) in operators)
+        var hasPlannedClusters = false;
+        var operators = await options.GroupByOperatorAsync(parsed, localFolder.ListClusters(), cancellationToken);
+        foreach (var operatorClusters in operators)
         {
-            using var connection = shards;
+            bool IsManagedByOperator(ClusterKey cluster) => operators.Count == 1 || operatorClusters.Clusters.Contains(cluster);
+
+            using var shards = operatorClusters.Operator;
             var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
             var status = await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
             AdoptRenderModes(configuration, status);
-            var folder = FolderManifests.Interpret(local, configuration, status?.Clusters ?? []);
+            var folder = FolderManifests.Interpret(localFolder, configuration, status?.Clusters ?? []);
             folder = ApplyChartOutput(folder);
-            result.Warnings.AddRange(StaleCheckout.FindWarnings(local.Path, folder.Files, folder.Location, status));
-            result.Findings.AddRange(folder.Findings.Where(finding => finding.Subject is not { } cluster || IsOwned(cluster)));
-            folder = folder with { Manifests = folder.Manifests.RemoveAll(manifest => !IsOwned(manifest.Cluster)) };
+            result.Warnings.AddRange(StaleCheckout.FindWarnings(localFolder.Path, folder.Files, folder.Location, status));
+            result.Findings.AddRange(
+                folder.Findings.Where(finding => finding.Subject is null || IsManagedByOperator(finding.Subject.Value))
+            );
+            folder = folder with { Manifests = folder.Manifests.RemoveAll(manifest => !IsManagedByOperator(manifest.Cluster)) };
             if (!folder.Manifests.IsEmpty || !folder.RemovedClusters.IsEmpty)
             {
-                isEmpty = false;
+                hasPlannedClusters = true;
                 await AddLivePlansAsync(folder, configuration, status, cancellationToken);
             }
-
-            bool IsOwned(ClusterKey cluster) => operators.Count == 1 || clusters.Contains(cluster);
         }
 
-        if (isEmpty && !result.Findings.Exists(finding => finding.Severity == FindingSeverity.Error))
+        if (!hasPlannedClusters && !result.Findings.Exists(finding => finding.Severity == FindingSeverity.Error))
         {
-            result.Problems.Add(new(Verdict.Unknown, $"cannot create a plan: {local.Path} contains no cluster manifests"));
+            result.Problems.Add(new(Verdict.Unknown, $"cannot create a plan: {localFolder.Path} contains no cluster manifests"));
         }
     }
 
@@ -57,19 +59,24 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
         result.NotChecked.AddRange(
             chart.Unreadable.Select(location => $"Not checked: the unreadable object at {location}. The plan uses its live version.")
         );
-        if (!folder.Manifests.Any(entry => entry.Manifest.AwaitsSpec))
+        if (!folder.Manifests.Any(sourcedManifest => sourcedManifest.Manifest.AwaitsSpec))
         {
             result.NotChecked.Add("Not checked: the chart's servers, because no manifest in the folder follows a chart.");
         }
 
-        var chartStates = folder.Manifests.Select(entry => (entry.Source, State: chart.AddRenderedSpec(entry.Manifest))).ToList();
+        var renderedManifests = new List<SourcedManifest>();
+        var chartFindings = new List<Finding>();
+        foreach (var (manifest, source) in folder.Manifests)
+        {
+            var renderedState = chart.AddRenderedSpec(manifest);
+            renderedManifests.AddRange(renderedState.Manifests.Select(renderedManifest => new SourcedManifest(renderedManifest, source)));
+            chartFindings.AddRange(renderedState.Findings);
+        }
+
         return folder with
         {
-            Manifests =
-            [
-                .. from entry in chartStates from manifest in entry.State.Manifests select new SourcedManifest(manifest, entry.Source),
-            ],
-            Findings = folder.Findings.AddRange(chartStates.SelectMany(entry => entry.State.Findings)),
+            Manifests = [.. renderedManifests],
+            Findings = folder.Findings.AddRange(chartFindings),
         };
     }
 
@@ -90,13 +97,17 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
         var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
         configuration.Repositories = [];
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, chart?.Objects);
-        var origins = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
-        var admission = new FolderSyncCheck(scopes, origins);
-        var outcome = admission.Evaluate(folder, status?.Clusters ?? [], session.Domains.Values.SelectMany(domain => domain.KnownOrigins));
+        var originsByCluster = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
+        var syncCheck = new FolderSyncCheck(scopes, originsByCluster);
+        var knownOrigins = session.Domains.Values.SelectMany(domain => domain.KnownOrigins);
+        var outcome = syncCheck.Evaluate(folder, status?.Clusters ?? [], knownOrigins);
         var orphanKeys = (status?.Reports ?? []).Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
         var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
-        outcome.RemovedKeys.Union(replacedKeys).ToList().ForEach(result.AddUnmanaged);
-        var hasOtherClusters = origins.Keys.Except(folder.Manifests.Select(entry => entry.Cluster)).Any();
+        foreach (var unmanagedCluster in outcome.RemovedKeys.Union(replacedKeys))
+        {
+            result.AddUnmanaged(unmanagedCluster);
+        }
+        var hasOtherClusters = originsByCluster.Keys.Except(folder.Manifests.Select(sourcedManifest => sourcedManifest.Cluster)).Any();
         if (status is null && folder.Location is not null && hasOtherClusters)
         {
             result.NotChecked.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
@@ -104,7 +115,7 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
 
         folder = folder with { Manifests = outcome.SelectForPlans(folder.Manifests) };
         result.Findings.AddRange(outcome.ConflictErrors);
-        result.NotChecked.AddRange(admission.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
+        result.NotChecked.AddRange(syncCheck.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
         await new LiveResults(session, result, loss).AddAsync(folder.Manifests, status?.Reports ?? [], cancellationToken);
     }
 

@@ -20,14 +20,17 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         FolderManifests folder,
         IEnumerable<ClusterReportDto> reports,
         IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> knownOrigins
-    ) =>
-        RevisionEvaluation.Evaluate(
-            folder.Revision with
-            {
-                Conflicts = FindConflicts(folder, reports),
-                EntryPaths = knownOrigins.ToDictionary(cluster => cluster.Key, cluster => FindLocalPath(folder, cluster.Value) ?? ""),
-            }
-        );
+    )
+    {
+        var conflicts = FindConflicts(folder, reports);
+        var localPathsByCluster = new Dictionary<ClusterKey, string>();
+        foreach (var (cluster, origin) in knownOrigins)
+        {
+            localPathsByCluster.Add(cluster, FindLocalPath(folder, origin) ?? "");
+        }
+
+        return RevisionEvaluation.Evaluate(folder.Revision with { Conflicts = conflicts, EntryPaths = localPathsByCluster });
+    }
 
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderManifests folder, int limit)
@@ -39,10 +42,12 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
                 + "Use plan --revision to check this limit.";
         }
 
-        var uncheckedEntries = folder
-            .Manifests.Where(entry => origins.ContainsKey(entry.Cluster) && !IsOwned(folder.Location, entry))
+        var uncheckedManifests = folder
+            .Manifests.Where(sourcedManifest =>
+                origins.ContainsKey(sourcedManifest.Cluster) && !IsOwnedByLocalRepository(folder.Location, sourcedManifest)
+            )
             .ToList();
-        if (uncheckedEntries.Count == 0)
+        if (uncheckedManifests.Count == 0)
         {
             yield break;
         }
@@ -53,7 +58,7 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
             { IsGuessed: true } => "No Git remote matches a configured URL, so the repository was inferred from the cluster names",
             _ => "Another repository or configuration entry is the current owner. To transfer a cluster, first remove it from that owner",
         };
-        var clusters = string.Join(", ", uncheckedEntries.Select(entry => entry.Cluster));
+        var clusters = string.Join(", ", uncheckedManifests.Select(sourcedManifest => sourcedManifest.Cluster));
         yield return $"Not checked: whether this repository may manage {clusters}. {reason}.";
     }
 
@@ -66,15 +71,21 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         }
 
         // If the owner is another configuration entry for this Git repository, the same commit could remove the owner's manifest.
-        var definedElsewhere = reports
-            .Where(report => IsDefined(report) && !location.Repositories.Any(repository => repository.Name == report.Repository))
+        var localRepositoryNames = location.Repositories.Select(repository => repository.Name).ToHashSet<string?>();
+        var definitionsElsewhere = reports
+            .Where(report => IsDefinedInGit(report) && !localRepositoryNames.Contains(report.Repository))
             .Select(report => (report.Cluster, report.Repository))
             .ToHashSet();
-        return folder
-            .Manifests.Select(entry => entry.Cluster)
-            .Distinct()
-            .Where(cluster => FindOwner(cluster) is { } owner && definedElsewhere.Contains((cluster.ToString(), owner)))
-            .ToDictionary(cluster => cluster, cluster => ClusterOwners.DescribeOwner(cluster, FindOwner(cluster)!));
+        var conflictsByCluster = new Dictionary<ClusterKey, string>();
+        foreach (var cluster in folder.Manifests.Select(manifest => manifest.Cluster).Distinct())
+        {
+            if (FindOwnerRepositoryName(cluster) is { } ownerName && definitionsElsewhere.Contains((cluster.ToString(), ownerName)))
+            {
+                conflictsByCluster.Add(cluster, ClusterOwners.DescribeOwner(cluster, ownerName));
+            }
+        }
+
+        return conflictsByCluster;
     }
 
     /// <summary>Other folders and repositories can have files with the same name, so the repository and the full path must match.</summary>
@@ -86,16 +97,17 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         }
 
         var localScopes = new RepositoryScopes(location.Repositories.Select(repository => repository.Scope));
-        var localPaths = folder.Manifests.Select(entry => entry.Manifest.Entry.Path);
+        var localPaths = folder.Manifests.Select(sourcedManifest => sourcedManifest.Manifest.Entry.Path);
         return localScopes.Find(origin) is null ? null : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
     }
 
-    private static bool IsDefined(ClusterReportDto cluster) =>
+    private static bool IsDefinedInGit(ClusterReportDto cluster) =>
         cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.ManifestUnread.Id;
 
-    private bool IsOwned(FolderLocation? location, SourcedManifest entry) =>
-        location is { IsGuessed: false } && location.FindRepository(entry.Manifest.Entry.Path)?.Name == FindOwner(entry.Cluster);
+    private bool IsOwnedByLocalRepository(FolderLocation? location, SourcedManifest sourcedManifest) =>
+        location is { IsGuessed: false }
+        && location.FindRepository(sourcedManifest.Manifest.Entry.Path)?.Name == FindOwnerRepositoryName(sourcedManifest.Cluster);
 
-    private string? FindOwner(ClusterKey cluster) =>
+    private string? FindOwnerRepositoryName(ClusterKey cluster) =>
         origins.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
 }

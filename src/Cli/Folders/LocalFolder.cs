@@ -42,30 +42,33 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
     public LocalManifests Read(OperatorConfiguration configuration, FolderLocation? location)
     {
-        var folders =
-            location is { IsGuessed: false } && Directory.Exists(path)
-                ? location.Repositories.Select(ReadTrackedFolder).OfType<TrackedFolder>().ToList()
-                : [];
-        if (folders.Count == 0)
+        if (location is { IsGuessed: false } && Directory.Exists(path))
         {
-            var repositories = location?.Repositories ?? [.. configuration.Repositories];
-            var modes = repositories.Select(repository => repository.Render).Distinct().ToList();
-            return ReadStandalone(
-                modes is [var commonMode] ? commonMode : RenderMode.Kustomize,
-                repositories is [var onlyRepository] ? onlyRepository : null
-            );
+            var trackedFolders = location.Repositories.Select(ReadTrackedFolder).OfType<TrackedFolder>().ToList();
+            if (trackedFolders.Count > 0)
+            {
+                return MergeWithUntrackedFiles(trackedFolders, location);
+            }
         }
 
-        // Also list the files that no configured repository uses. The command warns that the operator ignores these files.
-        var plainManifests = ToManifests(Render(RenderMode.Plain, RepositoryIdentity.Unknown, trackedPath: null));
-        var trackedFiles = folders.SelectMany(folder => folder.Manifests.Files).DistinctBy(file => (file.Path, file.BlobId));
-        var findings = folders
-            .SelectMany(folder => folder.Manifests.Findings)
-            .Concat(plainManifests.Findings.Where(finding => IsUncovered(finding.Location.Path)))
-            .Distinct();
-        return new([.. trackedFiles, .. plainManifests.Files.Where(file => IsUncovered(file.Path))], [.. findings]);
+        var repositories = location?.Repositories ?? [.. configuration.Repositories];
+        var modes = repositories.Select(repository => repository.Render).Distinct().ToList();
+        var defaultMode = modes.Count == 1 ? modes[0] : RenderMode.Kustomize;
+        var onlyRepository = repositories.Length == 1 ? repositories[0] : null;
+        return ReadStandalone(defaultMode, onlyRepository);
+    }
 
-        bool IsUncovered(string file) => !folders.Exists(folder => folder.Covers(location!.ToRepositoryPath(file), file));
+    /// <summary>Adds the files that no configured repository uses, so that the command can warn that the operator ignores them.</summary>
+    private LocalManifests MergeWithUntrackedFiles(List<TrackedFolder> trackedFolders, FolderLocation location)
+    {
+        bool IsUntracked(string file) => !trackedFolders.Exists(folder => folder.Covers(location.ToRepositoryPath(file), file));
+
+        var plainManifests = ToManifests(Render(RenderMode.Plain, RepositoryIdentity.Unknown, trackedPath: null));
+        var trackedFiles = trackedFolders.SelectMany(folder => folder.Manifests.Files).DistinctBy(file => (file.Path, file.BlobId));
+        var untrackedFiles = plainManifests.Files.Where(file => IsUntracked(file.Path));
+        var trackedFindings = trackedFolders.SelectMany(folder => folder.Manifests.Findings);
+        var untrackedFindings = plainManifests.Findings.Where(finding => IsUntracked(finding.Location.Path));
+        return new([.. trackedFiles, .. untrackedFiles], [.. trackedFindings.Union(untrackedFindings)]);
     }
 
     /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
@@ -82,29 +85,33 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             mode ?? RenderMode.Kustomize,
             identity
         ).Read(baseRef, scratch.Path);
-        return new(Interpret(versions.Before), Interpret(versions.After), versions.ChangedPaths);
+        return new(ParseVersion(versions.Before), ParseVersion(versions.After), versions.ChangedPaths);
     }
 
-    private CheckoutVersion Interpret(FolderVersion version)
+    private CheckoutVersion ParseVersion(FolderVersion version)
     {
         var filter = new ManifestFilter(_kinds);
-        var documents = version.Rendered is RevisionFiles.PathMissing ? new([], []) : ToManifests(version.Rendered);
-        var manifestFiles = documents.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
-        var manifests = (documents with { Files = manifestFiles }).Interpret(new(Modules.ListKinds(modules)));
-        var specifiedPath = _checkout!.GetRelativePath(path);
-        var files =
-            from text in version.Texts.UnionBy(version.OtherChanges, entry => entry.Key)
-            select new CheckoutFile(text.Key, text.Value)
-            {
-                IsInScope = version.Texts.ContainsKey(text.Key),
-                IsExplicit = text.Key == specifiedPath,
-            };
-        return new(manifests, files.ToImmutableSortedDictionary(file => file.Path, file => file, StringComparer.Ordinal))
+        var renderedFolder = version.Rendered is RevisionFiles.PathMissing ? new(Files: [], Findings: []) : ToManifests(version.Rendered);
+        var manifestFiles = renderedFolder.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
+        var desiredState = (renderedFolder with { Files = manifestFiles }).Interpret(new(Modules.ListKinds(modules)));
+        return new(desiredState, IndexFilesByPath(version))
         {
             Rendered = manifestFiles,
             BuildInputs = (version.Rendered as RevisionFiles.Read)?.Inputs ?? [],
             BuildError = (version.Rendered as RevisionFiles.BuildFailed)?.Error,
         };
+    }
+
+    private ImmutableSortedDictionary<string, CheckoutFile> IndexFilesByPath(FolderVersion version)
+    {
+        var specifiedPath = _checkout!.GetRelativePath(path);
+        var files = new List<CheckoutFile>();
+        foreach (var (filePath, content) in version.Texts.UnionBy(version.OtherChanges, file => file.Key))
+        {
+            files.Add(new(filePath, content) { IsInScope = version.Texts.ContainsKey(filePath), IsExplicit = filePath == specifiedPath });
+        }
+
+        return files.ToImmutableSortedDictionary(file => file.Path, file => file, StringComparer.Ordinal);
     }
 
     private LocalManifests ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)
@@ -135,48 +142,54 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         var filter = new ManifestFilter(_kinds);
         var file = WorkingFolder.ReadFile(path, filter);
         var hasKnownKind = filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span));
-        if (renderMode == RenderMode.Plain || !hasKnownKind || Folder.FindKustomizationOfPatch() is not { } kustomization)
+        var canBePatch = renderMode != RenderMode.Plain && hasKnownKind;
+        var kustomization = canBePatch ? Folder.FindKustomizationOfPatch() : null;
+        if (kustomization is null)
         {
-            return new([file], []);
+            return new([file], Findings: []);
         }
 
         var message = $"cannot check this file on its own, because it is a patch in {kustomization}. Specify that kustomization's folder";
-        return new([], [new(FindingSeverity.Warning, new(path, 1, 1), "", message, RenderRules.PatchSkipped.Id)]);
+        var warning = new Finding(FindingSeverity.Warning, new(path, Line: 1, Column: 1), Field: "", message, RenderRules.PatchSkipped.Id);
+        return new(Files: [], [warning]);
     }
 
     /// <returns>The rendered folder, or null if the repository entry uses no files from this folder.</returns>
     private TrackedFolder? ReadTrackedFolder(RepositoryConfiguration repository)
     {
         var localPath = _checkout!.GetRelativePath(path);
-        var isContained = TreePath.IsWithin(repository.Path, localPath);
-        if (!isContained && (mode ?? repository.Render) == RenderMode.Plain)
+        var renderMode = mode ?? repository.Render;
+        var containsTrackedFolder = TreePath.IsWithin(repository.Path, localPath);
+        if (!containsTrackedFolder && renderMode == RenderMode.Plain)
         {
             return null;
         }
 
-        var files = Render(
-            mode ?? repository.Render,
-            new([repository.Url, .. repository.FormerUrls], repository.Ref) { ArgoDestinations = repository.ListArgoDestinations() },
-            repository.Path
-        );
-        var revision = files as RevisionFiles.Read;
-        var isAffected = files is RevisionFiles.BuildFailed failed ? IsAffectedBy(failed.Error) : revision?.Inputs.Any(IsInFolder) == true;
-        var usesFolder = isContained || isAffected;
-        if (files is RevisionFiles.PathMissing || !usesFolder)
+        var identity = new RepositoryIdentity([repository.Url, .. repository.FormerUrls], repository.Ref)
+        {
+            ArgoDestinations = repository.ListArgoDestinations(),
+        };
+        var files = Render(renderMode, identity, repository.Path);
+        var usesLocalFolder = containsTrackedFolder || MayDependOnLocalFolder(files, localPath, repository.Path);
+        if (files is RevisionFiles.PathMissing || !usesLocalFolder)
         {
             return null;
         }
 
-        var manifests = ToManifests(files);
-        return new(
-            repository.Path,
-            isContained ? manifests : SelectAffectedBuilds(manifests),
-            revision?.Inputs ?? [],
-            IsFailed: files is RevisionFiles.BuildFailed
-        );
+        var allManifests = ToManifests(files);
+        var relevantManifests = containsTrackedFolder ? allManifests : SelectAffectedBuilds(allManifests);
+        var inputs = (files as RevisionFiles.Read)?.Inputs ?? [];
+        return new(repository.Path, relevantManifests, inputs, IsFailed: files is RevisionFiles.BuildFailed);
+    }
 
-        bool IsAffectedBy(Finding error) =>
-            error.Rule == RevisionFiles.LinkRule || IsInFolder(error.Location.Path) || TreePath.IsWithin(localPath, repository.Path);
+    private static bool MayDependOnLocalFolder(RevisionFiles files, string localPath, string trackedPath)
+    {
+        if (files is RevisionFiles.BuildFailed { Error: var error })
+        {
+            return error.Rule == RevisionFiles.LinkRule || IsInFolder(error.Location.Path) || TreePath.IsWithin(localPath, trackedPath);
+        }
+
+        return files is RevisionFiles.Read revision && revision.Inputs.Any(IsInFolder);
     }
 
     /// <summary>
@@ -185,15 +198,15 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// </summary>
     private static LocalManifests SelectAffectedBuilds(LocalManifests manifests)
     {
-        var entries = manifests
-            .Files.Where(file => IsInFolder(file.Path) || file.Rendering?.Origin.Inputs.Paths.Any(IsInFolder) == true)
-            .Select(file => file.EntryPath)
-            .ToHashSet();
+        var affectedEntryPaths = manifests.Files.Where(IsBuiltFromLocalFolder).Select(file => file.EntryPath).ToHashSet();
         return new(
-            manifests.Files.RemoveAll(file => !entries.Contains(file.EntryPath)),
+            manifests.Files.RemoveAll(file => !affectedEntryPaths.Contains(file.EntryPath)),
             manifests.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInFolder(finding.Location.Path))
         );
     }
+
+    private static bool IsBuiltFromLocalFolder(SourceFile file) =>
+        IsInFolder(file.Path) || (file.Rendering is { } rendering && rendering.Origin.Inputs.Paths.Any(IsInFolder));
 
     private static bool IsInFolder(string file) => !file.StartsWith("../", StringComparison.Ordinal);
 

@@ -26,25 +26,55 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
     /// </param>
     public ValidatedFolder Validate(ImmutableArray<ManifestKind> kinds, OperatorConfiguration configuration, FolderLocation? location)
     {
-        if (location is null && configuration.Repositories.Count > 1)
+        if (location is not null)
         {
-            return configuration
-                .Repositories.Select(candidate => new ValidatedFolder(
-                    Interpret(new(kinds, policy: configuration.GetPolicy(candidate))),
-                    [candidate.Name],
-                    IsGuessed: true
-                ))
-                .MinBy(guess => guess.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error))!;
+            return ValidateEachFileInItsRepository(kinds, configuration, location);
         }
 
-        if (location is null)
+        if (configuration.Repositories.Count > 1)
         {
-            var repository = configuration.Repositories.SingleOrDefault();
-            return new(InterpretAs(kinds, configuration, repository), repository is null ? [] : [repository.Name], IsGuessed: false);
+            return ValidateWithBestFittingRepository(kinds, configuration);
         }
 
-        var groups = Files.GroupBy(file => location.FindRepository(file.EntryPath)).ToList();
-        var states = groups.ConvertAll(group => new LocalManifests([.. group], []).InterpretAs(kinds, configuration, group.Key));
+        var repository = configuration.Repositories.SingleOrDefault();
+        ImmutableArray<string> repositoryNames = repository is null ? [] : [repository.Name];
+        return new(ParseWithRepositoryRestrictions(kinds, configuration, repository), repositoryNames, IsGuessed: false);
+    }
+
+    private ValidatedFolder ValidateWithBestFittingRepository(ImmutableArray<ManifestKind> kinds, OperatorConfiguration configuration)
+    {
+        static int CountErrors(ValidatedFolder folder) => folder.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
+
+        var guesses = new List<ValidatedFolder>();
+        foreach (var repository in configuration.Repositories)
+        {
+            var reader = new ManifestReader(kinds, policy: configuration.GetPolicy(repository));
+            guesses.Add(new(Interpret(reader), [repository.Name], IsGuessed: true));
+        }
+
+        return guesses.MinBy(CountErrors)!;
+    }
+
+    private ValidatedFolder ValidateEachFileInItsRepository(
+        ImmutableArray<ManifestKind> kinds,
+        OperatorConfiguration configuration,
+        FolderLocation location
+    )
+    {
+        var states = new List<DesiredState>();
+        var repositoryNames = new List<string>();
+        foreach (var repositoryFiles in Files.GroupBy(file => location.FindRepository(file.EntryPath)))
+        {
+            var repository = repositoryFiles.Key;
+            states.Add(
+                new LocalManifests([.. repositoryFiles], Findings: []).ParseWithRepositoryRestrictions(kinds, configuration, repository)
+            );
+            if (repository?.Name is { } repositoryName)
+            {
+                repositoryNames.Add(repositoryName);
+            }
+        }
+
         var combinedState = new DesiredState(
             [.. states.SelectMany(state => state.Manifests).OrderBy(manifest => manifest.Key)],
             [.. Findings, .. states.SelectMany(state => state.Findings)]
@@ -52,12 +82,12 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
         {
             Resources = [.. states.SelectMany(state => state.Resources)],
         };
-        return new(combinedState, [.. groups.Select(group => group.Key?.Name).OfType<string>()], IsGuessed: false);
+        return new(combinedState, [.. repositoryNames], IsGuessed: false);
     }
 
     /// <summary>Parses all files and checks them against the <c>allow</c> section and the limits of one repository.</summary>
     /// <param name="repository">The repository, or null if no repository is configured.</param>
-    private DesiredState InterpretAs(
+    private DesiredState ParseWithRepositoryRestrictions(
         ImmutableArray<ManifestKind> kinds,
         OperatorConfiguration configuration,
         RepositoryConfiguration? repository
@@ -70,16 +100,20 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
 
         var limits = repository.Limits;
         var readLimits = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
-        return WithoutLargeFiles(limits).Interpret(new(kinds, readLimits, configuration.GetPolicy(repository)));
+        return ReplaceLargeFilesWithErrors(limits).Interpret(new(kinds, readLimits, configuration.GetPolicy(repository)));
     }
 
-    private LocalManifests WithoutLargeFiles(RepositoryLimits limits)
+    private LocalManifests ReplaceLargeFilesWithErrors(RepositoryLimits limits)
     {
-        var errors =
-            from file in Files
-            let message = limits.ExplainTooLarge(file.Content.Length)
-            where message is not null
-            select new Finding(FindingSeverity.Error, new(file.Path, 1, 1), "", message, RepositoryLimits.FileTooLargeRule);
+        var errors = new List<Finding>();
+        foreach (var file in Files)
+        {
+            if (limits.ExplainTooLarge(file.Content.Length) is { } message)
+            {
+                var fileStart = new SourceLocation(file.Path, Line: 1, Column: 1);
+                errors.Add(new(FindingSeverity.Error, fileStart, Field: "", message, RepositoryLimits.FileTooLargeRule));
+            }
+        }
         return new(Files.RemoveAll(file => file.Content.Length > limits.MaxFileBytes), Findings.AddRange(errors));
     }
 }

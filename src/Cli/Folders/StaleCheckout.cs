@@ -8,7 +8,7 @@ namespace GitOpsOperator.Cli;
 /// </summary>
 internal static class StaleCheckout
 {
-    private const int ShortCommit = 8;
+    private const int ShortCommitLength = 8;
 
     private const string Consequence =
         "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
@@ -30,15 +30,15 @@ internal static class StaleCheckout
         // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
         var repositoryNames = files.Select(file => location.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return (status?.Repositories ?? [])
-            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && repositoryNames.Contains(name))
+            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommitLength } && repositoryNames.Contains(name))
             .DistinctBy(repository => repository.Revision)
             .Select(repository => FindWarning(checkout, repository.Name!, repository.Revision!))
             .OfType<string>();
     }
 
-    private static string? FindWarning(WorkingCopy checkout, string repository, string commit)
+    private static string? FindWarning(WorkingCopy checkout, string repositoryName, string commit)
     {
-        var commitText = $"the operator's current commit ({commit[..ShortCommit]} in repository {repository})";
+        var commitText = $"the operator's current commit ({commit[..ShortCommitLength]} in repository {repositoryName})";
         try
         {
             return checkout.Contains(commit) ? null : $"this checkout is behind {commitText}. {Consequence}";

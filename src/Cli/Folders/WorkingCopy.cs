@@ -12,8 +12,8 @@ internal sealed class WorkingCopy(string root)
     {
         for (var folder = new DirectoryInfo(RealPath.Resolve(path)); folder is not null; folder = folder.Parent)
         {
-            var git = Path.Combine(folder.FullName, ".git");
-            if (Directory.Exists(git) || File.Exists(git))
+            var dotGitPath = Path.Combine(folder.FullName, ".git");
+            if (Directory.Exists(dotGitPath) || File.Exists(dotGitPath))
             {
                 return new(folder.FullName);
             }
@@ -28,8 +28,8 @@ internal sealed class WorkingCopy(string root)
     /// <summary>Returns the path of a folder or file relative to the checkout's root. The path of the root itself is empty.</summary>
     public string GetRelativePath(string path)
     {
-        var relative = Path.GetRelativePath(root, RealPath.Resolve(path));
-        return relative == "." ? "" : relative.Replace(Path.DirectorySeparatorChar, '/');
+        var relativePath = Path.GetRelativePath(root, RealPath.Resolve(path));
+        return relativePath == "." ? "" : relativePath.Replace(Path.DirectorySeparatorChar, '/');
     }
 
     public string Root => root;
@@ -37,13 +37,21 @@ internal sealed class WorkingCopy(string root)
     /// <inheritdoc cref="CheckoutHistory.Contains"/>
     public bool Contains(string commit) => CheckoutHistory.Contains(root, commit);
 
-    public IEnumerable<string> ReadRemotes() =>
-        File.Exists(ConfigurationPath)
-            ? from line in File.ReadLines(ConfigurationPath)
-            let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)
-            where parts is ["url" or "pushurl", _]
-            select parts[1]
-            : [];
+    public IEnumerable<string> ReadRemotes()
+    {
+        if (!File.Exists(ConfigurationPath))
+        {
+            yield break;
+        }
+
+        foreach (var line in File.ReadLines(ConfigurationPath))
+        {
+            if (line.Split('=', count: 2, StringSplitOptions.TrimEntries) is ["url" or "pushurl", var url])
+            {
+                yield return url;
+            }
+        }
+    }
 
     /// <summary>
     /// The path of the checkout's Git configuration file. A linked worktree uses the configuration of the main worktree. The
@@ -53,17 +61,18 @@ internal sealed class WorkingCopy(string root)
     {
         get
         {
-            const string Link = "gitdir:";
-            var git = Path.Combine(root, ".git");
-            var text = File.Exists(git) ? File.ReadAllText(git) : "";
-            if (!text.StartsWith(Link, StringComparison.Ordinal))
+            const string GitDirPrefix = "gitdir:";
+            var dotGitPath = Path.Combine(root, ".git");
+            var dotGitContent = File.Exists(dotGitPath) ? File.ReadAllText(dotGitPath) : "";
+            if (!dotGitContent.StartsWith(GitDirPrefix, StringComparison.Ordinal))
             {
-                return Path.Combine(git, "config");
+                return Path.Combine(dotGitPath, "config");
             }
 
-            var gitDirectory = Path.Combine(root, text[Link.Length..].Trim());
+            var gitDirectory = Path.Combine(root, dotGitContent[GitDirPrefix.Length..].Trim());
             var commonFile = Path.Combine(gitDirectory, "commondir");
-            return Path.Combine(gitDirectory, File.Exists(commonFile) ? File.ReadAllText(commonFile).Trim() : "", "config");
+            var commonDirectory = File.Exists(commonFile) ? File.ReadAllText(commonFile).Trim() : "";
+            return Path.Combine(gitDirectory, commonDirectory, "config");
         }
     }
 }

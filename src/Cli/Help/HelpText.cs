@@ -22,17 +22,17 @@ internal static class HelpText
 
     public static string FormatRoot(Command root)
     {
-        var visible = root.Subcommands.Where(command => !command.Hidden).ToList();
-        var listed = CommandCatalog.Entries.Where(entry => visible.Exists(command => command.Name == entry.Name));
-        var unlisted = visible.Where(command => CommandCatalog.Find(command.Name) is null).Select(CreateFallbackEntry);
-        var width = visible.Max(command => command.Name.Length);
+        var visibleCommands = root.Subcommands.Where(command => !command.Hidden).ToList();
+        var catalogEntries = CommandCatalog.Entries.Where(entry => visibleCommands.Exists(command => command.Name == entry.Name));
+        var fallbackEntries = visibleCommands.Where(command => CommandCatalog.Find(command.Name) is null).Select(CreateFallbackEntry);
+        var nameWidth = visibleCommands.Max(command => command.Name.Length);
         var text = new StringBuilder($"{root.Description}\n\n");
-        foreach (var section in listed.Concat(unlisted).GroupBy(entry => entry.Group))
+        foreach (var section in catalogEntries.Concat(fallbackEntries).GroupBy(entry => entry.Group))
         {
             text.Append($"{section.Key}:\n");
             foreach (var entry in section)
             {
-                text.Append($"  {entry.Name.PadRight(width)}  {entry.Summary}\n");
+                text.Append($"  {entry.Name.PadRight(nameWidth)}  {entry.Summary}\n");
             }
 
             text.Append('\n');

@@ -8,7 +8,7 @@ internal static class ColoredText
     public static TextColor GetColor(ClusterReport report) =>
         report.Phase switch
         {
-            _ when (report.Outage ?? report.Degradation) is not null => TextColor.Red,
+            _ when report.Outage is not null || report.Degradation is not null => TextColor.Red,
             ClusterPhase.Converged => TextColor.Green,
             ClusterPhase.Blocked or ClusterPhase.Refused => TextColor.Red,
             _ => TextColor.Yellow,
@@ -28,8 +28,9 @@ internal static class ColoredText
     public static string Format(Finding finding, TerminalColors colors)
     {
         var line = finding.ToString();
-        var (word, color) = finding.Severity == FindingSeverity.Error ? ("error", TextColor.Red) : ("warning", TextColor.Yellow);
-        var offset = LogLine.Sanitize($"{finding.Location}: ").Length;
-        return line[..offset] + colors.Colorize(word, color) + line[(offset + word.Length)..];
+        var (severity, color) = finding.Severity == FindingSeverity.Error ? ("error", TextColor.Red) : ("warning", TextColor.Yellow);
+        var severityStart = LogLine.Sanitize($"{finding.Location}: ").Length;
+        var severityEnd = severityStart + severity.Length;
+        return line[..severityStart] + colors.Colorize(severity, color) + line[severityEnd..];
     }
 }

@@ -72,10 +72,10 @@ internal sealed class CommandResult
     {
         const string Outcome = "removed from Git: the cluster keeps running but is no longer managed";
         var markdown = $"### {MarkdownText.Escape(cluster.ToString())}\n\n{Outcome}";
-        var unmanaged = new ClusterResult(Verdict.Unmanaged, $"{cluster}\n  {Outcome}", markdown, PlanJson.WriteUnmanaged(cluster));
-        if (!Clusters.Contains(unmanaged))
+        var clusterResult = new ClusterResult(Verdict.Unmanaged, $"{cluster}\n  {Outcome}", markdown, PlanJson.WriteUnmanaged(cluster));
+        if (!Clusters.Contains(clusterResult))
         {
-            Clusters.Add(unmanaged);
+            Clusters.Add(clusterResult);
         }
     }
 
@@ -129,10 +129,8 @@ internal sealed class CommandResult
                 Becomes = change.NewValue,
             }),
         };
-        var text = string.Join(
-            "\n  ",
-            cluster.Fields.Select(change => DescribeChange(change).ReplaceLineEndings(" ")).Prepend($"{cluster.Cluster}")
-        );
+        var changeLines = cluster.Fields.Select(change => DescribeChange(change).ReplaceLineEndings(" "));
+        var text = string.Join("\n  ", changeLines.Prepend($"{cluster.Cluster}"));
         Clusters.Add(new(Verdict.Changes, text, Markdown: "", JsonSerializer.Serialize(json, JsonSerializerOptions.Web)));
     }
 

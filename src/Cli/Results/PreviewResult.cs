@@ -14,25 +14,27 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
     private const int MaxItemLength = 500;
 
     /// <summary>An invalid file is never previewed, so its error is enough.</summary>
-    private IEnumerable<(string Path, string Reason)> NotPreviewed => checkout.HasErrors ? [] : checkout.NotPreviewed;
+    private IEnumerable<(string Path, string Reason)> NotPreviewedFiles => checkout.HasErrors ? [] : checkout.NotPreviewed;
 
-    private IEnumerable<string> NotPreviewedLines => NotPreviewed.Select(entry => $"Not previewed: {entry.Path}: {entry.Reason}.");
+    private IEnumerable<string> NotPreviewedLines => NotPreviewedFiles.Select(file => $"Not previewed: {file.Path}: {file.Reason}.");
 
     private bool ShowsPreview => !preview.IsEmpty && summary.Verdict != Verdict.Done && !checkout.IsOffline;
 
     public void Print(Terminal terminal, string format)
     {
-        switch (format)
+        if (format is not ("json" or "markdown"))
         {
-            case "json":
-                PrintJson(terminal);
-                break;
-            case "markdown":
-                terminal.PrintText(WriteMarkdown());
-                break;
-            default:
-                PrintText(terminal);
-                return;
+            PrintText(terminal);
+            return;
+        }
+
+        if (format == "json")
+        {
+            PrintJson(terminal);
+        }
+        else
+        {
+            terminal.PrintText(FormatMarkdown());
         }
 
         if (summary.Verdict == Verdict.Unknown)
@@ -54,8 +56,8 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
 
     private void PrintJson(Terminal terminal)
     {
-        var withNotes = preview with { Notes = preview.Notes.AddRange(NotPreviewedLines.Select(line => line.TrimEnd('.'))) };
-        var fields = PreviewJson.Write(withNotes)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
+        var previewWithNotes = preview with { Notes = preview.Notes.AddRange(NotPreviewedLines.Select(line => line.TrimEnd('.'))) };
+        var fields = PreviewJson.Write(previewWithNotes)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
         var files = checkout
             .ListOutcomes()
             .Select(file => new JsonObject
@@ -69,29 +71,34 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
         );
     }
 
-    private string WriteMarkdown()
+    private string FormatMarkdown()
     {
-        var findings = checkout.Findings.OrderByDescending(finding => finding.Severity).Select(FormatFinding);
-        var skipped = NotPreviewed.Select(entry =>
-            $"**Not previewed:** {Link(entry.Path, new(entry.Path, 1, 1))}: {Escape(entry.Reason)}."
-        );
-        var items = findings.Concat(skipped).ToList();
-        if (items.Count > MaxItems)
+        var findingLines = checkout.Findings.OrderByDescending(finding => finding.Severity).Select(FormatFinding);
+        var notPreviewedLines = NotPreviewedFiles.Select(file => FormatNotPreviewedFile(file.Path, file.Reason));
+        var lines = findingLines.Concat(notPreviewedLines).ToList();
+        if (lines.Count > MaxItems)
         {
-            items = [.. items.Take(MaxItems), $"Omitted lines: {items.Count - MaxItems}. The text output of the CLI has all of them."];
+            lines = [.. lines.Take(MaxItems), $"Omitted lines: {lines.Count - MaxItems}. The text output of the CLI has all of them."];
         }
 
+        var bulletList = string.Concat(lines.Select(line => $"\n- {line}"));
         var details = ShowsPreview ? PreviewMarkdown.Write(preview, MaxPreviewLength, FindUrl) : "";
-        return $"**{Escape(summary.Text)}**\n{string.Concat(items.Select(item => $"\n- {item}"))}\n{details}";
+        return $"**{Escape(summary.Text)}**\n{bulletList}\n{details}";
     }
+
+    private string FormatNotPreviewedFile(string path, string reason) =>
+        $"**Not previewed:** {FormatLink(path, new(path, Line: 1, Column: 1))}: {Escape(reason)}.";
 
     private string FormatFinding(Finding finding)
     {
-        var parts = $"{finding}".Split(": ", 2);
-        return $"{Link(parts[0], finding.Location)}: {Escape(parts[1])}";
+        var parts = $"{finding}".Split(": ", count: 2);
+        var locationText = parts[0];
+        var description = parts[1];
+        return $"{FormatLink(locationText, finding.Location)}: {Escape(description)}";
     }
 
-    private string Link(string text, SourceLocation location) => FindUrl(location) is { } url ? $"[{Escape(text)}]({url})" : Escape(text);
+    private string FormatLink(string text, SourceLocation location) =>
+        FindUrl(location) is { } url ? $"[{Escape(text)}]({url})" : Escape(text);
 
     private string? FindUrl(SourceLocation location)
     {
@@ -100,7 +107,8 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
             return null;
         }
 
-        return $"{fileUrl.TrimEnd('/')}/{string.Join('/', location.Path.Split('/').Select(Uri.EscapeDataString))}#L{location.Line}";
+        var escapedPath = string.Join('/', location.Path.Split('/').Select(Uri.EscapeDataString));
+        return $"{fileUrl.TrimEnd('/')}/{escapedPath}#L{location.Line}";
     }
 
     private static string Escape(string text) => MarkdownText.Escape(text, MaxItemLength);

@@ -11,9 +11,9 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
 {
     public static PreviewSummary Create(CheckoutComparison checkout, RuleChange rules, AlertPreview preview, PreviewPolicy policy)
     {
-        if (FindInvalidInput(checkout, preview) is { } invalid)
+        if (SummarizeInvalidInput(checkout, preview) is { } invalidInputSummary)
         {
-            return invalid;
+            return invalidInputSummary;
         }
 
         if (checkout is { IsOffline: true, MissingTools.Count: > 0 })
@@ -30,17 +30,23 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 
-        if ((checkout.ServerErrors.FirstOrDefault() ?? preview.ServerError) is { } error)
+        var serverError = checkout.ServerErrors.FirstOrDefault() ?? preview.ServerError;
+        if (serverError is not null)
         {
-            return new(Verdict.Unknown, $"The preview is incomplete, because {error}.");
+            return new(Verdict.Unknown, $"The preview is incomplete, because {serverError}.");
         }
 
-        changes.AddRange(checkout.IsOffline ? ["Nothing was replayed."] : []);
+        if (checkout.IsOffline)
+        {
+            changes.Add("Nothing was replayed.");
+        }
+
         var violations = ListViolations(checkout, preview, policy).ToList();
-        return new(violations.Count > 0 ? Verdict.Blocked : Verdict.Changes, string.Join(' ', changes.Concat(violations)));
+        var verdict = violations.Count > 0 ? Verdict.Blocked : Verdict.Changes;
+        return new(verdict, string.Join(' ', changes.Concat(violations)));
     }
 
-    private static PreviewSummary? FindInvalidInput(CheckoutComparison checkout, AlertPreview preview)
+    private static PreviewSummary? SummarizeInvalidInput(CheckoutComparison checkout, AlertPreview preview)
     {
         if (checkout.Findings.Exists(finding => finding.Severity == FindingSeverity.Error && finding.Rule == ManifestRules.DefinedTwice.Id))
         {
@@ -52,13 +58,13 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
             return new(Verdict.Blocked, "Cannot preview invalid files. Correct the errors.");
         }
 
-        if (FindFailedRule(preview, ReplayFailureKind.InvalidExpression) is { } invalid)
+        if (FindFailedRule(preview, ReplayFailureKind.InvalidExpression) is { } invalidRule)
         {
-            return new(Verdict.Blocked, $"{invalid.Location}: the expression of {invalid.Alert} is invalid.");
+            return new(Verdict.Blocked, $"{invalidRule.Location}: the expression of {invalidRule.Alert} is invalid.");
         }
 
-        return preview.ServerError is null && FindFailedRule(preview, ReplayFailureKind.EvaluationError) is { } failing
-            ? new(Verdict.Blocked, $"{failing.Location}: the expression of {failing.Alert} fails on the stored samples.")
+        return preview.ServerError is null && FindFailedRule(preview, ReplayFailureKind.EvaluationError) is { } failingRule
+            ? new(Verdict.Blocked, $"{failingRule.Location}: the expression of {failingRule.Alert} fails on the stored samples.")
             : null;
     }
 
@@ -67,18 +73,40 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
 
     private static IEnumerable<string> DescribeChanges(CheckoutComparison checkout, RuleChange rules, AlertPreview preview)
     {
-        (int Count, string Noun)[] counts = [(preview.Rules.Length, "alerting rule"), (rules.ChangedMetrics.Count, "recorded metric")];
-        var affected = string.Join(", ", counts.Where(entry => entry.Count > 0).Select(entry => Plural.Format(entry.Count, entry.Noun)));
-        var unknownCount = checkout.IsOffline ? 0 : preview.Rules.Count(rule => rule.After?.History.Failure is not null);
-        string?[] sentences =
-        [
-            affected.Length > 0 ? $"The change affects {affected}." : null,
-            unknownCount > 0 ? $"The firings of {Plural.Format(unknownCount, "rule")} are unknown." : null,
-            checkout.ChangesRoutes ? "The routing configuration changes." : null,
-            checkout.NotPreviewed.Any() ? "Some changes were not previewed." : null,
-            checkout.Findings.Count > 0 ? "The changed files have warnings." : null,
-        ];
-        return sentences.OfType<string>();
+        (int Count, string Noun)[] tallies = [(preview.Rules.Length, "alerting rule"), (rules.ChangedMetrics.Count, "recorded metric")];
+        var affectedCounts = tallies.Where(tally => tally.Count > 0).Select(tally => Plural.Format(tally.Count, tally.Noun)).ToList();
+        if (affectedCounts.Count > 0)
+        {
+            yield return $"The change affects {string.Join(", ", affectedCounts)}.";
+        }
+
+        var failedReplayCount = checkout.IsOffline ? 0 : preview.Rules.Count(rule => rule.After?.History.Failure is not null);
+        if (failedReplayCount > 0)
+        {
+            yield return $"The firings of {Plural.Format(failedReplayCount, "rule")} are unknown.";
+        }
+
+        if (checkout.ChangesRoutes)
+        {
+            yield return "The routing configuration changes.";
+        }
+
+        if (checkout.NotPreviewed.Any())
+        {
+            yield return "Some changes were not previewed.";
+        }
+
+        if (checkout.Findings.Count > 0)
+        {
+            yield return "The changed files have warnings.";
+        }
+    }
+
+    private static bool HasWarnings(CheckoutComparison checkout, AlertPreview preview, bool hasUnknownFiringCount)
+    {
+        var isIncomplete = hasUnknownFiringCount || preview.HasSkippedChecks;
+        var hasInputWarnings = checkout.Findings.Count > 0 || checkout.MissingTools.Count > 0 || checkout.NotPreviewed.Any();
+        return hasInputWarnings || isIncomplete || PreviewMessages.ListWarnings(preview, maxNames: 1).Any();
     }
 
     private static bool ChangesOnlyWording(RulePreview rule) =>
@@ -91,13 +119,11 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
         {
             Rules = preview.Rules.RemoveAll(ChangesOnlyWording),
         };
-        var hasUnknownCount =
+        var hasUnknownFiringCount =
             checkout.HasUnreadRules || preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
-        var isIncomplete = hasUnknownCount || preview.HasSkippedChecks;
-        var hasInputWarnings = checkout.Findings.Count + checkout.MissingTools.Count > 0 || checkout.NotPreviewed.Any();
-        if (policy.FailsOnWarnings && (hasInputWarnings || isIncomplete || PreviewMessages.ListWarnings(preview, maxNames: 1).Any()))
+        if (policy.FailsOnWarnings && HasWarnings(checkout, preview, hasUnknownFiringCount))
         {
-            yield return checkout.IsOffline && hasUnknownCount
+            yield return checkout.IsOffline && hasUnknownFiringCount
                 ? "The preview fails, because --fail-on-warnings needs a replay. Ask a maintainer to run it with access to the server."
                 : "The preview fails because of --fail-on-warnings.";
         }
@@ -115,7 +141,7 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
             }
         }
 
-        if (hasUnknownCount)
+        if (hasUnknownFiringCount)
         {
             yield return "The preview fails, because --max-firings cannot be checked for an unknown count.";
         }

@@ -17,7 +17,8 @@ internal sealed record Problem(Verdict Verdict, string Text)
     public static Problem DescribeUnapplied(ClusterKey cluster, Blocker? blocker, bool isRefused, string activity)
     {
         var detail = blocker is null ? $": {activity}" : $" [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}";
-        return isRefused || Verdicts.NeedsCommit(blocker)
+        var needsCommit = isRefused || Verdicts.NeedsCommit(blocker);
+        return needsCommit
             ? new(Verdict.Blocked, $"{cluster}: the latest change was refused{detail}")
             : new(Verdict.Waiting, $"{cluster}: not yet in sync with Git{detail}");
     }

@@ -21,13 +21,13 @@ internal static class ResultJson
 
     public static string Write(IEnumerable<Finding> findings, params IEnumerable<(string Name, JsonNode? Value)> fields)
     {
-        var result = new JsonObject { ["version"] = Version, ["findings"] = new JsonArray([.. findings.Select(Serialize)]) };
+        var document = new JsonObject { ["version"] = Version, ["findings"] = new JsonArray([.. findings.Select(Serialize)]) };
         foreach (var (name, value) in fields)
         {
-            result[name] = value;
+            document[name] = value;
         }
 
-        return result.ToJsonString(Options);
+        return document.ToJsonString(Options);
     }
 
     public static JsonArray ToArray(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);

@@ -29,9 +29,7 @@ internal static class ResultPrinter
         if (format is "json" or "json-list")
         {
             terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
-            terminal.PrintJson(
-                format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]"
-            );
+            terminal.PrintJson(format == "json" ? FormatJson(result) : FormatClusterListJson(result));
             return result.Verdict;
         }
 
@@ -43,28 +41,37 @@ internal static class ResultPrinter
     {
         // Warnings, skipped checks and the conclusion belong in standard output, because a CI job may omit standard error when it posts a
         // pull request comment.
-        string?[] paragraphs =
-        [
-            .. result.Warnings.Distinct().Select(warning => isMarkdown ? $"> **Warning:** {warning}" : $"Warning: {warning}"),
-            .. result.Clusters.Select(cluster => isMarkdown ? cluster.Markdown : ColorVerdictLine(cluster, result.IsDiff, terminal.Colors)),
-            result.Alerts.IsEmpty ? null : WriteAlerts(result.Alerts, isMarkdown),
-            .. result.NotChecked.Distinct(),
-            DescribeConclusion(result),
-        ];
+        var warningLabel = isMarkdown ? "> **Warning:**" : "Warning:";
+        List<string?> paragraphs = [.. result.Warnings.Distinct().Select(warning => $"{warningLabel} {warning}")];
+        foreach (var cluster in result.Clusters)
+        {
+            paragraphs.Add(isMarkdown ? cluster.Markdown : ColorVerdictLine(cluster, result.IsDiff, terminal.Colors));
+        }
+
+        if (!result.Alerts.IsEmpty)
+        {
+            paragraphs.Add(FormatAlerts(result.Alerts, isMarkdown));
+        }
+
+        paragraphs.AddRange(result.NotChecked.Distinct());
+        paragraphs.Add(DescribeConclusion(result));
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
     }
 
-    private static string WriteAlerts(AlertPreview alerts, bool isMarkdown) =>
+    private static string FormatClusterListJson(CommandResult result) =>
+        $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]";
+
+    private static string FormatAlerts(AlertPreview alerts, bool isMarkdown) =>
         isMarkdown ? PreviewMarkdown.Write(alerts, MaxReviewLength, ReviewLinks.None.File).TrimStart('\n') : PreviewText.Write(alerts);
 
-    private static string WriteJson(CommandResult result)
+    private static string FormatJson(CommandResult result)
     {
-        (string, JsonNode?)[] alerts = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
-        (string, JsonNode?)[] verdict = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];
+        (string, JsonNode?)[] alertFields = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
+        (string, JsonNode?)[] verdictFields = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];
         return ResultJson.Write(
             result.Findings.Distinct(),
             [
-                .. verdict,
+                .. verdictFields,
                 ("warnings", ResultJson.ToArray(result.Warnings.Distinct())),
                 ("clusters", new JsonArray([.. result.Clusters.Select(cluster => JsonNode.Parse(cluster.Json))])),
                 ("commits", ResultJson.ToArray(result.Commits.Distinct())),
@@ -72,7 +79,7 @@ internal static class ResultPrinter
                 ("notChecked", ResultJson.ToArray(result.NotChecked.Distinct())),
                 ("waiting", ResultJson.ToArray(result.ListProblems(Verdict.Waiting))),
                 ("leftOut", ResultJson.ToArray(result.ListProblems(Verdict.Blocked))),
-                .. alerts,
+                .. alertFields,
             ]
         );
     }
@@ -81,8 +88,8 @@ internal static class ResultPrinter
     private static string ColorVerdictLine(ClusterResult cluster, bool isDiff, TerminalColors colors)
     {
         var lines = cluster.Text.TrimEnd('\n').Split('\n');
-        var index = isDiff ? 0 : lines.Length - 1;
-        lines[index] = colors.Colorize(lines[index], ColoredText.GetColor(cluster.Verdict));
+        var verdictLineIndex = isDiff ? 0 : lines.Length - 1;
+        lines[verdictLineIndex] = colors.Colorize(lines[verdictLineIndex], ColoredText.GetColor(cluster.Verdict));
         return string.Join('\n', lines);
     }
 
@@ -95,10 +102,9 @@ internal static class ResultPrinter
         }
 
         // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
-        var blockedCount = result.Clusters.Exists(cluster => cluster.HasNoSteps)
-            ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked)
-            : 0;
-        (int Count, string Noun, string Description)[] kinds =
+        var hasUnchangedCluster = result.Clusters.Exists(cluster => cluster.HasNoSteps);
+        var blockedCount = hasUnchangedCluster ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked) : 0;
+        (int Count, string Noun, string Description)[] problemKinds =
         [
             (result.Findings.Distinct().Count(finding => Verdicts.From(finding) == Verdict.Blocked), "error", "in the manifests"),
             (blockedCount, "cluster", "waiting for a new commit"),
@@ -106,7 +112,10 @@ internal static class ResultPrinter
             (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
             (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),
         ];
-        var counts = kinds.Where(kind => kind.Count > 0).Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Description}");
-        return string.Join(", ", counts) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
+        var counts = problemKinds
+            .Where(kind => kind.Count > 0)
+            .Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Description}");
+        var summary = string.Join(", ", counts);
+        return summary.Length > 0 ? $"Problems found: {summary}." : null;
     }
 }

@@ -23,17 +23,18 @@ internal sealed class ValidationSummary(
     /// <summary>Returns a line such as <c>1 cluster and 2 rules in 3 files: 0 errors, 1 warning</c>.</summary>
     public string ToText()
     {
-        var valid = CountByNoun(_validKeys)
-            .Where(entry => entry.Count > 0 || entry.Noun == ManifestKind.ClusterNoun)
-            .Select(entry => Plural.Format(entry.Count, entry.Noun))
+        var validCounts = CountByNoun(_validKeys)
+            .Where(tally => tally.Count > 0 || tally.Noun == ManifestKind.ClusterNoun)
+            .Select(tally => Plural.Format(tally.Count, tally.Noun))
             .ToArray();
-        var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_validKeys))
-            .Where(entry => entry.Count > 0)
-            .Select(entry => Plural.Format(entry.Count, $"invalid {entry.Noun}"))
+        var invalidKeys = _errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_validKeys);
+        var invalidCounts = CountByNoun(invalidKeys)
+            .Where(tally => tally.Count > 0)
+            .Select(tally => Plural.Format(tally.Count, $"invalid {tally.Noun}"))
             .ToArray();
-        return $"{Join(valid)} in {Plural.Format(_fileCount, "file")}: "
-            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(WarningCount, "warning")}"
-            + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
+        var invalidSuffix = invalidCounts.Length == 0 ? "" : $" (not counted: {JoinWithAnd(invalidCounts)})";
+        return $"{JoinWithAnd(validCounts)} in {Plural.Format(_fileCount, "file")}: "
+            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(WarningCount, "warning")}{invalidSuffix}";
     }
 
     public IEnumerable<string> ListNotChecked() =>
@@ -53,7 +54,7 @@ internal sealed class ValidationSummary(
 
         var mainOmission = findings
             .Where(RenderRules.IsOmission)
-            .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count));
+            .MaxBy(finding => (IsSkippedSource: finding.Rule != RenderRules.ManifestOmitted.Id, MemberCount: finding.Members.Count));
         if (mainOmission is not null)
         {
             return $"no manifest was checked. Main reason: {mainOmission.Message}";
@@ -76,15 +77,16 @@ internal sealed class ValidationSummary(
         return counts;
     }
 
-    private IEnumerable<(string Noun, int Count)> CountByNoun(IEnumerable<ClusterKey> keys)
+    private IEnumerable<NounCount> CountByNoun(IEnumerable<ClusterKey> keys)
     {
-        var byNoun = keys.ToLookup(key => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun);
-        return kinds
-            .Select(kind => kind.SummaryNoun)
-            .Prepend(ManifestKind.ClusterNoun)
-            .Distinct()
-            .Select(noun => (noun, byNoun[noun].Count()));
+        var keysByNoun = keys.ToLookup(FindSummaryNoun);
+        var nouns = kinds.Select(kind => kind.SummaryNoun).Prepend(ManifestKind.ClusterNoun).Distinct();
+        return nouns.Select(noun => new NounCount(noun, keysByNoun[noun].Count()));
     }
 
-    private static string Join(string[] items) => items is [var only] ? only : $"{string.Join(", ", items[..^1])} and {items[^1]}";
+    private string? FindSummaryNoun(ClusterKey key) => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun;
+
+    private static string JoinWithAnd(string[] items) => items is [var only] ? only : $"{string.Join(", ", items[..^1])} and {items[^1]}";
+
+    private sealed record NounCount(string Noun, int Count);
 }

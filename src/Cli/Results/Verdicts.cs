@@ -60,9 +60,14 @@ internal static class Verdicts
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
 
     /// <summary>Returns true if waiting cannot clear a blocker, because the blocker requires a new commit.</summary>
-    public static bool NeedsCommit(Blocker? blocker) =>
-        blocker is not null
+    public static bool NeedsCommit(Blocker? blocker)
+    {
         // The approval of a restart check is optional, because the check may pass later.
-        && blocker.Kind != ReconcileBlockers.ReplacementCannotStart
-        && (blocker.NeedsApproval() || ResolvedByCommit.Contains(blocker.Kind));
+        if (blocker is null || blocker.Kind == ReconcileBlockers.ReplacementCannotStart)
+        {
+            return false;
+        }
+
+        return blocker.NeedsApproval() || ResolvedByCommit.Contains(blocker.Kind);
+    }
 }

@@ -28,31 +28,31 @@ internal static class ColumnWidths
         foreach (var column in optional)
         {
             var preferredWidths = widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth));
-            if (SumWidths(preferredWidths) > limit)
+            if (MeasureTableWidth(preferredWidths) > limit)
             {
                 widths[column] = 0;
             }
         }
 
-        Shrink(widths, limit, first: 1, minimum: MinWidth);
-        Shrink(widths, limit, first: 0, minimum: 1);
+        ShrinkWidestColumns(widths, limit, firstColumn: 1, minColumnWidth: MinWidth);
+        ShrinkWidestColumns(widths, limit, firstColumn: 0, minColumnWidth: 1);
         return widths;
     }
 
-    /// <param name="first">The index of the first column that may be truncated.</param>
-    private static void Shrink(int[] widths, int limit, int first, int minimum)
+    /// <param name="firstColumn">The index of the first column that may be truncated.</param>
+    private static void ShrinkWidestColumns(int[] widths, int limit, int firstColumn, int minColumnWidth)
     {
-        for (var excess = SumWidths(widths) - limit; excess > 0; excess--)
+        for (var excess = MeasureTableWidth(widths) - limit; excess > 0; excess--)
         {
-            var widest = widths.Skip(first).DefaultIfEmpty().Max();
-            if (widest <= minimum)
+            var largestWidth = widths.Skip(firstColumn).DefaultIfEmpty().Max();
+            if (largestWidth <= minColumnWidth)
             {
                 return;
             }
 
-            widths[Array.IndexOf(widths, widest, first)]--;
+            widths[Array.IndexOf(widths, largestWidth, firstColumn)]--;
         }
     }
 
-    private static int SumWidths(IEnumerable<int> widths) => widths.Where(width => width > 0).Sum(width => width + Gap) - Gap;
+    private static int MeasureTableWidth(IEnumerable<int> widths) => widths.Where(width => width > 0).Sum(width => width + Gap) - Gap;
 }

@@ -35,19 +35,9 @@ internal static class EventsCommand
                     .Read(parsed)
                     .Select(status)
                     .SelectMany(ListEvents)
-                    .OrderBy(entry => DriftTime.Parse(entry.Time))
+                    .OrderBy(clusterEvent => DriftTime.Parse(clusterEvent.Time))
                     .ToList();
-                if (parsed.GetValue(output) == "json")
-                {
-                    var result = new { Version = OperatorStatusDto.CurrentVersion, Events = events };
-                    terminal.PrintJson(JsonSerializer.Serialize(result, StatusCommand.IndentedJson));
-                }
-                else
-                {
-                    TextCell[] header = ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"];
-                    var rows = events.Select(entry => entry.ToRow(status.Timestamp));
-                    terminal.PrintText(events.Count == 0 ? "No events." : TextTable.Format([header, .. rows], terminal.Colors));
-                }
+                PrintEvents(events, status, isJson: parsed.GetValue(output) == "json", terminal);
 
                 if (DriftTime.Parse(status.Operator?.Started) is { } startedAt)
                 {
@@ -63,8 +53,28 @@ internal static class EventsCommand
         );
     }
 
+    private static void PrintEvents(List<ClusterEvent> events, OperatorStatusDto status, bool isJson, Terminal terminal)
+    {
+        if (isJson)
+        {
+            var document = new { Version = OperatorStatusDto.CurrentVersion, Events = events };
+            terminal.PrintJson(JsonSerializer.Serialize(document, StatusCommand.IndentedJson));
+            return;
+        }
+
+        TextCell[] header = ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"];
+        var rows = events.Select(clusterEvent => clusterEvent.ToRow(status.Timestamp));
+        terminal.PrintText(events.Count == 0 ? "No events." : TextTable.Format([header, .. rows], terminal.Colors));
+    }
+
     private static IEnumerable<ClusterEvent> ListEvents(ClusterReportDto cluster) =>
-        (cluster.History ?? []).Select(entry => new ClusterEvent(cluster.Cluster!, entry.Time, entry.Type, entry.Reason, entry.Message));
+        (cluster.History ?? []).Select(clusterEvent => new ClusterEvent(
+            cluster.Cluster!,
+            clusterEvent.Time,
+            clusterEvent.Type,
+            clusterEvent.Reason,
+            clusterEvent.Message
+        ));
 
     /// <summary>An event with the fields of the JSON output.</summary>
     private sealed record ClusterEvent(string Cluster, string? Time, string? Type, string? Reason, string? Message)

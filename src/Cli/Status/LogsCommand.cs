@@ -68,19 +68,21 @@ internal static class LogsCommand
             var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
             var @namespace = LeaseCalls.GetPodNamespace(lease);
             var listing = shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
-            var allPods = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
+            var namespacePods = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
             var leader =
-                allPods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
+                namespacePods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
                 ?? throw new CommandException(
                     $"Cannot find a pod for operator {shard.Name} ({holder}) in namespace {@namespace}. "
                         + "If the operator runs outside Kubernetes, check the logs on its host"
                 );
-            var controller = leader.GetController()?.Uid;
-            pods.AddRange(allPods.Items.Where(pod => pod == leader || (controller is not null && pod.GetController()?.Uid == controller)));
+            pods.AddRange(namespacePods.Items.Where(pod => pod == leader || HasSameController(pod, leader)));
         }
 
         return pods;
     }
+
+    private static bool HasSameController(V1Pod pod, V1Pod leader) =>
+        leader.GetController()?.Uid is { } controllerUid && pod.GetController()?.Uid == controllerUid;
 
     /// <summary>
     /// Returns the possible interpretations of a name, most likely first. For example, <c>etcd/shop/orders</c> usually means the cluster
@@ -90,9 +92,13 @@ internal static class LogsCommand
     internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> ParseTargets(string name, string? @namespace) =>
         name.Split('/') switch
         {
-            [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), null)],
+            [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), Member: null)],
             [var kind, var cluster, var member] when @namespace is not null => [(new(kind, @namespace, cluster), member)],
-            [var kind, var first, var second] => [(new(kind, first, second), null), (new(kind, "default", first), second)],
+            [var kind, var namespaceOrCluster, var clusterOrMember] =>
+            [
+                (new(kind, namespaceOrCluster, clusterOrMember), Member: null),
+                (new(kind, "default", namespaceOrCluster), Member: clusterOrMember),
+            ],
             [var kind, var namespaceName, var cluster, var member] when @namespace is null || @namespace == namespaceName =>
             [
                 (new(kind, namespaceName, cluster), member),
@@ -115,24 +121,25 @@ internal static class LogsCommand
             var response = await client
                 .CoreV1.ListNamespacedPodAsync(cluster.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
                 .ExplainRefusalAsync($"list the pods for {cluster}");
-            var allPods = response
+            var clusterPods = response
                 .Items.Where(pod => ObjectOwners.BelongsToDomain(pod, cluster.Domain))
                 .OrderBy(pod => pod.Name(), StringComparer.Ordinal)
                 .ToList();
-            var pods = allPods.Where(pod => member is null || pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member);
-            if (pods.ToList() is { Count: > 0 } matches)
+            var matchingPods = clusterPods.FindAll(pod => member is null || IsPodOfMember(pod, member));
+            if (matchingPods.Count > 0)
             {
-                return matches;
+                return matchingPods;
             }
 
-            errors.Add(
-                allPods.Count == 0
-                    ? $"{cluster} has no pods"
-                    : $"{cluster} has no pod for member '{member}'. "
-                        + $"Found pods: {string.Join(", ", allPods.Select(pod => pod.Metadata.Name))}"
-            );
+            var podNames = string.Join(", ", clusterPods.Select(pod => pod.Metadata.Name));
+            var error =
+                clusterPods.Count == 0 ? $"{cluster} has no pods" : $"{cluster} has no pod for member '{member}'. Found pods: {podNames}";
+            errors.Add(error);
         }
 
         throw new CommandException(string.Join(". ", errors));
     }
+
+    private static bool IsPodOfMember(V1Pod pod, string member) =>
+        pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member;
 }

@@ -25,7 +25,9 @@ internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider t
         if (width is { } columns)
         {
             var line = $"{Elapsed}  {text}";
-            output.Write(ClearLine + (line.Length < columns ? line : line[..(columns - 2)] + "…"));
+            var maxLength = columns - 1;
+            var fittedLine = line.Length <= maxLength ? line : line[..(maxLength - 1)] + "…";
+            output.Write(ClearLine + fittedLine);
         }
         else if (text != _lastText)
         {

@@ -61,28 +61,34 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
                     await statusCommand.WatchAsync(shards, status, cancellationToken);
                 }
 
-                return Problem.Report(terminal, selection.Cluster is null ? FindUnreadRepositories(status) : []);
+                var problems = selection.Cluster is null ? FindUnreadRepositories(status) : [];
+                return Problem.Report(terminal, problems);
             }
         );
     }
 
-    internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status) =>
-        [
-            .. from repository in status.Repositories ?? []
-            where repository.Polled is null
-            let reason = repository.Error is null ? "has not been read yet" : "cannot be synced"
-            select new Problem(Verdict.Waiting, $"repository {repository.Name} {reason}, so its clusters may be missing from the output"),
-        ];
+    internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status)
+    {
+        var problems = new List<Problem>();
+        var unreadRepositories = (status.Repositories ?? []).Where(repository => repository.Polled is null);
+        foreach (var repository in unreadRepositories)
+        {
+            var reason = repository.Error is null ? "has not been read yet" : "cannot be synced";
+            problems.Add(new(Verdict.Waiting, $"repository {repository.Name} {reason}, so its clusters may be missing from the output"));
+        }
 
-    private void PrintStatus(OperatorStatusDto status, string output, bool showWarnings)
+        return problems;
+    }
+
+    private void PrintStatus(OperatorStatusDto status, string format, bool showWarnings)
     {
         status.Clusters = [.. selection.Select(status)];
         var cluster = selection.Cluster is null ? null : status.Clusters.Single();
-        if (output == "json")
+        if (format == "json")
         {
             terminal.PrintJson(JsonSerializer.Serialize((object?)cluster ?? status, IndentedJson));
         }
-        else if (output == "yaml")
+        else if (format == "yaml")
         {
             terminal.PrintText(StatusYaml.Write((object?)cluster ?? status));
         }
@@ -98,36 +104,43 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
 
     private async Task WatchAsync(OperatorShards shards, OperatorStatusDto status, CancellationToken cancellationToken)
     {
-        var lastReports = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var isResponsive = true;
+        var lastReportsByCluster = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var wasResponsive = true;
         using var timer = new PeriodicTimer(WatchInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             try
             {
                 status = await shards.ReadStatusAsync(cancellationToken);
-                isResponsive = true;
+                wasResponsive = true;
             }
             catch (OperatorUnresponsiveException exception)
             {
                 // The operator does not respond while another replica takes over, so keep watching.
-                terminal.Warn(isResponsive ? exception.Message : null);
-                isResponsive = false;
+                if (wasResponsive)
+                {
+                    terminal.Warn(exception.Message);
+                }
+
+                wasResponsive = false;
                 continue;
             }
 
             foreach (var report in status.Reports.Where(report => selection.Contains(report.Cluster)))
             {
-                var lastReport = lastReports.GetValueOrDefault(report.Cluster);
-                var change = ReportChange.Find(lastReport, report).Text;
-                if (lastReport?.PhaseText != report.PhaseText || change is not null)
-                {
-                    var phase = ColoredText.FormatPhase(report, terminal.Colors);
-                    terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {change}".TrimEnd());
-                }
-
-                lastReports[report.Cluster] = report;
+                PrintReportIfChanged(report, lastReportsByCluster.GetValueOrDefault(report.Cluster), status);
+                lastReportsByCluster[report.Cluster] = report;
             }
+        }
+    }
+
+    private void PrintReportIfChanged(ClusterReport report, ClusterReport? lastReport, OperatorStatusDto status)
+    {
+        var change = ReportChange.Find(lastReport, report).Text;
+        if (lastReport?.PhaseText != report.PhaseText || change is not null)
+        {
+            var phase = ColoredText.FormatPhase(report, terminal.Colors);
+            terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {change}".TrimEnd());
         }
     }
 }

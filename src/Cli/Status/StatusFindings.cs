@@ -12,8 +12,8 @@ internal static class StatusFindings
     public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
         repository
             .ListFindings()
-            .Where(entry => entry.Finding.Severity == severity)
-            .Select(entry => FormatPrefix(status, repository) + entry.Text);
+            .Where(repositoryFinding => repositoryFinding.Finding.Severity == severity)
+            .Select(repositoryFinding => FormatPrefix(status, repository) + repositoryFinding.Text);
 
     public static List<string> ListSkippedErrors(
         OperatorStatusDto status,

@@ -13,70 +13,101 @@ internal static class StatusProblems
 
     public static List<string> List(OperatorStatusDto status, TerminalColors colors)
     {
-        var lines = new List<string>();
-        var repositories = status.Repositories ?? [];
-        AddProblem("STOPPED", status.Operator?.Stopped);
-        foreach (var repository in repositories)
-        {
-            AddProblem($"repository {repository.Name}", repository.Error);
-            AddProblem($"repository {repository.Name}", repository.StatusError);
-            AddProblem($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped);
-        }
+        string?[] lines =
+        [
+            FormatProblem("STOPPED", status.Operator?.Stopped, colors),
+            .. FormatRepositoryErrors(status, colors),
+            .. FormatOutages(status, colors),
+            .. FormatBlockers(status, colors),
+            .. FormatFailedHealthChecks(status, colors),
+            .. FormatManifestErrors(status),
+        ];
+        return [.. lines.OfType<string>()];
+    }
 
-        foreach (var clusters in status.Reports.GroupBy(report => report.Outage?.Message, report => report.Cluster.ToString()))
+    private static IEnumerable<string?> FormatRepositoryErrors(OperatorStatusDto status, TerminalColors colors)
+    {
+        foreach (var repository in status.Repositories ?? [])
         {
-            AddProblem($"{JoinNames([.. clusters])}: {Condition.Unavailable}", clusters.Key);
+            yield return FormatProblem($"repository {repository.Name}", repository.Error, colors);
+            yield return FormatProblem($"repository {repository.Name}", repository.StatusError, colors);
+            yield return FormatProblem($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped, colors);
         }
+    }
 
-        var blockedGroups = status
-            .Reports.Where(IsBlocked)
+    private static IEnumerable<string?> FormatOutages(OperatorStatusDto status, TerminalColors colors)
+    {
+        var clusterNamesByMessage = status.Reports.GroupBy(report => report.Outage?.Message, report => report.Cluster.ToString());
+        foreach (var clusterNames in clusterNamesByMessage)
+        {
+            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {Condition.Unavailable}", clusterNames.Key, colors);
+        }
+    }
+
+    private static IEnumerable<string?> FormatBlockers(OperatorStatusDto status, TerminalColors colors)
+    {
+        var clusterNamesByBlocker = status
+            .Reports.Where(ShouldListBlocker)
             .Order(ReportOrder.BySeverity)
             .GroupBy(report => (report.Phase, report.Activity, report.Remedy), report => report.Cluster.ToString());
-        foreach (var clusters in blockedGroups)
+        foreach (var clusterNames in clusterNamesByBlocker)
         {
-            AddProblem($"{JoinNames([.. clusters])}: {clusters.Key.Phase}", clusters.Key.Activity);
-            if (clusters.Key.Remedy is { Length: > 0 } remedy)
+            var (phase, activity, remedy) = clusterNames.Key;
+            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {phase}", activity, colors);
+            if (!string.IsNullOrEmpty(remedy))
             {
-                lines.Add($"  {MarkdownText.ToPrintable(remedy)}");
+                yield return $"  {MarkdownText.ToPrintable(remedy)}";
             }
         }
+    }
 
-        var degradedGroups =
+    private static IEnumerable<string?> FormatFailedHealthChecks(OperatorStatusDto status, TerminalColors colors)
+    {
+        var clusterNamesByMessage =
             from report in status.Reports
             from failure in report.FailedChecks
             where !failure.Check.IsAdvisory
             group report.Cluster.ToString() by failure.Condition.Message;
-        foreach (var clusters in degradedGroups)
+        foreach (var clusterNames in clusterNamesByMessage)
         {
-            AddProblem($"{JoinNames([.. clusters])}: Degraded", clusters.Key);
+            yield return FormatProblem($"{JoinNames([.. clusterNames])}: Degraded", clusterNames.Key, colors);
+        }
+    }
+
+    private static List<string> FormatManifestErrors(OperatorStatusDto status)
+    {
+        var errors = new List<string>();
+        foreach (var repository in status.Repositories ?? [])
+        {
+            errors.AddRange(StatusFindings.List(status, repository, FindingSeverity.Error));
+            errors.AddRange(StatusFindings.ListSkippedErrors(status, repository, status.Clusters ?? []));
         }
 
-        foreach (var repository in repositories)
+        return [.. errors.Select(MarkdownText.ToPrintable)];
+    }
+
+    private static string? FormatProblem(string subject, string? problem, TerminalColors colors)
+    {
+        if (problem is null)
         {
-            var errors = StatusFindings.List(status, repository, FindingSeverity.Error);
-            var skipped = StatusFindings.ListSkippedErrors(status, repository, status.Clusters ?? []);
-            lines.AddRange(errors.Concat(skipped).Select(MarkdownText.ToPrintable));
+            return null;
         }
 
-        return lines;
-
-        void AddProblem(string subject, string? problem)
-        {
-            if (problem is not null)
-            {
-                lines.Add($"{colors.Colorize(MarkdownText.ToPrintable(subject), TextColor.Red)}: {MarkdownText.ToPrintable(problem)}");
-            }
-        }
+        var coloredSubject = colors.Colorize(MarkdownText.ToPrintable(subject), TextColor.Red);
+        return $"{coloredSubject}: {MarkdownText.ToPrintable(problem)}";
     }
 
     /// <summary>
     /// Returns true if the cluster's blocker should be listed. Returns false if the cluster's repository is unreadable, because that
     /// blocker only repeats the repository's error.
     /// </summary>
-    private static bool IsBlocked(ClusterReport report) =>
+    private static bool ShouldListBlocker(ClusterReport report) =>
         report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
         && blocker.Rule != ReconcileBlockers.ManifestUnread.Id;
 
-    private static string JoinNames(List<string> names) =>
-        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+    private static string JoinNames(List<string> names)
+    {
+        var firstNames = string.Join(", ", names.Take(MaxNames));
+        return names.Count > MaxNames ? $"{firstNames} and {names.Count - MaxNames} more" : firstNames;
+    }
 }

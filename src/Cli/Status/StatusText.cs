@@ -9,7 +9,7 @@ namespace GitOpsOperator.Cli.Running;
 
 internal static class StatusText
 {
-    private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
+    private static readonly TextCell WarningCell = new("Warning", TextColor.Yellow);
 
     /// <summary>Maps status conditions to row labels. These conditions describe the data that a cluster retains.</summary>
     private static readonly Dictionary<string, string> RetainedDataLabels = new()
@@ -55,82 +55,138 @@ internal static class StatusText
         var report = cluster.ToReport()!;
         var now = status.Timestamp;
         var text = new StringBuilder($"{report.Cluster}: {ColoredText.FormatPhase(report, colors)}");
-        text.Append(report.PhaseTextSince is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
-        if (report.Blocker is { } blocker)
-        {
-            AppendRow("blocked", $"{blocker.Rule}{FormatDuration(report.BlockedSince)}: {blocker.Reason}");
-            AppendRow("", blocker.Remediation);
-        }
+        text.Append($"{FormatDurationSuffix(report.PhaseTextSince, now)}\n");
 
         var (errors, notes, warnings) = StatusFindings.SplitBySeverity(cluster);
-        errors.ForEach(error => AppendRow("error", error));
-        AppendRow("data at risk", report.DataRisk?.Message);
-        foreach (var (check, condition) in report.Checks.Where(entry => entry.Condition.Status != true))
+        var repository = status.Repositories?.Find(candidate => candidate.Name == cluster.Repository);
+        AppendProblemRows(text, report, errors, now);
+        AppendProgressRows(text, report, repository, now);
+        AppendResilienceRows(text, report, now);
+        AppendDriftRows(text, report);
+        AppendWarningRows(text, report.Cluster, notes, warnings, showWarnings);
+
+        if (!report.Members.IsEmpty)
         {
-            AppendRow(check.Label, condition.Status is null ? $"unknown: {condition.Message}" : condition.Message);
+            // Never truncate the reason why a member is unhealthy.
+            text.Append('\n').Append(TextTable.Format([.. CreateMemberRows(report, now)], colors, width: null));
         }
 
-        AppendRow("current", report.Summary);
-        var revision = report.Revision is null ? "" : $" at {ShortenCommit(report.Revision)}";
-        AppendRow("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
-        AppendRow("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
-        var showsActivity = report.Activity is { Length: > 0 } && report.Blocker is null;
-        AppendRow("activity", showsActivity ? report.Activity + FormatDuration(report.StepSince) : null);
-        foreach (var (index, step) in report.NextSteps.Index())
+        if (!report.History.IsEmpty)
         {
-            AppendRow(index == 0 ? "next steps" : "", step);
+            text.Append('\n').Append(TextTable.Format([.. CreateHistoryRows(report, now)], colors, width));
         }
 
-        AppendRow("note", report.Blocker is null ? report.Remedy : null);
-        if (report.LastIncident is { } incident)
-        {
-            AppendRow("last incident", incident.Describe(now));
-        }
-
-        AppendRow("placement", report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false })?.Message);
-        AppendRow("backup", report.Backup?.Describe(now));
-        AppendRow("", report.BackupFailure?.Message);
-        foreach (var condition in report.Conditions.Where(condition => RetainedDataLabels.ContainsKey(condition.Type)))
-        {
-            AppendRow(RetainedDataLabels[condition.Type], condition.Message);
-        }
-
-        foreach (var drift in report.Drifts.Select(entry => entry.Fact))
-        {
-            var values = $"{drift.Live ?? "absent"} in the live object, {drift.Git ?? "absent"} in Git";
-            AppendRow("drift", $"{drift.Location}: {(drift.IsNotChecked ? drift.Action : values)}");
-        }
-
-        notes.ForEach(note => AppendRow("warning", note));
-        if (showWarnings)
-        {
-            warnings.ForEach(warning => AppendRow("warning", warning));
-        }
-        else if (warnings.Count > 0)
-        {
-            AppendRow("warnings", StatusFindings.SummarizeWarnings(warnings.Count, report.Cluster));
-        }
-
-        // Never truncate the reason why a member is unhealthy.
-        text.Append(report.Members.IsEmpty ? "" : $"\n{TextTable.Format([.. ListMembers(report, now)], colors, width: null)}");
-        text.Append(report.History.IsEmpty ? "" : $"\n{TextTable.Format([.. ListHistory(report, now)], colors, width)}");
         return text.ToString();
+    }
 
-        string FormatDuration(DateTimeOffset? from) => from is { } startedAt ? $" for {AgeText.Format(now - startedAt)}" : "";
-
-        void AppendRow(string name, string? value)
+    private static void AppendProblemRows(StringBuilder text, ClusterReport report, List<string> errors, DateTimeOffset now)
+    {
+        if (report.Blocker is { } blocker)
         {
-            if (!string.IsNullOrEmpty(value))
+            AppendRow(text, "blocked", $"{blocker.Rule}{FormatDurationSuffix(report.BlockedSince, now)}: {blocker.Reason}");
+            AppendRow(text, label: "", blocker.Remediation);
+        }
+
+        errors.ForEach(error => AppendRow(text, "error", error));
+        AppendRow(text, "data at risk", report.DataRisk?.Message);
+        foreach (var (check, condition) in report.Checks)
+        {
+            if (condition.Status is null)
             {
-                text.Append($"  {name, -13} {ToPrintable(value)}\n");
+                AppendRow(text, check.Label, $"unknown: {condition.Message}");
+            }
+            else if (condition.Status is false)
+            {
+                AppendRow(text, check.Label, condition.Message);
             }
         }
     }
 
-    public static string Summarize(ClusterReport report) =>
-        $"{report.Cluster}: {report.PhaseText}: {report.Summary}{(report.Activity.Length > 0 ? $", {report.Activity}" : "")}";
+    private static void AppendProgressRows(StringBuilder text, ClusterReport report, RepositoryStatusDto? repository, DateTimeOffset now)
+    {
+        AppendRow(text, "current", report.Summary);
+        var revisionSuffix = report.Revision is null ? "" : $" at {ShortenCommit(report.Revision)}";
+        var sourceSuffix = report.Path is null ? "" : $", {report.Path}{revisionSuffix}";
+        AppendRow(text, "desired", report.Desired + sourceSuffix);
+        AppendRow(text, "repository", DescribeRepository(repository));
+        if (report.Blocker is null && !string.IsNullOrEmpty(report.Activity))
+        {
+            AppendRow(text, "activity", report.Activity + FormatDurationSuffix(report.StepSince, now));
+        }
 
-    private static IEnumerable<TextCell[]> ListMembers(ClusterReport report, DateTimeOffset now)
+        foreach (var (index, step) in report.NextSteps.Index())
+        {
+            var label = index == 0 ? "next steps" : "";
+            AppendRow(text, label, step);
+        }
+
+        if (report.Blocker is null)
+        {
+            AppendRow(text, "note", report.Remedy);
+        }
+    }
+
+    private static void AppendResilienceRows(StringBuilder text, ClusterReport report, DateTimeOffset now)
+    {
+        AppendRow(text, "last incident", report.LastIncident?.Describe(now));
+        var failedSpread = report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false });
+        AppendRow(text, "placement", failedSpread?.Message);
+        AppendRow(text, "backup", report.Backup?.Describe(now));
+        AppendRow(text, label: "", report.BackupFailure?.Message);
+        foreach (var condition in report.Conditions.Where(condition => RetainedDataLabels.ContainsKey(condition.Type)))
+        {
+            AppendRow(text, RetainedDataLabels[condition.Type], condition.Message);
+        }
+    }
+
+    private static void AppendDriftRows(StringBuilder text, ClusterReport report)
+    {
+        foreach (var fact in report.Drifts.Select(drift => drift.Fact))
+        {
+            var comparison = $"{fact.Live ?? "absent"} in the live object, {fact.Git ?? "absent"} in Git";
+            var detail = fact.IsNotChecked ? fact.Action : comparison;
+            AppendRow(text, "drift", $"{fact.Location}: {detail}");
+        }
+    }
+
+    private static void AppendWarningRows(
+        StringBuilder text,
+        ClusterKey cluster,
+        List<string> notes,
+        List<string> warnings,
+        bool showWarnings
+    )
+    {
+        notes.ForEach(note => AppendRow(text, "warning", note));
+        if (showWarnings)
+        {
+            warnings.ForEach(warning => AppendRow(text, "warning", warning));
+        }
+        else if (warnings.Count > 0)
+        {
+            AppendRow(text, "warnings", StatusFindings.SummarizeWarnings(warnings.Count, cluster));
+        }
+    }
+
+    private static void AppendRow(StringBuilder text, string label, string? value)
+    {
+        const int LabelWidth = 13;
+        if (!string.IsNullOrEmpty(value))
+        {
+            text.Append($"  {label.PadRight(LabelWidth)} {ToPrintable(value)}\n");
+        }
+    }
+
+    private static string FormatDurationSuffix(DateTimeOffset? since, DateTimeOffset now) =>
+        since is { } startedAt ? $" for {AgeText.Format(now - startedAt)}" : "";
+
+    public static string Summarize(ClusterReport report)
+    {
+        var activitySuffix = report.Activity.Length > 0 ? $", {report.Activity}" : "";
+        return $"{report.Cluster}: {report.PhaseText}: {report.Summary}{activitySuffix}";
+    }
+
+    private static IEnumerable<TextCell[]> CreateMemberRows(ClusterReport report, DateTimeOffset now)
     {
         var figureNames = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
         yield return ["MEMBER", "ROLE", "VERSION", "SINCE", .. figureNames.Select(name => name.ToUpperInvariant()), "HEALTH"];
@@ -142,46 +198,44 @@ internal static class StatusText
         }
     }
 
-    private static IEnumerable<TextCell[]> ListHistory(ClusterReport report, DateTimeOffset now)
+    private static IEnumerable<TextCell[]> CreateHistoryRows(ClusterReport report, DateTimeOffset now)
     {
         yield return ["LAST SEEN", "TYPE", "REASON", "MESSAGE"];
-        foreach (var entry in report.History.Reverse())
+        foreach (var clusterEvent in report.History.Reverse())
         {
-            yield return [AgeText.Format(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text];
+            var typeCell = clusterEvent.IsWarning ? WarningCell : "Normal";
+            yield return [AgeText.Format(now - clusterEvent.Time), typeCell, clusterEvent.Reason, clusterEvent.Text];
         }
     }
 
     private static string FormatTable(OperatorStatusDto status, TerminalColors colors, int? width)
     {
         var showsRepository = StatusFindings.HasSeveralRepositories(status);
+        TextCell[] repositoryHeader = showsRepository ? ["REPOSITORY"] : [];
+        TextCell[] header = ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. repositoryHeader, "ACTIVITY"];
         var rows = status
-            .Clusters!.Select(cluster => (Report: cluster.ToReport()!, Dto: cluster))
+            .Clusters!.Select(cluster => (Report: cluster.ToReport()!, RepositoryName: cluster.Repository ?? ""))
             .Where(cluster => cluster.Report is not null)
             .OrderBy(cluster => cluster.Report, ReportOrder.BySeverity)
-            .Select(cluster => CreateCells(cluster.Report, cluster.Dto));
-        return TextTable.Format(
-            [
-                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. CreateRepositoryCell("REPOSITORY"), "ACTIVITY"],
-                .. rows,
-            ],
-            colors,
-            width,
-            optional: ["DESIRED", "REPOSITORY", "SINCE"]
-        );
+            .Select(cluster => CreateClusterRow(cluster.Report, cluster.RepositoryName, showsRepository, status.Timestamp));
+        return TextTable.Format([header, .. rows], colors, width, optional: ["DESIRED", "REPOSITORY", "SINCE"]);
+    }
 
-        TextCell[] CreateRepositoryCell(string repository) => showsRepository ? [repository] : [];
-
-        TextCell[] CreateCells(ClusterReport report, ClusterReportDto dto) =>
-            [
-                report.Cluster.ToString(),
-                new(report.PhaseText, ColoredText.GetColor(report)),
-                AgeText.FormatSince(report.PhaseTextSince, status.Timestamp),
-                report.Summary,
-                report.Desired,
-                report.CountDrift() is { } count ? $"{count}" : "unknown",
-                .. CreateRepositoryCell(dto.Repository ?? ""),
-                DescribeActivity(report),
-            ];
+    private static TextCell[] CreateClusterRow(ClusterReport report, string repositoryName, bool showsRepository, DateTimeOffset now)
+    {
+        var driftCell = report.CountDrift() is { } driftCount ? $"{driftCount}" : "unknown";
+        TextCell[] repositoryCell = showsRepository ? [repositoryName] : [];
+        return
+        [
+            report.Cluster.ToString(),
+            new(report.PhaseText, ColoredText.GetColor(report)),
+            AgeText.FormatSince(report.PhaseTextSince, now),
+            report.Summary,
+            report.Desired,
+            driftCell,
+            .. repositoryCell,
+            DescribeActivity(report),
+        ];
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Cli.Running;
@@ -16,22 +15,37 @@ internal static class TextTable
     /// <param name="optional">The headers of the columns to hide if the table is too wide, least important first.</param>
     public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors, int? width = null, string[]? optional = null)
     {
-        var table = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.ToPrintable(cell.Text) }).ToArray()).ToList();
-        var widths = table[0].Select((_, column) => table.Max(row => row[column].Text.Length)).ToArray();
+        var printableRows = rows.Select(ToPrintableRow).ToList();
+        var headerRow = printableRows[0];
+        var columnWidths = Enumerable.Range(0, headerRow.Length).Select(column => MeasureColumn(printableRows, column)).ToArray();
         if (width is { } limit)
         {
-            var indexes = (optional ?? []).Select(header => Array.FindIndex(table[0], cell => cell.Text == header));
-            widths = ColumnWidths.Fit(widths, limit, indexes.Where(index => index >= 0));
+            var optionalColumns = (optional ?? []).Select(header => FindColumnIndex(headerRow, header)).Where(index => index >= 0);
+            columnWidths = ColumnWidths.Fit(columnWidths, limit, optionalColumns);
         }
 
-        var text = new StringBuilder();
-        foreach (var row in table)
+        return string.Concat(printableRows.Select(row => FormatRow(row, columnWidths, colors) + '\n'));
+    }
+
+    private static TextCell[] ToPrintableRow(TextCell[] row) =>
+        [.. row.Select(cell => cell with { Text = MarkdownText.ToPrintable(cell.Text) })];
+
+    private static int MeasureColumn(List<TextCell[]> rows, int column) => rows.Max(row => row[column].Text.Length);
+
+    private static int FindColumnIndex(TextCell[] headerRow, string header) => Array.FindIndex(headerRow, cell => cell.Text == header);
+
+    private static string FormatRow(TextCell[] row, int[] columnWidths, TerminalColors colors)
+    {
+        var visibleCells = new List<string>();
+        foreach (var (cell, width) in row.Zip(columnWidths))
         {
-            var cells = row.Zip(widths).Where(pair => pair.Second > 0).Select(pair => FormatCell(pair.First, pair.Second, colors));
-            text.Append(string.Join(Separator, cells).TrimEnd()).Append('\n');
+            if (width > 0)
+            {
+                visibleCells.Add(FormatCell(cell, width, colors));
+            }
         }
 
-        return text.ToString();
+        return string.Join(Separator, visibleCells).TrimEnd();
     }
 
     /// <summary>Truncates or pads a cell. The padding is added after the color codes, which occupy no space on the screen.</summary>
@@ -43,9 +57,14 @@ internal static class TextTable
 
     private static string Truncate(string text, int width)
     {
-        // Do not split a surrogate pair.
-        var end = width > 1 && char.IsLowSurrogate(text[width - 1]) ? width - 2 : width - 1;
-        return $"{text[..end]}…";
+        var keptLength = width - 1;
+        var splitsSurrogatePair = keptLength > 0 && char.IsLowSurrogate(text[keptLength]);
+        if (splitsSurrogatePair)
+        {
+            keptLength--;
+        }
+
+        return $"{text[..keptLength]}…";
     }
 }
 

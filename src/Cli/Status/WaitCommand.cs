@@ -15,7 +15,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
     /// <summary>The time in which a cluster can still report its status after earlier clusters have used up the timeout.</summary>
     private static readonly TimeSpan MinimumTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly ProgressLine _line = ProgressLine.CreateForConsole();
+    private readonly ProgressLine _progressLine = ProgressLine.CreateForConsole();
     private (WaitProgress Progress, long At)? _lastResponse;
 
     public static Command Create()
@@ -56,22 +56,39 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
                     parsed.GetRequiredValue(clusters),
                     name => ClusterSelection.Parse(name, parsed.GetValue(@namespace)).Cluster!.Value
                 );
-                var timeLeft = parsed.GetValue(timeout);
-                var verdicts = new List<Verdict>();
-                foreach (var key in keys)
-                {
-                    var startedAt = TimeProvider.System.GetTimestamp();
-                    var shard = await shards.FindShardAsync(key, cancellationToken);
-                    verdicts.Add(
-                        await new WaitCommand(shard, key, parsed.GetValue(revision), timeLeft).RunAsync(terminal, cancellationToken)
-                    );
-                    timeLeft -= TimeProvider.System.GetElapsedTime(startedAt);
-                    timeLeft = timeLeft < MinimumTimeout ? MinimumTimeout : timeLeft;
-                }
-
-                return verdicts.Max();
+                return await WaitForClustersAsync(
+                    shards,
+                    keys,
+                    parsed.GetValue(revision),
+                    parsed.GetValue(timeout),
+                    terminal,
+                    cancellationToken
+                );
             }
         );
+    }
+
+    private static async Task<Verdict> WaitForClustersAsync(
+        OperatorShards shards,
+        ClusterKey[] clusters,
+        string? revision,
+        TimeSpan totalTimeout,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
+    {
+        var timeLeft = totalTimeout;
+        var verdicts = new List<Verdict>();
+        foreach (var cluster in clusters)
+        {
+            var startedAt = TimeProvider.System.GetTimestamp();
+            var shard = await shards.FindShardAsync(cluster, cancellationToken);
+            verdicts.Add(await new WaitCommand(shard, cluster, revision, timeLeft).RunAsync(terminal, cancellationToken));
+            timeLeft -= TimeProvider.System.GetElapsedTime(startedAt);
+            timeLeft = timeLeft < MinimumTimeout ? MinimumTimeout : timeLeft;
+        }
+
+        return verdicts.Max();
     }
 
     private async Task<Verdict> RunAsync(Terminal terminal, CancellationToken cancellationToken)
@@ -79,35 +96,47 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         WaitProgress progress;
         try
         {
-            progress = await WaitAsync(cancellationToken);
+            progress = await WaitForFinalProgressAsync(cancellationToken);
         }
-        catch (OperatorUnresponsiveException exception) when (_lastResponse is var (last, receivedAt))
+        catch (OperatorUnresponsiveException exception) when (_lastResponse is not null)
         {
+            var (lastProgress, receivedAt) = _lastResponse.Value;
             var age = AgeText.Format(TimeProvider.System.GetElapsedTime(receivedAt));
-            throw new OperatorUnresponsiveException($"{exception.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
+            throw new OperatorUnresponsiveException(
+                $"{exception.Message.TrimEnd('.')}. Last reported status ({age} ago): {lastProgress.Text}"
+            );
         }
         finally
         {
-            _line.Clear();
+            _progressLine.Clear();
         }
 
         var text = terminal.Colors.Colorize(progress.Text, ColoredText.GetColor(progress.Verdict));
-        terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {_line.Elapsed})");
+        var elapsedLabel = progress.IsFinal ? "after" : "timed out after";
+        terminal.Print($"{text} ({elapsedLabel} {_progressLine.Elapsed})");
         terminal.Print([.. progress.SkippedErrors.Select(error => $"  {error}"), progress.Remediation]);
         return progress.Verdict;
     }
 
-    private async Task<WaitProgress> WaitAsync(CancellationToken cancellationToken)
+    private async Task<WaitProgress> WaitForFinalProgressAsync(CancellationToken cancellationToken)
     {
         var initialStatus = await ReadConclusiveStatusAsync(cancellationToken);
         var startedAt = TimeProvider.System.GetTimestamp();
 
         // Force a poll, because the user may have pushed just after the operator last read the repository.
-        var polling = WaitProgress.CreatePolling(cluster);
+        var pollingProgress = WaitProgress.CreatePolling(cluster);
         var needsPoll = revision is null || WaitProgress.IsPastRevision(initialStatus, revision);
-        if (needsPoll && !await client.WaitForPollAsync(timeout, () => _line.Show(polling.Text), cancellationToken))
+        if (needsPoll)
         {
-            return polling;
+            var hasPollFinished = await client.WaitForPollAsync(
+                timeout,
+                onPending: () => _progressLine.Show(pollingProgress.Text),
+                cancellationToken
+            );
+            if (!hasPollFinished)
+            {
+                return pollingProgress;
+            }
         }
 
         if (revision is null)
@@ -116,7 +145,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         }
 
         var timeLeft = timeout - TimeProvider.System.GetElapsedTime(startedAt);
-        await client.WaitAsync(ShowAndCheckProgress, timeLeft, cancellationToken, revision);
+        await client.WaitAsync(ShowProgressAndCheckIfFinal, timeLeft, cancellationToken, revision);
         return _lastResponse!.Value.Progress;
     }
 
@@ -128,16 +157,16 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
     {
         var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
         var (_, status) = await client.WaitAsync(
-            RecordAndCheckStatus,
+            RecordProgressAndCheckIfConclusive,
             limit,
             cancellationToken,
             revision,
-            () => _line.Show(NoResponseMessage)
+            onUnresponsive: () => _progressLine.Show(NoResponseMessage)
         );
         return status;
     }
 
-    private void ThrowIfClusterUnknown(OperatorStatusDto status) => _ = new ClusterSelection(cluster, Namespace: null).Select(status);
+    private void ThrowIfClusterUnknown(OperatorStatusDto status) => ClusterSelection.GetReportOrThrow(cluster, status);
 
     private WaitProgress RecordProgress(OperatorStatusDto status)
     {
@@ -146,18 +175,18 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         return progress;
     }
 
-    private bool ShowAndCheckProgress(OperatorStatusDto status)
+    private bool ShowProgressAndCheckIfFinal(OperatorStatusDto status)
     {
         var progress = RecordProgress(status);
         if (!progress.IsFinal)
         {
-            _line.Show(progress.Text);
+            _progressLine.Show(progress.Text);
         }
 
         return progress.IsFinal;
     }
 
-    private bool RecordAndCheckStatus(OperatorStatusDto status)
+    private bool RecordProgressAndCheckIfConclusive(OperatorStatusDto status)
     {
         RecordProgress(status);
         return revision is not null || WaitProgress.IsExistenceKnown(status, cluster);

@@ -23,10 +23,10 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// </summary>
     public static bool IsExistenceKnown(OperatorStatusDto status, ClusterKey cluster)
     {
-        var areAllRead =
+        var areAllRepositoriesRead =
             status.Repositories is { Count: > 0 } repositories
             && repositories.TrueForAll(repository => repository is { Polled: not null, Error: null });
-        return areAllRead || (status.Clusters ?? []).Exists(entry => entry.Cluster == cluster.ToString());
+        return areAllRepositoriesRead || (status.Clusters ?? []).Exists(report => report.Cluster == cluster.ToString());
     }
 
     /// <summary>
@@ -34,26 +34,19 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// another Git poll, because the branch may have been reset to the given commit.
     /// </summary>
     public static bool IsPastRevision(OperatorStatusDto status, string revision) =>
-        (status.Repositories ?? []).Exists(repository =>
-            repository.HasRevision == true && repository.Revision?.StartsWith(revision, StringComparison.OrdinalIgnoreCase) == false
-        );
+        (status.Repositories ?? []).Exists(repository => IsAtDescendantOf(repository, revision));
+
+    private static bool IsAtDescendantOf(RepositoryStatusDto repository, string revision) =>
+        repository is { HasRevision: true, Revision: { } currentRevision }
+        && !currentRevision.StartsWith(revision, StringComparison.OrdinalIgnoreCase);
 
     /// <param name="revision">The commit to wait for, or null for the commit that the operator currently tracks.</param>
     public static WaitProgress FromStatus(OperatorStatusDto status, ClusterKey cluster, string? revision)
     {
-        var clusterStatus = (status.Clusters ?? []).FirstOrDefault(entry => entry.Cluster == cluster.ToString());
-        if (revision is not null && FindLaggingRepositories(status.Repositories ?? [], clusterStatus) is { Count: > 0 } laggingRepositories)
+        var clusterStatus = (status.Clusters ?? []).FirstOrDefault(candidate => candidate.Cluster == cluster.ToString());
+        if (FindRepositoryWaitReason(status.Repositories ?? [], clusterStatus, revision) is { } waitReason)
         {
-            var error = laggingRepositories.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
-            return CreateWaiting(cluster, $"the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}");
-        }
-
-        // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The requested commit is
-        // still an ancestor of the applied commit, so the check above misses this case.
-        var failedRepository = FindFailedRepository(status.Repositories ?? [], clusterStatus);
-        if (failedRepository is not null && (revision is null || failedRepository.IsRewritten))
-        {
-            return CreateWaiting(cluster, $"cannot read repository {failedRepository.Name}: {failedRepository.Error}");
+            return CreateWaiting(cluster, waitReason);
         }
 
         if (clusterStatus is null && revision is not null && IsExistenceKnown(status, cluster))
@@ -61,9 +54,31 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
             return new(IsFinal: true, Verdict.Unknown, $"{cluster}: no manifest in commit {revision} defines this cluster");
         }
 
-        return clusterStatus?.ToReport() is { } report && clusterStatus.Pending != true
-            ? FromReport(report)
-            : CreateWaiting(cluster, "not reconciled yet");
+        var report = clusterStatus?.ToReport();
+        var isPending = clusterStatus is { Pending: true };
+        return report is null || isPending ? CreateWaiting(cluster, "not reconciled yet") : FromReport(report);
+    }
+
+    private static string? FindRepositoryWaitReason(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster, string? revision)
+    {
+        var laggingRepositories = revision is null ? [] : FindLaggingRepositories(repositories, cluster);
+        if (laggingRepositories.Count > 0)
+        {
+            var firstError = laggingRepositories.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
+            var errorSuffix = firstError is null ? "" : $": {firstError}";
+            return $"the operator has not read commit {revision} yet{errorSuffix}";
+        }
+
+        var failedRepository = FindFailedRepository(repositories, cluster);
+        if (failedRepository is null)
+        {
+            return null;
+        }
+
+        // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The requested commit is
+        // still an ancestor of the applied commit, so the check above misses this case.
+        var affectsAwaitedCommit = revision is null || failedRepository.IsRewritten;
+        return affectsAwaitedCommit ? $"cannot read repository {failedRepository.Name}: {failedRepository.Error}" : null;
     }
 
     private static WaitProgress CreateWaiting(ClusterKey cluster, string reason) =>
@@ -76,25 +91,29 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// </summary>
     private static List<RepositoryStatusDto> FindLaggingRepositories(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {
-        if (cluster?.Repository is { } name)
+        static bool HasRevision(RepositoryStatusDto repository) => repository.HasRevision is true;
+
+        if (cluster?.Repository is { } repositoryName)
         {
-            return repositories.FindAll(repository => repository.Name == name && repository.HasRevision != true);
+            return repositories.FindAll(repository => repository.Name == repositoryName && !HasRevision(repository));
         }
 
-        var urls = repositories.Where(repository => repository.HasRevision == true).Select(GetIdentity).ToHashSet();
-        var candidates = repositories.Where(repository => urls.Count == 0 || urls.Contains(GetIdentity(repository)));
-        return [.. candidates.Where(repository => repository.HasRevision != true)];
+        var urlsWithRevision = repositories.Where(HasRevision).Select(GetUrlIdentity).ToHashSet();
+        var candidates = repositories.Where(repository =>
+            urlsWithRevision.Count == 0 || urlsWithRevision.Contains(GetUrlIdentity(repository))
+        );
+        return [.. candidates.Where(repository => !HasRevision(repository))];
     }
 
     private static RepositoryStatusDto? FindFailedRepository(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 
-    private static string GetIdentity(RepositoryStatusDto repository) => RepositoryUrl.GetIdentity(repository.Url ?? "");
+    private static string GetUrlIdentity(RepositoryStatusDto repository) => RepositoryUrl.GetIdentity(repository.Url ?? "");
 
     private static WaitProgress FromReport(ClusterReport report)
     {
-        var activity = report.Activity;
-        var text = $"{report.Cluster}: {report.PhaseText}: {(activity.Length > 0 ? activity : report.Summary)}";
+        var detail = report.Activity.Length > 0 ? report.Activity : report.Summary;
+        var text = $"{report.Cluster}: {report.PhaseText}: {detail}";
         if (report is { Phase: ClusterPhase.Converged, Skipped.IsEmpty: false })
         {
             var skippedText = $"{report.Cluster}: {ClusterReport.DescribeSkipped(report.Skipped.Length)}, {report.Summary}";
@@ -112,9 +131,12 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
 
         // If the newest manifest was rejected, waiting cannot help, even if the cluster is still applying an older manifest.
         var rejection = Verdicts.FindRejection(report);
-        var isTransient = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !Verdicts.NeedsCommit(report.Blocker);
-        var remediation = isTransient || report.IsAtRest ? rejection : null;
-        return new(IsFinal: !isTransient || rejection is not null, verdict, text, remediation ?? report.Blocker?.Remediation);
+        var isRejected = rejection is not null;
+        var isUnfinished = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked;
+        var canFinishWithoutCommit = isUnfinished && !Verdicts.NeedsCommit(report.Blocker);
+        var isRejectionOnlyObstacle = canFinishWithoutCommit || report.IsAtRest;
+        var remediation = isRejected && isRejectionOnlyObstacle ? rejection : report.Blocker?.Remediation;
+        return new(IsFinal: isRejected || !canFinishWithoutCommit, verdict, text, remediation);
     }
 
     private static string DescribeDegradation(ClusterReport report) =>

@@ -26,7 +26,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
         + "default, and set leaderElection.enabled to false";
 
-    private readonly (string Namespace, string Name) _ownLease = configuration.LeaderElection.GetLeaseKey(
+    private readonly (string Namespace, string Name) _syncLeaseKey = configuration.LeaderElection.GetLeaseKey(
         configuration.OperatorId,
         configuration.Kubeconfig
     );
@@ -44,7 +44,9 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     /// <summary>True if the command must acquire its own Lease before it changes anything.</summary>
     private bool UsesElection => configuration.LeaderElection.IsEnabled(configuration.Kubeconfig);
 
-    private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _ownLease.Namespace : OperatorConnectionOptions.Namespace);
+    private string Namespace => _lease?.Namespace() ?? ExpectedNamespace;
+
+    private string ExpectedNamespace => IsNamespaceSet ? _syncLeaseKey.Namespace : OperatorConnectionOptions.Namespace;
 
     private string Name => $"{Namespace}/{configuration.OperatorId}";
 
@@ -58,9 +60,10 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             _isLeaseHeld = IsHeld(_lease);
             var configMapNames = Shard
                 .ListFromHolder(_lease?.Spec?.HolderIdentity)
-                .Select(shard => shard.GetInstanceName(_ownLease.Name))
-                .Prepend(_ownLease.Name);
-            foreach (var (@namespace, name) in configMapNames.Select(name => (Namespace, name)).Append(_ownLease).Distinct())
+                .Select(shard => shard.GetInstanceName(_syncLeaseKey.Name))
+                .Prepend(_syncLeaseKey.Name);
+            var configMapKeys = configMapNames.Select(name => (Namespace, name)).Append(_syncLeaseKey).Distinct();
+            foreach (var (@namespace, name) in configMapKeys)
             {
                 // The role of a namespace-scoped operator permits listing this ConfigMap by name, but does not permit getting it.
                 var configMaps = await client.CoreV1.ListNamespacedConfigMapAsync(
@@ -99,10 +102,13 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         // A viewer token can hide repositories, so a status that was read with a token cannot prove that the clusters are unrelated.
         using var shards = new OperatorShards(
-            new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseKey = (Namespace, _ownLease.Name) }
+            new(Name, server: null, configuration.Kubeconfig, configuration.Context, TimeProvider.System)
+            {
+                LeaseKey = (Namespace, _syncLeaseKey.Name),
+            }
         );
         _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync() : null;
-        var waitsForLease = UsesElection && Namespace == _ownLease.Namespace;
+        var waitsForLease = UsesElection && Namespace == _syncLeaseKey.Namespace;
         if (_status is null && _isLeaseHeld && !waitsForLease)
         {
             var fix = OperatorConnection.Token is null
@@ -128,13 +134,16 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             return;
         }
 
-        var urls = configuration.Repositories.SelectMany(entry => entry.FormerUrls.Append(entry.Url)).Select(RepositoryUrl.GetIdentity);
-        if (status.Repositories?.Find(other => urls.Contains(RepositoryUrl.GetIdentity(other.Url ?? ""))) is { } sharedRepository)
+        var urls = configuration
+            .Repositories.SelectMany(repository => repository.FormerUrls.Append(repository.Url))
+            .Select(RepositoryUrl.GetIdentity);
+        var sharedRepository = status.Repositories?.Find(repository => urls.Contains(RepositoryUrl.GetIdentity(repository.Url ?? "")));
+        if (sharedRepository is not null)
         {
             throw CreateRefusal($"follows {sharedRepository.Url}. {Fix}");
         }
 
-        if (status.Repositories?.Find(other => other.Polled is null) is { } unreadRepository)
+        if (status.Repositories?.Find(operatorRepository => operatorRepository.Polled is null) is { } unreadRepository)
         {
             throw CreateRefusal($"has not read repository {unreadRepository.Name}, which might define the same clusters. {SeparateHint}");
         }
@@ -142,16 +151,17 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         foreach (var repository in repositories)
         {
             var (manifests, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
-            var keys = manifests.Select(entry => $"{entry.Cluster}").Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
+            var manifestClusterNames = manifests.Select(manifest => $"{manifest.Cluster}");
+            var clusterNames = manifestClusterNames.Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
             var managedReports = status.Reports.Where(report => report.Phase != ClusterPhase.Orphaned);
-            if (managedReports.FirstOrDefault(report => keys.Contains($"{report.Cluster}")) is { } managedReport)
+            if (managedReports.FirstOrDefault(report => clusterNames.Contains($"{report.Cluster}")) is { } managedReport)
             {
                 throw CreateRefusal($"manages {managedReport.Cluster}. {Fix}");
             }
         }
-
-        CommandException CreateRefusal(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
     }
+
+    private CommandException CreateRefusal(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
 
     private static bool IsHeld(V1Lease? lease) =>
         lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewTime, LeaseDurationSeconds: { } seconds }
@@ -163,36 +173,47 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     /// </summary>
     private async Task<V1Lease?> FindLeaseAsync(CancellationToken cancellationToken)
     {
-        if (IsNamespaceSet && configuration.LeaderElection.Enabled == false)
+        var isElectionDisabled = configuration.LeaderElection.Enabled is false;
+        if (IsNamespaceSet && isElectionDisabled)
         {
             return null;
         }
 
         var leaseApi = client.CoordinationV1;
-        var allLeases = IsNamespaceSet
-            ? null
-            : await leaseApi
-                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_ownLease.Name}", cancellationToken: cancellationToken)
-                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
-
-        // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
-        var candidates = allLeases?.Items.Where(lease => !UsesElection || lease.Namespace() != _ownLease.Namespace).ToList();
-        if (candidates is { Count: > 1 })
+        if (!IsNamespaceSet)
         {
-            // An earlier run with leader election leaves a released Lease in the command's own namespace.
-            candidates.RemoveAll(lease => lease.Namespace() == _ownLease.Namespace && !IsHeld(lease));
+            var leasesInAllNamespaces = await leaseApi
+                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_syncLeaseKey.Name}", cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+            if (leasesInAllNamespaces is not null)
+            {
+                return SelectOperatorLease(leasesInAllNamespaces.Items);
+            }
         }
 
-        return candidates switch
+        return await leaseApi
+            .ReadNamespacedLeaseAsync(_syncLeaseKey.Name, Namespace, cancellationToken: cancellationToken)
+            .IgnoreStatusAsync(HttpStatusCode.NotFound);
+    }
+
+    private V1Lease? SelectOperatorLease(IEnumerable<V1Lease> leases)
+    {
+        // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
+        var candidates = leases.Where(lease => !UsesElection || lease.Namespace() != _syncLeaseKey.Namespace).ToList();
+        if (candidates.Count > 1)
         {
-            null => await leaseApi
-                .ReadNamespacedLeaseAsync(_ownLease.Name, Namespace, cancellationToken: cancellationToken)
-                .IgnoreStatusAsync(HttpStatusCode.NotFound),
-            { Count: > 1 } duplicates => throw new CommandException(
-                $"Cannot identify the installed operator, because the Lease {_ownLease.Name} exists in several namespaces: "
-                    + $"{string.Join(", ", duplicates.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
-            ),
-            var matches => matches.SingleOrDefault(),
-        };
+            // An earlier run with leader election leaves a released Lease in the command's own namespace.
+            candidates.RemoveAll(lease => lease.Namespace() == _syncLeaseKey.Namespace && !IsHeld(lease));
+        }
+
+        if (candidates.Count <= 1)
+        {
+            return candidates.SingleOrDefault();
+        }
+
+        throw new CommandException(
+            $"Cannot identify the installed operator, because the Lease {_syncLeaseKey.Name} exists in several namespaces: "
+                + $"{string.Join(", ", candidates.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
+        );
     }
 }

@@ -52,7 +52,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
         await using var leadership = await AcquireLeaseAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
 
         // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
-        await using var clusters = services.GetRequiredService<ClusterSupervisor>();
+        await using var supervisor = services.GetRequiredService<ClusterSupervisor>();
         var run = services.Create<SyncRun>();
         await run.ReconcileAsync(timeout, leadership.Lost, cancellationToken);
         return run.PrintResult(terminal);
@@ -63,9 +63,8 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
     {
         // If the last holder was killed, the Lease must expire first.
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(
-            TimeSpan.FromTicks(Math.Max(KubernetesAccess.Timeout.Ticks, 2 * configuration.LeaderElection.LeaseDuration.Ticks))
-        );
+        var leaseExpiryTicks = 2 * configuration.LeaderElection.LeaseDuration.Ticks;
+        timeout.CancelAfter(TimeSpan.FromTicks(Math.Max(KubernetesAccess.Timeout.Ticks, leaseExpiryTicks)));
         try
         {
             return await LeadershipSession.AcquireAsync(elections.All, timeout.Token);

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Cli;
 /// <summary>Reconciles the clusters for <c>sync</c> until no cluster and no rollout can make progress, and prints the result.</summary>
 internal sealed class SyncRun(
     IReadOnlyDictionary<string, RepositoryFollower> repositories,
-    IReadOnlyDictionary<string, RepositoryRollout> rollouts,
+    IReadOnlyDictionary<string, RepositoryRollout> rolloutsByRepository,
     IReadOnlyDictionary<string, StatusBranchWriter> writers,
     ClusterSupervisor clusters,
     OperatorState state
@@ -27,11 +27,14 @@ internal sealed class SyncRun(
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> Snapshot =>
+    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> ClusterSnapshots =>
         repositories.Values.SelectMany(repository => state.Clusters.TakeSnapshot(repository.Name));
 
     /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
-    private bool IsIdle => !Snapshot.Any(entry => entry.IsPending || entry.Report?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
+    private bool IsIdle => !HasUnfinishedClusters && clusters.IsIdle;
+
+    private bool HasUnfinishedClusters =>
+        ClusterSnapshots.Any(cluster => cluster.IsPending || cluster.Report?.Phase == ClusterPhase.Progressing);
 
     /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
     /// <param name="leaseLost">Completes if another process takes the Lease.</param>
@@ -42,45 +45,37 @@ internal sealed class SyncRun(
             await repository.SyncAsync(cancellationToken);
         }
 
-        var deadline = Now + timeout;
-        using var timer = new PeriodicTimer(Interval);
-        while (
-            await AdvanceRolloutsAsync(deadline, cancellationToken) && Now < deadline && await timer.WaitForNextTickAsync(cancellationToken)
-        )
-        {
-            if (leaseLost.IsCompleted)
-            {
-                throw new CommandException("Cannot finish the sync, because another operator took the Lease. That operator continues");
-            }
-        }
-
+        await AdvanceRolloutsUntilIdleAsync(deadline: Now + timeout, leaseLost, cancellationToken);
         foreach (var writer in writers.Values)
         {
             await writer.WriteAsync(cancellationToken);
         }
     }
 
+    private async Task AdvanceRolloutsUntilIdleAsync(DateTimeOffset deadline, Task leaseLost, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(Interval);
+        while (true)
+        {
+            var canMakeProgress = await AdvanceRolloutsAsync(deadline, cancellationToken);
+            if (!canMakeProgress || Now >= deadline)
+            {
+                return;
+            }
+
+            await timer.WaitForNextTickAsync(cancellationToken);
+            if (leaseLost.IsCompleted)
+            {
+                throw new CommandException("Cannot finish the sync, because another operator took the Lease. That operator continues");
+            }
+        }
+    }
+
     public Verdict PrintResult(Terminal terminal)
     {
-        var problems = new List<Problem>();
+        var problems = repositories.Values.SelectMany(ListRepositoryProblems).ToList();
         var verdicts = new List<Verdict>();
-        foreach (var (name, report) in repositories.Values.Select(repository => (repository.Name, repository.Report)))
-        {
-            problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.From(finding), finding.ToString())));
-            if (report.Error is not null)
-            {
-                problems.Add(new(Verdict.Unknown, $"repository {name}: {report.Error}"));
-            }
-
-            if (state.StatusWriteErrors.TryGetValue(name, out var error))
-            {
-                problems.Add(new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}"));
-            }
-
-            problems.AddRange(Problem.FromRollout(name, RolloutReportDto.FromReport(report.Rollout)));
-        }
-
-        foreach (var (cluster, report, isPending) in Snapshot)
+        foreach (var (cluster, report, isPending) in ClusterSnapshots)
         {
             // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
             var isOutdated = isPending && report?.Blocker?.Kind != ReconcileBlockers.PassFailed;
@@ -91,14 +86,37 @@ internal sealed class SyncRun(
                 continue;
             }
 
-            terminal.Print(StatusText.Summarize(report), report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null);
+            var remediationLine = report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null;
+            terminal.Print(StatusText.Summarize(report), remediationLine);
             problems.AddRange(report.Skipped.Select(Problem.FromSkipped));
             verdicts.Add(GetVerdict(report));
         }
 
-        return verdicts.Count + problems.Count == 0
-            ? Problem.Report(terminal, Problem.NothingDefined)
-            : Verdicts.Combine([.. verdicts, Problem.Report(terminal, problems)]);
+        if (verdicts.Count == 0 && problems.Count == 0)
+        {
+            return Problem.Report(terminal, Problem.NothingDefined);
+        }
+
+        verdicts.Add(Problem.Report(terminal, problems));
+        return Verdicts.Combine(verdicts);
+    }
+
+    private List<Problem> ListRepositoryProblems(RepositoryFollower repository)
+    {
+        var report = repository.Report;
+        var problems = report.Findings.Select(finding => new Problem(Verdicts.From(finding), finding.ToString())).ToList();
+        if (report.Error is not null)
+        {
+            problems.Add(new(Verdict.Unknown, $"repository {repository.Name}: {report.Error}"));
+        }
+
+        if (state.StatusWriteErrors.TryGetValue(repository.Name, out var writeError))
+        {
+            problems.Add(new(Verdict.Unknown, $"repository {repository.Name}: cannot write the status: {writeError}"));
+        }
+
+        problems.AddRange(Problem.FromRollout(repository.Name, RolloutReportDto.FromReport(report.Rollout)));
+        return problems;
     }
 
     /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
@@ -106,22 +124,31 @@ internal sealed class SyncRun(
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && CanRolloutContinue(entry.Report)))
+        foreach (var repository in repositories.Values.Where(HasActiveRollout))
         {
-            var rollout = rollouts[repository.Name];
+            var rollout = rolloutsByRepository[repository.Name];
             if (rollout.HasOutcomeChanged || rollout.DueAt <= Now)
             {
-                await Task.Delay(repository.Report.Error is null ? TimeSpan.Zero : PauseAfterFailedPoll, cancellationToken);
+                var pause = repository.Report.Error is null ? TimeSpan.Zero : PauseAfterFailedPoll;
+                await Task.Delay(pause, cancellationToken);
                 await repository.SyncAsync(cancellationToken);
                 isBusy = true;
             }
 
-            var isNextWaveDueInTime = rollout.DueAt < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
-            isBusy |= isNextWaveDueInTime;
+            if (rollout.DueAt < deadline && HasUnstartedClusters(rollout))
+            {
+                isBusy = true;
+            }
         }
 
         return isBusy;
     }
+
+    private static bool HasActiveRollout(RepositoryFollower repository) =>
+        repository.Report.Rollout is not null && CanRolloutContinue(repository.Report);
+
+    private static bool HasUnstartedClusters(RepositoryRollout rollout) =>
+        rollout.Report is { } report && report.Waves.Any(wave => wave.Begun < wave.Clusters);
 
     /// <summary>A rollout continues while the Git server is unavailable. Polling again does not clear other errors.</summary>
     private static bool CanRolloutContinue(RepositoryReport report) =>
