@@ -14,10 +14,12 @@ internal static class ChangeLedger
         var isNewRevision = input.Rollout.SeenRevision != input.Target.Revision;
         if (isNewRevision || members.Values.Any(member => !member.Edits.IsEmpty || IsCorrected(changes, member)))
         {
-            changes = AddRevision(changes, input.Rollout.SeenRevision ?? input.Rollout.Base ?? "", members);
+            var previousRevision = input.Rollout.SeenRevision ?? input.Rollout.Base ?? "";
+            changes = AddRevision(changes, previousRevision, members);
         }
 
-        return [.. changes.Select(change => RecordResults(change, members)).Where(change => IsDesired(change, members))];
+        var changesWithResults = changes.Select(change => RecordResults(change, members));
+        return [.. changesWithResults.Where(change => IsStillInGit(change, members))];
     }
 
     /// <summary>
@@ -27,18 +29,33 @@ internal static class ChangeLedger
     public static ImmutableArray<RolloutChange> ListUnfinished(
         ImmutableArray<RolloutChange> changes,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
-    ) =>
-        [
-            .. from change in changes
-            where change.Parts.Any(part => !part.Value.HasPassed && !part.Value.IsUnreadable)
-            where change.Parts.Any(part => !part.Value.HasPassed && IsDesired(part.Key, part.Value, members))
-            let passes = change.Parts.Where(part => part.Value.HasPassed)
-            let evidence = passes.DistinctBy(part => (part.Value.Wave, string.Join(',', part.Value.Edits.Select(edit => edit.Field))))
-            select change with
+    ) => [.. changes.Where(change => IsUnfinished(change, members)).Select(RemoveRedundantPassedParts)];
+
+    private static bool IsUnfinished(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
+    {
+        var hasOpenReadablePart = change.Parts.Values.Any(part => !part.HasPassed && !part.IsUnreadable);
+        return hasOpenReadablePart && change.Parts.Any(part => !part.Value.HasPassed && IsStillInGit(part.Key, part.Value, members));
+    }
+
+    private static RolloutChange RemoveRedundantPassedParts(RolloutChange change)
+    {
+        HashSet<(int Wave, string Fields)> provenFieldSets = [];
+        List<ClusterKey> redundantClusters = [];
+        foreach (var (cluster, part) in change.Parts.Where(part => part.Value.HasPassed))
+        {
+            var fields = string.Join(',', part.Edits.Select(edit => edit.Field));
+            var isFirstEvidence = provenFieldSets.Add((part.Wave, fields));
+            if (!isFirstEvidence)
             {
-                Parts = change.Parts.RemoveRange(passes.Select(part => part.Key).Except(evidence.Select(part => part.Key))),
-            },
-        ];
+                redundantClusters.Add(cluster);
+            }
+        }
+
+        return change with
+        {
+            Parts = change.Parts.RemoveRange(redundantClusters),
+        };
+    }
 
     private static ImmutableArray<RolloutChange> AddRevision(
         ImmutableArray<RolloutChange> changes,
@@ -47,47 +64,58 @@ internal static class ChangeLedger
     )
     {
         var editedMembers = members.Values.Where(member => !member.Edits.IsEmpty).ToList();
-        var edits = editedMembers.ToDictionary(
+        var editsByCluster = editedMembers.ToDictionary(
             member => member.Key,
             member => member.IsReturning ? ListUnrecordedEdits(changes, member) : member.Edits
         );
+
+        var membersWithOriginalCommits = editedMembers.ConvertAll(member => member with { Commits = FindOriginalCommits(changes, member) });
+        var openChanges = changes.Select(change => AddMatchingMembers(change, membersWithOriginalCommits)).ToList();
+
         var correctedMembers = members.Values.Where(member => IsCorrected(changes, member)).ToList();
-        var otherMembers = editedMembers.ExceptBy(correctedMembers.Select(member => member.Key), member => member.Key);
-        var newestFields = otherMembers.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
-        var newMembers = editedMembers.ConvertAll(member => member with { Commits = FindOriginalCommits(changes, member) });
-        var openChanges = changes.Select(change => AddMatchingMembers(change, newMembers)).ToList();
+        var uncorrectedMembers = editedMembers.ExceptBy(correctedMembers.Select(member => member.Key), member => member.Key);
+        var newestFields = uncorrectedMembers.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
         foreach (var member in correctedMembers)
         {
-            var assignedEdits = AssignCorrection(openChanges, member, newestFields);
-            edits[member.Key] = edits.GetValueOrDefault(member.Key, []).RemoveAll(assignedEdits.Contains);
+            var assignedEdits = AssignCorrectedEditsToChanges(openChanges, member, newestFields);
+            editsByCluster[member.Key] = editsByCluster.GetValueOrDefault(member.Key, []).RemoveAll(assignedEdits.Contains);
         }
 
-        var parts = CreateParts(members.Values, edits);
-
+        var parts = CreateParts(members.Values, editsByCluster);
         if (parts.Values.All(part => part.IsUnreadable))
         {
             return [.. openChanges];
         }
 
-        // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
-        var content = parts
-            .Where(part => !part.Value.IsUnreadable)
-            .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
-        var newChange = new RolloutChange(ContentDigest.Compute(content.Prepend(previousRevision)), parts);
+        var newChange = new RolloutChange(ComputeChangeId(previousRevision, parts), parts);
         return [.. openChanges, newChange, .. InheritedTests.List(newChange, openChanges, members)];
+    }
+
+    private static string ComputeChangeId(string previousRevision, ImmutableSortedDictionary<ClusterKey, ChangePart> parts)
+    {
+        List<string> lines = [previousRevision];
+
+        // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
+        foreach (var (cluster, part) in parts.Where(part => !part.Value.IsUnreadable))
+        {
+            lines.AddRange(part.Edits.Select(edit => $"{cluster} {edit.Field} {edit.Value}"));
+        }
+
+        return ContentDigest.Compute(lines);
     }
 
     private static ImmutableSortedDictionary<ClusterKey, ChangePart> CreateParts(
         IEnumerable<RolloutMember> members,
-        Dictionary<ClusterKey, ImmutableArray<FieldEdit>> edits
+        Dictionary<ClusterKey, ImmutableArray<FieldEdit>> editsByCluster
     )
     {
         var parts = ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>();
         foreach (var member in members)
         {
-            if (edits.GetValueOrDefault(member.Key, []) is { IsEmpty: false } ownEdits)
+            var memberEdits = editsByCluster.GetValueOrDefault(member.Key, []);
+            if (!memberEdits.IsEmpty)
             {
-                parts[member.Key] = CreatePart(member, ownEdits);
+                parts[member.Key] = CreatePart(member, memberEdits);
             }
             else if (member.HasUnreadableEdits)
             {
@@ -98,8 +126,11 @@ internal static class ChangeLedger
         return parts.ToImmutable();
     }
 
-    private static ImmutableArray<FieldEdit> ListUnrecordedEdits(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
-        member.Edits.RemoveAll(edit => changes.Any(change => change.Parts.GetValueOrDefault(member.Key)?.Edits.Any(edit.IsSameAs) == true));
+    private static ImmutableArray<FieldEdit> ListUnrecordedEdits(ImmutableArray<RolloutChange> changes, RolloutMember member)
+    {
+        var recordedEdits = changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? []);
+        return member.Edits.RemoveAll(edit => recordedEdits.Any(edit.IsSameAs));
+    }
 
     /// <summary>Reverting a correction would make the manifest invalid again, so messages name the commit that preceded it.</summary>
     private static ImmutableArray<string> FindOriginalCommits(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
@@ -114,11 +145,12 @@ internal static class ChangeLedger
     /// <summary>An edit has passed from the start if it restores a value of the known good spec that the cluster runs.</summary>
     private static ChangePart CreatePart(RolloutMember member, IEnumerable<FieldEdit> edits)
     {
-        var evaluatedEdits = edits.Select(edit => IsKnownGood(edit) ? edit with { Result = EditResult.Passed } : edit);
+        var evaluatedEdits = edits.Select(edit => RestoresKnownGoodValue(member, edit) ? edit with { Result = EditResult.Passed } : edit);
         return new(member.WaveIndex, member.Commits, [.. evaluatedEdits]);
-
-        bool IsKnownGood(FieldEdit edit) => member.RunsKnownGoodSpec && member.Running.Value?.TestsEdit(edit) == true;
     }
+
+    private static bool RestoresKnownGoodValue(RolloutMember member, FieldEdit edit) =>
+        member.RunsKnownGoodSpec && member.Running.Value is { } runningManifest && runningManifest.TestsEdit(edit);
 
     /// <summary>
     /// Adds clusters to an earlier change if they now receive an identical edit. Splitting a change into several commits therefore does not
@@ -126,23 +158,24 @@ internal static class ChangeLedger
     /// </summary>
     private static RolloutChange AddMatchingMembers(RolloutChange change, List<RolloutMember> editedMembers)
     {
-        var values = change.Parts.Values.SelectMany(part => part.Edits).Select(edit => (edit.Field, edit.Value)).ToHashSet();
+        var changedValues = change.Parts.Values.SelectMany(part => part.Edits).Select(edit => (edit.Field, edit.Value)).ToHashSet();
         var parts = change.Parts.ToBuilder();
         foreach (var member in editedMembers)
         {
-            var part = parts.GetValueOrDefault(member.Key);
-            ImmutableArray<FieldEdit> ownEdits = part is null || part.Edits[0].Field == FieldEdit.Unreadable.Field ? [] : part.Edits;
-            var newEdits = member.Edits.Where(edit => values.Contains((edit.Field, edit.Value)) && !ownEdits.Any(edit.IsSameAs)).ToList();
-            if (newEdits.Count > 0)
+            var recordedPart = parts.GetValueOrDefault(member.Key);
+            var hasRecordedEdits = recordedPart is not null && recordedPart.Edits[0].Field != FieldEdit.Unreadable.Field;
+            var recordedEdits = hasRecordedEdits ? recordedPart!.Edits : [];
+            var matchingEdits = member.Edits.Where(edit => changedValues.Contains((edit.Field, edit.Value)));
+            var newEdits = matchingEdits.Where(edit => !recordedEdits.Any(edit.IsSameAs)).ToList();
+            if (newEdits.Count == 0)
             {
-                var newPart = CreatePart(member, newEdits);
-                var ownCommits = ownEdits.IsEmpty ? [] : part!.Commits;
-                parts[member.Key] = newPart with
-                {
-                    Commits = part is { IsUnreadable: true } ? part.Commits : [.. newPart.Commits.Union(ownCommits)],
-                    Edits = [.. newPart.Edits.UnionBy(ownEdits, edit => edit.Field)],
-                };
+                continue;
             }
+
+            var newPart = CreatePart(member, newEdits);
+            var recordedCommits = hasRecordedEdits ? recordedPart!.Commits : [];
+            var commits = recordedPart is { IsUnreadable: true } ? recordedPart.Commits : [.. newPart.Commits.Union(recordedCommits)];
+            parts[member.Key] = newPart with { Commits = commits, Edits = [.. newPart.Edits.UnionBy(recordedEdits, edit => edit.Field)] };
         }
 
         return change with
@@ -157,48 +190,54 @@ internal static class ChangeLedger
     /// </summary>
     /// <param name="newestFields">The fields that the correcting commit edits in other manifests.</param>
     /// <returns>The assigned edits. The other edits belong to the correcting commit.</returns>
-    private static HashSet<FieldEdit> AssignCorrection(List<RolloutChange> changes, RolloutMember member, HashSet<string> newestFields)
+    private static HashSet<FieldEdit> AssignCorrectedEditsToChanges(
+        List<RolloutChange> changes,
+        RolloutMember member,
+        HashSet<string> newestFields
+    )
     {
         var pendingEdits = member.Edits.Where(edit => !member.IsRollback && !newestFields.Contains(edit.Field)).ToList();
-        var unmatchedEdits = pendingEdits.Where(edit => !changes.Any(change => EditsField(change, edit.Field))).ToList();
+        var unmatchedEdits = pendingEdits.FindAll(edit => !IsFieldEditedByAny(changes, edit.Field));
         HashSet<FieldEdit> assignedEdits = [];
-        for (var index = changes.Count - 1; index >= 0; index--)
+        var newestChangesFirst = changes.Index().Reverse().ToList();
+        foreach (var (index, change) in newestChangesFirst)
         {
-            var change = changes[index];
-            if (change.Parts.GetValueOrDefault(member.Key) is not { } part)
+            if (!change.Parts.TryGetValue(member.Key, out var part))
             {
                 continue;
             }
 
-            var ownEdits = pendingEdits.FindAll(edit => part.IsUnreadable ? EditsField(change, edit.Field) : part.Edits.Any(edit.IsSameAs));
-            pendingEdits.RemoveAll(ownEdits.Contains);
-            assignedEdits.UnionWith(ownEdits);
+            var editsOfChange = part.IsUnreadable
+                ? pendingEdits.FindAll(edit => EditsField(change, edit.Field))
+                : pendingEdits.FindAll(edit => part.Edits.Any(edit.IsSameAs));
+            pendingEdits.RemoveAll(editsOfChange.Contains);
+            assignedEdits.UnionWith(editsOfChange);
             if (part.IsUnreadable)
             {
                 assignedEdits.UnionWith(unmatchedEdits);
-                part = part with { Edits = [.. ownEdits.Concat(unmatchedEdits).DefaultIfEmpty(FieldEdit.Withdrawn)] };
-                changes[index] = change with { Parts = change.Parts.SetItem(member.Key, part) };
+                var correctedPart = part with { Edits = [.. editsOfChange.Concat(unmatchedEdits).DefaultIfEmpty(FieldEdit.Withdrawn)] };
+                changes[index] = change with { Parts = change.Parts.SetItem(member.Key, correctedPart) };
             }
         }
 
         return assignedEdits;
-
-        static bool EditsField(RolloutChange change, string fieldName) =>
-            change.Parts.Values.Any(part => part.Edits.Any(edit => edit.Field == fieldName));
     }
+
+    private static bool IsFieldEditedByAny(List<RolloutChange> changes, string fieldName) =>
+        changes.Exists(change => EditsField(change, fieldName));
+
+    private static bool EditsField(RolloutChange change, string fieldName) =>
+        change.Parts.Values.SelectMany(part => part.Edits).Any(edit => edit.Field == fieldName);
 
     private static RolloutChange RecordResults(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
     {
         var parts = change.Parts.ToBuilder();
         foreach (var (cluster, part) in change.Parts)
         {
-            if (members.GetValueOrDefault(cluster) is { } member && IsOutdated(part, member))
+            if (members.TryGetValue(cluster, out var member) && IsPartOutdated(part, member))
             {
-                parts[cluster] = new(
-                    member.WaveIndex,
-                    part.Commits,
-                    [.. part.Edits.Select(edit => edit with { Result = EvaluateEdit(member, edit) })]
-                );
+                var evaluatedEdits = part.Edits.Select(edit => edit with { Result = EvaluateEdit(member, edit) });
+                parts[cluster] = new(member.WaveIndex, part.Commits, [.. evaluatedEdits]);
             }
         }
 
@@ -206,27 +245,41 @@ internal static class ChangeLedger
         {
             Parts = parts.ToImmutable(),
         };
-
-        static bool IsOutdated(ChangePart part, RolloutMember member) =>
-            member.WaveIndex != part.Wave || part.Edits.Any(edit => EvaluateEdit(member, edit) != edit.Result);
     }
 
+    private static bool IsPartOutdated(ChangePart part, RolloutMember member) =>
+        member.WaveIndex != part.Wave || part.Edits.Any(edit => EvaluateEdit(member, edit) != edit.Result);
+
     /// <summary>A failure is attributed to the edits that the cluster is testing. After the soak time, it is attributed to all.</summary>
-    private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit)
-    {
-        return member.Stage switch
+    private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit) =>
+        member.Stage switch
         {
             RolloutStage.Done when member.Desired!.TestsEdit(edit) => EditResult.Passed,
-            RolloutStage.Failed when member.Desired?.HasEdit(edit) == true && MayHaveCausedFailure() => EditResult.Failed,
+            RolloutStage.Failed when MayHaveCausedFailure(member, edit) => EditResult.Failed,
             _ => edit.Result,
         };
 
-        bool MayHaveCausedFailure() => edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done;
+    private static bool MayHaveCausedFailure(RolloutMember member, FieldEdit edit)
+    {
+        if (member.Desired is null || !member.Desired.HasEdit(edit))
+        {
+            return false;
+        }
+
+        var isUnderTest = edit.Result != EditResult.Passed;
+        return isUnderTest || member.Entry!.Kind == EntryKind.Done;
     }
 
-    private static bool IsDesired(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
-        change.Parts.Any(part => IsDesired(part.Key, part.Value, members));
+    private static bool IsStillInGit(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
+        change.Parts.Any(part => IsStillInGit(part.Key, part.Value, members));
 
-    private static bool IsDesired(ClusterKey cluster, ChangePart part, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
-        members.GetValueOrDefault(cluster) is { } member && (part.IsUnreadable || part.Edits.Any(member.MayContainEdit));
+    private static bool IsStillInGit(ClusterKey cluster, ChangePart part, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
+    {
+        if (!members.TryGetValue(cluster, out var member))
+        {
+            return false;
+        }
+
+        return part.IsUnreadable || part.Edits.Any(member.MayContainEdit);
+    }
 }

@@ -9,7 +9,7 @@ internal sealed class ChangeScope
     private readonly bool _hasBaseConfig;
 
     /// <summary>The other manifests that the cluster has had during the rollout. Empty if they are unknown.</summary>
-    private readonly List<ManifestDigest> _earlier;
+    private readonly List<ManifestDigest> _earlierManifests;
 
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
     public ChangeScope(RolloutMember member, ClusterManifest? before, ClusterManifest desired)
@@ -18,20 +18,30 @@ internal sealed class ChangeScope
         _hasBaseConfig = desired.HasBaseResource;
 
         // The report of a cluster that is behind describes edits that the newest revision may have reverted.
-        var running = member.IsBehind ? member.Running.Value : _desired;
-        ManifestDigest?[] manifests =
-            before is null || running is null ? [] : [ManifestDigest.FromManifest(before), member.Settled, running];
-        _earlier = [.. manifests.OfType<ManifestDigest>().Where(manifest => manifest.Spec != _desired.Spec)];
+        var runningManifest = member.IsBehind ? member.Running.Value : _desired;
+        if (before is null || runningManifest is null)
+        {
+            _earlierManifests = [];
+            return;
+        }
+
+        ManifestDigest?[] manifests = [ManifestDigest.FromManifest(before), member.Settled, runningManifest];
+        _earlierManifests = [.. manifests.OfType<ManifestDigest>().Where(manifest => manifest.Spec != _desired.Spec)];
     }
 
     /// <summary>True if the change can alter the server's load, its series, or the alerts and notifications that it sends.</summary>
-    public bool ChangesWork => Differs(_desired.EqualsExceptForWording);
+    public bool ChangesWork => DiffersFromEarlierManifest(_desired.EqualsExceptForWording);
 
     public bool CanCause(HealthCheck check, HealthProblem problem)
     {
         var resource = problem.Resource ?? problem.ReceiverConfig;
-        var editsResource = resource is not null && Differs(manifest => _desired.HasSameResource(resource, manifest));
-        return editsResource || Differs(_desired.HasSameOwnFields) || (DependsOnOtherResources(check, problem) && ChangesWork);
+        var editsResource = resource is not null && DiffersFromEarlierManifest(manifest => _desired.HasSameResource(resource, manifest));
+        if (editsResource || DiffersFromEarlierManifest(_desired.HasSameOwnFields))
+        {
+            return true;
+        }
+
+        return DependsOnOtherResources(check, problem) && ChangesWork;
     }
 
     /// <summary>
@@ -45,5 +55,6 @@ internal sealed class ChangeScope
         return !isOfScrapeJob && !isOfIsolatedReceiver && !problem.DependsOnlyOnServer;
     }
 
-    private bool Differs(Predicate<ManifestDigest> isSame) => _earlier.Count == 0 || !_earlier.TrueForAll(isSame);
+    private bool DiffersFromEarlierManifest(Predicate<ManifestDigest> isSame) =>
+        _earlierManifests.Count == 0 || !_earlierManifests.TrueForAll(isSame);
 }

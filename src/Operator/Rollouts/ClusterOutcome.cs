@@ -37,21 +37,33 @@ internal static class ClusterOutcomes
 
     /// <param name="report">The cluster's report, or null if the cluster has not been reconciled since the change.</param>
     /// <returns>The outcome and the time when it was reached. The time is null if it is unknown.</returns>
-    public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report) =>
-        report switch
+    public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report)
+    {
+        // In report mode, the report-only blocker hides whether the manifest was accepted, so being at rest is not enough.
+        if (report is { Phase: ClusterPhase.Converged, Outage: null } && report.Members.All(member => member.Healthy))
         {
-            // In report mode, the report-only blocker hides whether the manifest was accepted, so being at rest is not enough.
-            { Phase: ClusterPhase.Converged, Outage: null } when report.Members.All(member => member.Healthy) => (
-                ClusterOutcome.Healthy,
-                report.Members.Select(member => member.Since).Append(report.Since).Max()
-            ),
-            { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { Approval: null } blocker }
-                when !DelayRules.Contains(blocker.Kind) => (ClusterOutcome.Failed, report.BlockedSince),
-            _ => (ClusterOutcome.InProgress, null),
-        };
+            var healthySince = report.Members.Select(member => member.Since).Append(report.Since).Max();
+            return (ClusterOutcome.Healthy, healthySince);
+        }
+
+        if (report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker } && IsFailureBlocker(blocker))
+        {
+            return (ClusterOutcome.Failed, report.BlockedSince);
+        }
+
+        return (Outcome: ClusterOutcome.InProgress, Since: null);
+    }
+
+    private static bool IsFailureBlocker(Blocker blocker) => blocker.Approval is null && !DelayRules.Contains(blocker.Kind);
 
     /// <summary>Returns whether a cluster cannot reach its current spec without a fix or an approval.</summary>
-    public static bool IsBlocked(ClusterReport? report) =>
-        report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, IsAtRest: false, Blocker.Kind: var rule }
-        && (rule == ReconcileBlockers.NeedsApproval || !DelayRules.Contains(rule));
+    public static bool IsBlocked(ClusterReport? report)
+    {
+        if (report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, IsAtRest: false, Blocker: { } blocker })
+        {
+            return blocker.Kind == ReconcileBlockers.NeedsApproval || !DelayRules.Contains(blocker.Kind);
+        }
+
+        return false;
+    }
 }

@@ -16,18 +16,18 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
     private const int MaxWorkingInRecord = 15_000;
 
     /// <summary>Stands for all problems of a check that could not be observed, or that had too many problems to store.</summary>
-    private const string AnyProblem = "\0";
+    private const string AnyProblemKey = "\0";
 
     /// <summary>Marks the key of an unresolved problem. The destination may work again, so the problem excuses no new failure.</summary>
     private const string UnresolvedPrefix = "\0unresolved ";
 
     private const string WorkingPrefix = "\0working ";
-    private const string Observed = "\0observed";
-    private const string AllWork = "\0all work";
+    private const string ObservedKey = "\0observed";
+    private const string AllWorkKey = "\0all work";
     private const string KindPrefix = "\0kind ";
 
     /// <summary>Marks a baseline that covers scrapes and remote write. Older operator versions store nothing about those checks.</summary>
-    private const string CoversSamples = "2";
+    private const string CoversSamplesMarker = "2";
 
     /// <summary>Returns the digests to store, or null if the report has no health results.</summary>
     public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? desired, int clusterCount)
@@ -37,66 +37,87 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
             return null;
         }
 
-        var maxWorking = Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount));
-        var keyDigests =
-            from result in report.Health
-            from key in ListKeys(result, desired, maxWorking)
-            select ComputeDigest(result.Check, key);
-        return [.. keyDigests, CoversSamples];
+        var maxWorkingCount = Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount));
+        List<string> keyDigests = [];
+        foreach (var result in report.Health)
+        {
+            var keys = ListKeysToStore(result, desired, maxWorkingCount);
+            keyDigests.AddRange(keys.Select(key => ComputeDigest(result.Check, key)));
+        }
+        return [.. keyDigests, CoversSamplesMarker];
     }
 
-    public bool WasObserved(HealthCheck check) => HasKey(check, Observed);
+    public bool WasObserved(HealthCheck check) => HasKey(check, ObservedKey);
 
     public bool HadMoreWork(HealthResult result) => HasKey(result.Check, $"{KindPrefix}{result.KindsOfWork + 1}");
 
-    public bool ListsAllWork(HealthCheck check) => HasKey(check, AllWork);
+    public bool ListsAllWork(HealthCheck check) => HasKey(check, AllWorkKey);
 
     public bool WasWorking(HealthCheck check, HealthProblem problem) => problem.HasWorked(key => HasKey(check, WorkingPrefix + key));
 
     public bool WasUnresolved(HealthCheck check, HealthProblem problem) => problem.IsKnown(key => HasKey(check, UnresolvedPrefix + key));
 
-    public bool MayHaveFailed(HealthCheck check, HealthProblem problem) =>
-        problem.IsKnown(key => HasKey(check, key)) || (HasKey(check, AnyProblem) && !WasWorking(check, problem));
+    public bool MayHaveFailed(HealthCheck check, HealthProblem problem)
+    {
+        if (problem.IsKnown(key => HasKey(check, key)))
+        {
+            return true;
+        }
+
+        return HasKey(check, AnyProblemKey) && !WasWorking(check, problem);
+    }
 
     public bool WasUnknown(HealthCheck check)
     {
-        var wasUnobserved = HasKey(check, AnyProblem) && !WasObserved(check);
+        var wasUnobserved = HasKey(check, AnyProblemKey) && !WasObserved(check);
         var isSampleCheck = check == HealthCheck.Scrapes || check == HealthCheck.RemoteWrite;
-        return wasUnobserved || (isSampleCheck && !digests.Contains(CoversSamples));
+        var isMissingInOldBaseline = isSampleCheck && !digests.Contains(CoversSamplesMarker);
+        return wasUnobserved || isMissingInOldBaseline;
     }
 
     private bool HasKey(HealthCheck check, string key) => digests.Contains(ComputeDigest(check, key));
 
-    private static List<string> ListKeys(HealthResult result, ManifestDigest desired, int maxWorking)
+    private static List<string> ListKeysToStore(HealthResult result, ManifestDigest desired, int maxWorkingCount)
     {
         if (!result.IsObserved)
         {
-            return [AnyProblem];
+            return [AnyProblemKey];
         }
 
-        // A resource outside Git counts only if it has worked, so its other problems need no excuse.
-        var problems = (
-            from problem in result.Problems
-            where problem.State != ProblemState.Dormant
-            where problem.Resource is null || desired.HasResource(problem.Resource) || problem.HasWorked(result.Working.Contains)
-            select problem.State == ProblemState.Unresolved ? UnresolvedPrefix + problem.Key : problem.Key
-        ).ToList();
-        var keys = problems.Count <= MaxProblems ? problems : [AnyProblem];
+        var problemKeys = ListProblemKeys(result, desired);
+        var keys = problemKeys.Count <= MaxProblems ? problemKeys : [AnyProblemKey];
         if (result.HasVerdict)
         {
-            keys.Add(Observed);
+            keys.Add(ObservedKey);
         }
 
-        if (!result.Working.IsEmpty)
+        if (result.Working.IsEmpty)
         {
-            if (result.Working.Count <= maxWorking)
-            {
-                keys.Add(AllWork);
-            }
+            return keys;
+        }
 
-            keys.AddRange(Enumerable.Range(1, result.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
-            var sample = result.Working.OrderBy(key => ComputeDigest(result.Check, key), StringComparer.Ordinal).Take(maxWorking);
-            keys.AddRange(sample.Select(key => WorkingPrefix + key));
+        if (result.Working.Count <= maxWorkingCount)
+        {
+            keys.Add(AllWorkKey);
+        }
+
+        keys.AddRange(Enumerable.Range(1, result.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
+        var workingSample = result.Working.OrderBy(key => ComputeDigest(result.Check, key), StringComparer.Ordinal).Take(maxWorkingCount);
+        keys.AddRange(workingSample.Select(key => WorkingPrefix + key));
+        return keys;
+    }
+
+    private static List<string> ListProblemKeys(HealthResult result, ManifestDigest desired)
+    {
+        List<string> keys = [];
+        foreach (var problem in result.Problems.Where(problem => problem.State != ProblemState.Dormant))
+        {
+            // A resource outside Git counts only if it has worked, so its other problems need no excuse.
+            var isDefinedInGit = problem.Resource is null || desired.HasResource(problem.Resource);
+            if (isDefinedInGit || problem.HasWorked(result.Working.Contains))
+            {
+                keys.Add(problem.State == ProblemState.Unresolved ? UnresolvedPrefix + problem.Key : problem.Key);
+            }
         }
 
         return keys;

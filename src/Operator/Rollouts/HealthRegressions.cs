@@ -8,105 +8,187 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// Finds out whether a change makes a cluster fail a health check. A resource that exists only in Kubernetes counts only if it worked
 /// before a change to the server's own manifest, because no commit can correct its other problems.
 /// </summary>
-internal static class HealthRegressions
+internal sealed class HealthRegressions
 {
+    private readonly RolloutMember _member;
+    private readonly RolloutEntry _entry;
+    private readonly ClusterReport _report;
+    private readonly ClusterManifest _desired;
+    private readonly ManifestDigest? _baseDigest;
+    private readonly HealthBaseline _baseline;
+    private readonly ChangeScope _scope;
+    private readonly bool _hasServerChanged;
+
+    /// <summary>The results of the checks whose state before the change is known.</summary>
+    private readonly List<HealthResult> _comparableResults;
+
+    private HealthRegressions(
+        RolloutMember member,
+        ClusterReport report,
+        ClusterManifest? baseManifest,
+        ClusterManifest desired,
+        HealthBaseline baseline
+    )
+    {
+        _member = member;
+        _entry = member.Entry!;
+        _report = report;
+        _desired = desired;
+        _baseline = baseline;
+        _scope = new ChangeScope(member, baseManifest, desired);
+        _baseDigest = baseManifest is null ? null : ManifestDigest.FromManifest(baseManifest);
+        _hasServerChanged = _baseDigest is not null && !_baseDigest.HasSameOwnFields(member.Desired!);
+        _comparableResults = [.. report.Health.Where(result => !baseline.WasUnknown(result.Check))];
+    }
+
     /// <summary>Corrects the outcome of a member that has converged with a new problem, or whose health results are pending.</summary>
-    /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
+    /// <param name="baseManifest">The cluster's manifest in the base revision, or null if it has none.</param>
     public static RolloutMember EvaluateMember(
         RolloutMember member,
         ClusterReport? report,
-        ClusterManifest? before,
+        ClusterManifest? baseManifest,
         ClusterManifest desired,
         TimeSpan soak
     )
     {
-        if (member is not { Outcome: ClusterOutcome.Healthy, Entry: { Problems: { } digests } entry } || HealthApproval.IsApproved(desired))
+        if (member is { Outcome: ClusterOutcome.Healthy, Entry.Problems: { } baselineDigests } && !HealthApproval.IsApproved(desired))
         {
-            return member;
+            return new HealthRegressions(member, report!, baseManifest, desired, new HealthBaseline(baselineDigests)).CorrectOutcome(soak);
         }
 
-        var baseline = new HealthBaseline(digests);
-        var scope = new ChangeScope(member, before, desired);
-        var changesServer = before is not null && !ManifestDigest.FromManifest(before).HasSameOwnFields(member.Desired!);
-        var results = report!.Health.Where(result => !baseline.WasUnknown(result.Check)).ToList();
-        var problems = (
-            from result in results
-            from problem in result.Problems
-            where !baseline.MayHaveFailed(result.Check, problem) && IsRelevant(result.Check, problem)
-            where scope.CanCause(result.Check, problem)
-            orderby problem.State descending
-            select (result.Check, Problem: problem)
-        ).ToList();
-        if (problems.Find(item => IsFailure(item.Check, item.Problem)) is ({ } failedCheck, var regression))
+        return member;
+    }
+
+    private RolloutMember CorrectOutcome(TimeSpan soak)
+    {
+        var newProblems = ListNewProblems();
+        if (FindFailure(newProblems) is { } failure)
         {
-            return CreateFailure(failedCheck, regression.Text);
+            return MarkFailed(failure, soak);
         }
 
-        if (entry.HasFailed && results.Find(result => !result.IsObserved) is { Check: var unknownCheck })
+        if (IsVerdictPending(newProblems))
         {
-            return CreateFailure(unknownCheck, $"the operator cannot query all replicas to check {unknownCheck.Type}");
+            var soakEnd = _entry.HasFailed ? _entry.ChangedAt + soak : _member.SoakEnd;
+            return _member with { Outcome = ClusterOutcome.InProgress, SoakEnd = soakEnd };
         }
 
-        if (entry.HasFailed && results.Find(HasForgottenFailure) is { Check: var unprovenCheck })
+        if (FindUnreportedLoss() is { } loss)
         {
-            return CreateFailure(unprovenCheck, $"{unprovenCheck.Type} has not succeeded since its failure");
-        }
-
-        // A failure also lasts until its check has a result, for example after a restart of the operator.
-        var isPending =
-            report.Health.Any(result => result.IsSettling) || problems.Exists(item => item.Problem.State == ProblemState.Suspected);
-        var awaitsRecovery = entry.HasFailed && report.Health.Any(result => result is { IsObserved: true, HasVerdict: false });
-        if (isPending || awaitsRecovery)
-        {
-            return member with { Outcome = ClusterOutcome.InProgress, SoakEnd = entry.HasFailed ? entry.ChangedAt + soak : member.SoakEnd };
-        }
-
-        foreach (var check in HealthCheck.All.Where(baseline.WasObserved))
-        {
-            if (FindUnreportedLoss(check) is { } loss)
-            {
-                return CreateFailure(check, loss);
-            }
+            return MarkFailed(loss, soak);
         }
 
         // The phase does not change when a check recovers, so the report does not show that the soak time starts again.
-        return entry.HasFailed ? member with { SoakEnd = member.Now + soak } : member;
+        return _entry.HasFailed ? _member with { SoakEnd = _member.Now + soak } : _member;
+    }
 
-        RolloutMember CreateFailure(HealthCheck check, string problem) =>
-            member with
-            {
-                Outcome = ClusterOutcome.Failed,
-                SoakEnd = (entry.HasFailed ? entry.ChangedAt : member.Now) + soak,
-                Regression = (problem, HealthApproval.Describe(desired, check)),
-            };
-
-        // After a restart of both the operator and the server, only the stored condition remains.
-        bool HasForgottenFailure(HealthResult result) =>
-            result.Problems.IsEmpty
-            && report.Conditions.Any(condition => condition.Type == result.Check.Type && condition.Reason == HealthCheck.AwaitingSuccess);
-
-        // A restarted operator sees an earlier failure only as dormant, so a failed cluster recovers only when its problems are gone.
-        bool IsFailure(HealthCheck check, HealthProblem problem) =>
-            entry.HasFailed
-            || problem.State == ProblemState.Confirmed
-            || (problem.State == ProblemState.Unresolved && !baseline.WasUnresolved(check, problem));
-
-        bool IsRelevant(HealthCheck check, HealthProblem problem)
+    private List<CheckProblem> ListNewProblems()
+    {
+        List<CheckProblem> newProblems = [];
+        foreach (var result in _comparableResults)
         {
-            var hasWorked = baseline.WasWorking(check, problem);
-            if (problem.Resource is { } resource && !member.Desired!.HasResource(resource))
-            {
-                return hasWorked && changesServer;
-            }
-
-            var hasExisted = problem.Resource is { } name && before is not null && ManifestDigest.FromManifest(before).HasResource(name);
-            return !check.IsAdvisory || hasWorked || (hasExisted && !baseline.ListsAllWork(check));
+            var check = result.Check;
+            var unexcusedProblems = result.Problems.Where(problem => !_baseline.MayHaveFailed(check, problem));
+            var causedProblems = unexcusedProblems.Where(problem => CountsAgainstChange(check, problem) && _scope.CanCause(check, problem));
+            newProblems.AddRange(causedProblems.Select(problem => new CheckProblem(check, problem)));
         }
 
-        // A check has no result if the change has deleted its section of the manifest.
-        string? FindUnreportedLoss(HealthCheck check) =>
-            scope.ChangesWork && results.Find(result => result.Check == check) is { } result
-                ? result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result))
-                : null;
+        return [.. newProblems.OrderByDescending(newProblem => newProblem.Problem.State)];
     }
+
+    private CheckFailure? FindFailure(List<CheckProblem> newProblems)
+    {
+        if (newProblems.Find(newProblem => IsFailure(newProblem.Check, newProblem.Problem)) is { } regression)
+        {
+            return new(regression.Check, regression.Problem.Text);
+        }
+
+        return _entry.HasFailed ? FindUnprovenRecovery() : null;
+    }
+
+    private CheckFailure? FindUnprovenRecovery()
+    {
+        if (_comparableResults.Find(result => !result.IsObserved) is { Check: var unobservedCheck })
+        {
+            return new(unobservedCheck, $"the operator cannot query all replicas to check {unobservedCheck.Type}");
+        }
+
+        if (_comparableResults.Find(HasForgottenFailure) is { Check: var unprovenCheck })
+        {
+            return new(unprovenCheck, $"{unprovenCheck.Type} has not succeeded since its failure");
+        }
+
+        return null;
+    }
+
+    /// <summary>A failure also lasts until its check has a result, for example after a restart of the operator.</summary>
+    private bool IsVerdictPending(List<CheckProblem> newProblems)
+    {
+        var isSettling = _report.Health.Any(result => result.IsSettling);
+        var hasSuspectedProblem = newProblems.Exists(newProblem => newProblem.Problem.State == ProblemState.Suspected);
+        var isAwaitingRecovery = _entry.HasFailed && _report.Health.Any(result => result is { IsObserved: true, HasVerdict: false });
+        return isSettling || hasSuspectedProblem || isAwaitingRecovery;
+    }
+
+    private CheckFailure? FindUnreportedLoss()
+    {
+        foreach (var check in HealthCheck.All.Where(_baseline.WasObserved))
+        {
+            // A check has no result if the change has deleted its section of the manifest.
+            var checkResult = _scope.ChangesWork ? _comparableResults.Find(result => result.Check == check) : null;
+            var lossMessage = checkResult?.FindUnreportedLoss(_hasServerChanged && _baseline.HadMoreWork(checkResult));
+            if (lossMessage is not null)
+            {
+                return new(check, lossMessage);
+            }
+        }
+
+        return null;
+    }
+
+    private RolloutMember MarkFailed(CheckFailure failure, TimeSpan soak)
+    {
+        var failedAt = _entry.HasFailed ? _entry.ChangedAt : _member.Now;
+        return _member with
+        {
+            Outcome = ClusterOutcome.Failed,
+            SoakEnd = failedAt + soak,
+            Regression = (failure.Message, HealthApproval.Describe(_desired, failure.Check)),
+        };
+    }
+
+    /// <summary>After a restart of both the operator and the server, only the stored condition remains.</summary>
+    private bool HasForgottenFailure(HealthResult result) =>
+        result.Problems.IsEmpty
+        && _report.Conditions.Any(condition => condition.Type == result.Check.Type && condition.Reason == HealthCheck.AwaitingSuccess);
+
+    private bool IsFailure(HealthCheck check, HealthProblem problem)
+    {
+        // A restarted operator sees an earlier failure only as dormant, so a failed cluster recovers only when its problems are gone.
+        if (_entry.HasFailed || problem.State == ProblemState.Confirmed)
+        {
+            return true;
+        }
+
+        return problem.State == ProblemState.Unresolved && !_baseline.WasUnresolved(check, problem);
+    }
+
+    private bool CountsAgainstChange(HealthCheck check, HealthProblem problem)
+    {
+        var hasWorked = _baseline.WasWorking(check, problem);
+        var resourceName = problem.Resource;
+        var isOutsideGit = resourceName is not null && !_member.Desired!.HasResource(resourceName);
+        if (isOutsideGit)
+        {
+            return hasWorked && _hasServerChanged;
+        }
+
+        var hasExisted = resourceName is not null && _baseDigest is not null && _baseDigest.HasResource(resourceName);
+        var isPossiblyUnsampled = hasExisted && !_baseline.ListsAllWork(check);
+        return !check.IsAdvisory || hasWorked || isPossiblyUnsampled;
+    }
+
+    private sealed record CheckProblem(HealthCheck Check, HealthProblem Problem);
+
+    private sealed record CheckFailure(HealthCheck Check, string Message);
 }

@@ -14,74 +14,145 @@ internal static class InheritedTests
     )
     {
         // Clusters with the same edits inherit the same tests, so the work is linear in the size of a fleet.
-        var waitingGroups =
-            from change in earlierChanges
-            from member in newChange.Parts.Keys.Select(cluster => members[cluster])
-            where !member.IsRollback && change.Parts.ContainsKey(member.Key)
-            let edits = change.Parts[member.Key].Edits
-            let droppedFields = string.Join(
-                ',',
-                edits.Where(edit => !member.MayContainEdit(edit) && !member.BuildsOn(edit)).Select(edit => edit.Field)
-            )
-            from edit in edits.Where(member.BuildsOn)
-            group member.Key by (Change: change, member.Key.Domain, member.WaveIndex, edit.Field, Dropped: droppedFields);
-        foreach (var waitingKeys in waitingGroups)
+        var waitingEdits = earlierChanges.SelectMany(change => ListWaitingEdits(newChange, change, members));
+        foreach (var waitingClusters in waitingEdits.GroupBy(waiting => waiting.Edit, waiting => waiting.Cluster))
         {
-            var (change, domain, ownWave, fieldName, droppedFields) = waitingKeys.Key;
-            var openWaves = (
-                from wave in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave)
-                let tests = WaveEvidence.SelectTests(wave, domain, fieldName, [.. droppedFields.Split(',')])
-                where CanHoldCluster(tests, wave.Key < ownWave)
-                let edits = ListNewEdits(tests, wave.Key)
-                where !edits.Exists(edit => edit.Member is { IsBehind: true, IsRollback: false })
-                select (Index: wave.Key, Tests: tests, Values: edits.Select(edit => (edit.Edit.Field, edit.Edit.Value)).ToHashSet())
-            ).ToList();
-
-            // A wave tests a new value instead of the earlier edit. A wave that returns to an old value can test only that exact value.
-            var partGroups =
-                from cluster in waitingKeys
-                let part = CreateInheritedPart(newChange.Parts[cluster], change.Parts[cluster], fieldName)
-                let waves = openWaves.FindAll(wave => !part.Edits.All(edit => wave.Values.Contains((edit.Field, edit.Value))))
-                where waves.Count > 0
-                group (Cluster: cluster, Part: part, Waves: waves) by string.Join(',', waves.Select(wave => wave.Index));
-            foreach (var partGroup in partGroups)
+            var earlierEdit = waitingClusters.Key;
+            var openWaves = ListOpenWaves(newChange, earlierEdit, members);
+            var heirs = waitingClusters.Select(cluster => CreateHeir(cluster, newChange, earlierEdit, openWaves));
+            foreach (var heirsOfSameWaves in heirs.Where(heir => heir.Waves.Count > 0).GroupBy(heir => heir.WaveIndexes))
             {
-                var tests = partGroup.First().Waves.SelectMany(wave => wave.Tests);
-                var parts = partGroup.Select(entry => (entry.Cluster, entry.Part)).UnionBy(tests, part => part.Cluster);
-                yield return change with
+                var tests = heirsOfSameWaves.First().Waves.SelectMany(wave => wave.Tests);
+                var parts = heirsOfSameWaves.Select(heir => heir.ClusterPart).UnionBy(tests, part => part.Cluster);
+                yield return earlierEdit.Change with
                 {
                     Parts = parts.ToImmutableSortedDictionary(part => part.Cluster, part => part.Part),
                 };
             }
         }
+    }
 
-        List<(RolloutMember Member, FieldEdit Edit)> ListNewEdits(List<(ClusterKey Cluster, ChangePart Part)> tests, int wave)
+    private static IEnumerable<WaitingEdit> ListWaitingEdits(
+        RolloutChange newChange,
+        RolloutChange earlierChange,
+        IReadOnlyDictionary<ClusterKey, RolloutMember> members
+    )
+    {
+        var editedMembers = newChange.Parts.Keys.Select(cluster => members[cluster]);
+        foreach (var member in editedMembers.Where(member => !member.IsRollback && earlierChange.Parts.ContainsKey(member.Key)))
         {
-            var fields = tests.SelectMany(test => test.Part.Edits.Select(edit => (test.Cluster.Domain, edit.Field))).ToHashSet();
-            return
-            [
-                .. from part in newChange.Parts
-                where part.Value.Wave == wave
-                from edit in part.Value.Edits
-                where fields.Contains((part.Key.Domain, edit.Field))
-                select (members[part.Key], edit),
-            ];
+            var earlierEdits = earlierChange.Parts[member.Key].Edits;
+            var droppedEdits = earlierEdits.Where(edit => !member.MayContainEdit(edit) && !member.BuildsOn(edit));
+            var droppedFields = string.Join(',', droppedEdits.Select(edit => edit.Field));
+            foreach (var edit in earlierEdits.Where(member.BuildsOn))
+            {
+                yield return new(
+                    member.Key,
+                    new EarlierEdit(earlierChange, member.Key.Domain, member.WaveIndex, edit.Field, droppedFields)
+                );
+            }
         }
     }
 
-    /// <summary>Undoing only the newest edit would bring back the earlier edit, so the part stands for both edits.</summary>
-    private static ChangePart CreateInheritedPart(ChangePart newest, ChangePart earlier, string fieldName)
+    private static List<OpenWave> ListOpenWaves(
+        RolloutChange newChange,
+        EarlierEdit earlierEdit,
+        IReadOnlyDictionary<ClusterKey, RolloutMember> members
+    )
     {
-        var oldValue = earlier.Edits.First(edit => edit.Field == fieldName).Replaces;
-        var edits = newest
-            .Edits.Where(edit => edit.Field == fieldName)
-            .Select(edit => edit with { Replaces = oldValue })
-            .ToImmutableArray();
-        return new(newest.Wave, [.. newest.Commits.Union(earlier.Commits)], edits.IsEmpty ? newest.Edits : edits);
+        List<OpenWave> openWaves = [];
+        var partsUpToOwnWave = earlierEdit.Change.Parts.Where(part => part.Value.Wave <= earlierEdit.WaveIndex);
+        foreach (var waveParts in partsUpToOwnWave.GroupBy(part => part.Value.Wave))
+        {
+            var waveIndex = waveParts.Key;
+            var tests = WaveEvidence.SelectTests(
+                waveParts,
+                earlierEdit.Domain,
+                earlierEdit.Field,
+                [.. earlierEdit.DroppedFields.Split(',')]
+            );
+            if (!CanHoldCluster(tests, isEarlierWave: waveIndex < earlierEdit.WaveIndex))
+            {
+                continue;
+            }
+
+            var newEdits = ListNewEditsOfTestedFields(newChange, tests, waveIndex);
+            var isTestingNewValue = newEdits.Exists(newEdit => members[newEdit.Cluster] is { IsBehind: true, IsRollback: false });
+            if (!isTestingNewValue)
+            {
+                var restoredValues = newEdits.Select(newEdit => (newEdit.Edit.Field, newEdit.Edit.Value)).ToHashSet();
+                openWaves.Add(new(waveIndex, tests, restoredValues));
+            }
+        }
+
+        return openWaves;
+    }
+
+    private static List<ClusterEdit> ListNewEditsOfTestedFields(RolloutChange newChange, List<ClusterPart> tests, int waveIndex)
+    {
+        HashSet<(string Domain, string Field)> testedFields = [];
+        foreach (var (cluster, part) in tests)
+        {
+            testedFields.UnionWith(part.Edits.Select(edit => (cluster.Domain, edit.Field)));
+        }
+
+        List<ClusterEdit> newEdits = [];
+        foreach (var (cluster, part) in newChange.Parts.Where(part => part.Value.Wave == waveIndex))
+        {
+            var editsOfTestedFields = part.Edits.Where(edit => testedFields.Contains((cluster.Domain, edit.Field)));
+            newEdits.AddRange(editsOfTestedFields.Select(edit => new ClusterEdit(cluster, edit)));
+        }
+
+        return newEdits;
+    }
+
+    /// <summary>A wave tests a new value instead of the earlier edit. A wave that restores an old value tests only that value.</summary>
+    private static Heir CreateHeir(ClusterKey cluster, RolloutChange newChange, EarlierEdit earlierEdit, List<OpenWave> openWaves)
+    {
+        var part = CreateInheritedPart(newChange.Parts[cluster], earlierEdit.Change.Parts[cluster], earlierEdit.Field);
+        var awaitedWaves = openWaves.FindAll(wave => !part.Edits.All(wave.RestoresValue));
+        return new(new ClusterPart(cluster, part), awaitedWaves);
+    }
+
+    /// <summary>Undoing only the newest edit would bring back the earlier edit, so the part stands for both edits.</summary>
+    private static ChangePart CreateInheritedPart(ChangePart newestPart, ChangePart earlierPart, string fieldName)
+    {
+        var oldValue = earlierPart.Edits.First(edit => edit.Field == fieldName).Replaces;
+        var fieldEdits = newestPart.Edits.Where(edit => edit.Field == fieldName);
+        var inheritedEdits = fieldEdits.Select(edit => edit with { Replaces = oldValue }).ToImmutableArray();
+        var edits = inheritedEdits.IsEmpty ? newestPart.Edits : inheritedEdits;
+        return new(newestPart.Wave, [.. newestPart.Commits.Union(earlierPart.Commits)], edits);
     }
 
     /// <summary>Returns whether a wave's tests can still hold a cluster. In the cluster's own wave, only a failure can.</summary>
-    private static bool CanHoldCluster(List<(ClusterKey Cluster, ChangePart Part)> tests, bool isEarlierWave) =>
-        tests.Any(test => test.Part.Edits.Any(edit => edit.Result == EditResult.Failed))
-        || (isEarlierWave && !tests.Any(test => test.Part.HasPassed));
+    private static bool CanHoldCluster(List<ClusterPart> tests, bool isEarlierWave)
+    {
+        var hasFailure = tests.SelectMany(test => test.Part.Edits).Any(edit => edit.Result == EditResult.Failed);
+        if (hasFailure)
+        {
+            return true;
+        }
+
+        return isEarlierWave && !tests.Any(test => test.Part.HasPassed);
+    }
+
+    /// <summary>An edit of an earlier change that the waiting clusters of one product and wave have not received.</summary>
+    /// <param name="DroppedFields">The comma-separated fields in which a later commit has replaced the change for those clusters.</param>
+    private readonly record struct EarlierEdit(RolloutChange Change, string Domain, int WaveIndex, string Field, string DroppedFields);
+
+    private readonly record struct WaitingEdit(ClusterKey Cluster, EarlierEdit Edit);
+
+    private readonly record struct ClusterEdit(ClusterKey Cluster, FieldEdit Edit);
+
+    /// <summary>A wave whose tests of an earlier edit can still hold a cluster.</summary>
+    private sealed record OpenWave(int Index, List<ClusterPart> Tests, HashSet<(string Field, string Value)> RestoredValues)
+    {
+        public bool RestoresValue(FieldEdit edit) => RestoredValues.Contains((edit.Field, edit.Value));
+    }
+
+    /// <summary>A waiting cluster and the waves whose tests it inherits.</summary>
+    private sealed record Heir(ClusterPart ClusterPart, List<OpenWave> Waves)
+    {
+        public string WaveIndexes => string.Join(',', Waves.Select(wave => wave.Index));
+    }
 }

@@ -6,22 +6,22 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal sealed class InvalidFiles(GitMirror mirror, string revision, ImmutableArray<Finding> findings)
 {
     /// <inheritdoc cref="InvalidFilesChanged"/>
-    public bool HaveChanged(ClusterKey cluster, ClusterManifest? lastValid, string since)
+    public bool HaveChanged(ClusterKey cluster, ClusterManifest? lastValidManifest, string sinceRevision)
     {
-        if (lastValid is null || !mirror.HasCommit(since))
+        if (lastValidManifest is null || !mirror.HasCommit(sinceRevision))
         {
             return true;
         }
 
-        var resourcePaths = lastValid.ResourceFiles.ToHashSet();
+        var resourcePaths = lastValidManifest.ResourceFiles.ToHashSet();
         var files = findings
             .Where(finding => finding.Severity == FindingSeverity.Error)
             .Where(finding => finding.Subject == cluster || resourcePaths.Contains(finding.Location.Path))
             .Select(finding => new ManifestFiles(finding.Location.Path, null))
-            .Append(lastValid.Files)
+            .Append(lastValidManifest.Files)
             .ToHashSet();
-        var before = mirror.FindLastChanges(since, files);
-        var after = mirror.FindLastChanges(revision, files);
-        return files.Any(file => before.GetValueOrDefault(file) != after.GetValueOrDefault(file));
+        var earlierCommitsByFile = mirror.FindLastChanges(sinceRevision, files);
+        var currentCommitsByFile = mirror.FindLastChanges(revision, files);
+        return files.Any(file => earlierCommitsByFile.GetValueOrDefault(file) != currentCommitsByFile.GetValueOrDefault(file));
     }
 }

@@ -35,42 +35,58 @@ internal sealed class ManifestDigest
     public string? Tombstone => _manifest.Annotations.GetValueOrDefault(ClusterManifest.TombstoneAnnotation);
 
     /// <summary>True if the manifest hibernates or deletes the cluster. Such a cluster converges without running any member.</summary>
-    private bool StopsMembers =>
-        Tombstone is not null || (bool.TryParse(_manifest.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet);
+    private bool StopsMembers => Tombstone is not null || IsHibernating;
+
+    private bool IsHibernating => bool.TryParse(_manifest.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet;
 
     private IEnumerable<KeyValuePair<string, string>> DesiredFields =>
         _manifest.DesiredFields.Where(entry => !ClusterManifest.IsSuspendField(entry.Key));
 
     private IEnumerable<KeyValuePair<string, string>> OwnFields => _manifest.DesiredFields.Where(entry => !IsInResource(entry.Key));
 
-    private Dictionary<string, string> Values =>
+    private Dictionary<string, string> ValueDigestsByField =>
         field ??= DesiredFields
             .GroupBy(entry => GetFieldName(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
     private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !_manifest.IsWording(entry.Key)));
 
-    private HashSet<string> Lists =>
-        field ??= [
-            .. from entry in DesiredFields let name = GetFieldName(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
-        ];
+    private HashSet<string> ListFieldDigests =>
+        field ??= [.. DesiredFields.Select(entry => entry.Key).Where(IsInList).Select(path => ContentDigest.Compute([GetFieldName(path)]))];
 
     public static ManifestDigest FromManifest(ClusterManifest manifest) => Cache.GetValue(manifest, static key => new(key));
 
-    public bool HasEdit(FieldEdit edit) => edit.Value == (edit.IsEntireSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
+    public bool HasEdit(FieldEdit edit) =>
+        edit.Value == (edit.IsEntireSpec ? Spec : ValueDigestsByField.GetValueOrDefault(edit.Field, Absent));
 
     /// <summary>Returns whether running the manifest tests an edit. A cluster without members can test only its hibernation.</summary>
-    public bool TestsEdit(FieldEdit edit) => HasEdit(edit) && (!StopsMembers || edit.Field == HibernateField);
+    public bool TestsEdit(FieldEdit edit)
+    {
+        if (!HasEdit(edit))
+        {
+            return false;
+        }
+
+        return !StopsMembers || edit.Field == HibernateField;
+    }
 
     /// <summary>Returns whether a field is a list or a selected resource, and has another value than in another manifest.</summary>
-    public bool HasDifferentList(string name, ManifestDigest? other) =>
-        Lists.Contains(name) && other?.HasEdit(new(name, Values[name])) != true;
+    public bool HasDifferentList(string name, ManifestDigest? other)
+    {
+        if (!ListFieldDigests.Contains(name))
+        {
+            return false;
+        }
+
+        return other is null || !other.HasEdit(new FieldEdit(name, ValueDigestsByField[name]));
+    }
 
     /// <summary>Returns the value of a field if <see cref="HasDifferentList"/> is true for it. Otherwise, returns null.</summary>
-    public string? FindDifferentList(string name, ManifestDigest? other) => HasDifferentList(name, other) ? Values[name] : null;
+    public string? FindDifferentList(string name, ManifestDigest? other) =>
+        HasDifferentList(name, other) ? ValueDigestsByField[name] : null;
 
     /// <summary>Returns whether Git defines a resource, named <c>KIND NAMESPACE/NAME</c>, that the manifest may select.</summary>
-    public bool HasResource(string name) => Values.ContainsKey(ContentDigest.Compute([name]));
+    public bool HasResource(string name) => ValueDigestsByField.ContainsKey(ContentDigest.Compute([name]));
 
     /// <summary>Returns whether two manifests have the same spec, tombstone and approvals, apart from their selected resources.</summary>
     public bool EqualsExceptForResources(ManifestDigest other) => HasSameAuthorizations(other) && HasSameOwnFields(other);
@@ -80,7 +96,7 @@ internal sealed class ManifestDigest
     public bool HasSameResource(string name, ManifestDigest other)
     {
         var key = ContentDigest.Compute([name]);
-        return Values.GetValueOrDefault(key) == other.Values.GetValueOrDefault(key);
+        return ValueDigestsByField.GetValueOrDefault(key) == other.ValueDigestsByField.GetValueOrDefault(key);
     }
 
     /// <summary>Returns whether two manifests have the same spec and resources, apart from the annotations of alerts.</summary>
@@ -101,10 +117,11 @@ internal sealed class ManifestDigest
             return [];
         }
 
-        var edits = Values
-            .Keys.Union(before?.Values.Keys.AsEnumerable() ?? [])
-            .Select(name => new FieldEdit(name, Values.GetValueOrDefault(name, Absent)))
-            .Where(edit => before?.HasEdit(edit) != true)
+        var previousFields = before?.ValueDigestsByField.Keys.AsEnumerable() ?? [];
+        var edits = ValueDigestsByField
+            .Keys.Union(previousFields)
+            .Select(name => new FieldEdit(name, ValueDigestsByField.GetValueOrDefault(name, Absent)))
+            .Where(edit => before is null || !before.HasEdit(edit))
             .ToImmutableArray();
         return edits.Length <= MaxEdits ? edits : [new(FieldEdit.EntireSpec, Spec)];
     }
@@ -115,6 +132,16 @@ internal sealed class ManifestDigest
     /// <summary>The paths of a selected resource have the form <c>KIND NAMESPACE/NAME PATH</c>.</summary>
     private static bool IsInResource(string path) => char.IsUpper(path[0]);
 
-    private static string GetFieldName(string path) =>
-        IsInResource(path) && path.Split(' ', 3) is [var kind, var name, _] ? $"{kind} {name}" : path.Split('[', 2)[0];
+    private static string GetFieldName(string path)
+    {
+        if (IsInResource(path) && path.Split(' ', 3) is [var kind, var resourceName, _])
+        {
+            return $"{kind} {resourceName}";
+        }
+
+        var pathWithoutListIndex = path.Split('[', 2)[0];
+        return pathWithoutListIndex;
+    }
+
+    private static bool IsInList(string path) => GetFieldName(path) != path;
 }

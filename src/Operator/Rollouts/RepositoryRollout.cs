@@ -59,33 +59,42 @@ internal sealed class RepositoryRollout(
             return ImmutableDictionary<ClusterKey, HeldCluster>.Empty;
         }
 
-        var current = await LoadAsync(cancellationToken);
-        var input = CreateInput(current, target, pause: null);
+        var currentRollout = await LoadRolloutAsync(cancellationToken);
+        var input = CreateInput(currentRollout, target, pause: null);
         var plan = RolloutPlanner.Decide(input);
-        var pendingKeys = plan
-            .Members.Where(member => member.Stage is not (RolloutStage.Soaking or RolloutStage.Done))
-            .Select(member => member.Key)
-            .ToHashSet();
-        await _reviews.StorePlansAsync(target.Manifests.Where(manifest => pendingKeys.Contains(manifest.Cluster)), cancellationToken);
-        var writeResult = current is null
+        await _reviews.StorePlansAsync(ListUnappliedManifests(plan, target), cancellationToken);
+        var writeResult = currentRollout is null
             ? RecordWrite.Denied
             : await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
-        var pause = writeResult switch
+        var pauseHold = writeResult switch
         {
             RecordWrite.Denied => RolloutHold.CreateForUnwritableRecord(records.Location),
             RecordWrite.Inactive => RolloutHold.CreateForInactiveReplica(),
             _ => null,
         };
-        if (pause is not null)
+        if (pauseHold is not null)
         {
             // A restarted operator would not know about a cluster that starts now.
-            plan = RolloutPlanner.Decide(CreateInput(current, target, pause));
+            plan = RolloutPlanner.Decide(CreateInput(currentRollout, target, pauseHold));
         }
 
-        _rollout = current is null ? null : plan.Rollout;
+        _rollout = currentRollout is null ? null : plan.Rollout;
 
         // Polls retry the write only during a rollout. At other times, nothing would clear the pause.
-        _pause = plan.Report is null ? null : pause;
+        _pause = plan.Report is null ? null : pauseHold;
+        _lastDecision = SummarizeDecision(plan);
+        return plan.Holds.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunningManifest(hold.Key)));
+    }
+
+    private static IEnumerable<SourcedManifest> ListUnappliedManifests(RolloutPlan plan, RolloutTarget target)
+    {
+        var unappliedMembers = plan.Members.Where(member => member.Stage is not (RolloutStage.Soaking or RolloutStage.Done));
+        var unappliedClusters = unappliedMembers.Select(member => member.Key).ToHashSet();
+        return target.Manifests.Where(manifest => unappliedClusters.Contains(manifest.Cluster));
+    }
+
+    private static Decision SummarizeDecision(RolloutPlan plan)
+    {
         var outcomes = plan.Members.Where(member => member.HasStarted).ToDictionary(member => member.Key, member => member.Outcome);
         foreach (var cluster in plan.StartingClusters)
         {
@@ -93,14 +102,11 @@ internal sealed class RepositoryRollout(
             outcomes[cluster] = ClusterOutcome.InProgress;
         }
 
-        _lastDecision = new(
-            plan.Report,
-            plan.NextSoakEnd,
-            outcomes,
-            [.. plan.Members.Where(member => plan.Holds.ContainsKey(member.Key) && !member.IsBlocked).Select(member => member.Key)],
-            [.. plan.Members.Where(member => member.Desired is null).Select(member => member.Key)]
-        );
-        return plan.Holds.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunningManifest(hold.Key)));
+        var waitingClusters = plan
+            .Members.Where(member => plan.Holds.ContainsKey(member.Key) && !member.IsBlocked)
+            .Select(member => member.Key);
+        var invalidClusters = plan.Members.Where(member => member.Desired is null).Select(member => member.Key);
+        return new(plan.Report, plan.NextSoakEnd, outcomes, [.. waitingClusters], [.. invalidClusters]);
     }
 
     /// <inheritdoc cref="WaitingReviews.RestorePlan"/>
@@ -109,7 +115,7 @@ internal sealed class RepositoryRollout(
     /// <summary>Returns the planner's input for a revision. This method changes nothing, so reviews can call it at any time.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<RolloutInput> CreateInputAsync(RolloutTarget target, CancellationToken cancellationToken) =>
-        CreateInput(await LoadAsync(cancellationToken), target, _pause);
+        CreateInput(await LoadRolloutAsync(cancellationToken), target, _pause);
 
     private RolloutInput CreateInput(Rollout? rollout, RolloutTarget target, RolloutHold? pause) =>
         new(waves, rollout ?? Rollout.None, target, FindReport, time.GetUtcNow())
@@ -119,15 +125,15 @@ internal sealed class RepositoryRollout(
         };
 
     /// <summary>Returns the current rollout, or null if the API server denies access to its record.</summary>
-    private async Task<Rollout?> LoadAsync(CancellationToken cancellationToken)
+    private async Task<Rollout?> LoadRolloutAsync(CancellationToken cancellationToken)
     {
-        if (_rollout is { } current)
+        if (_rollout is { } currentRollout)
         {
-            return current;
+            return currentRollout;
         }
 
-        var (text, isDenied) = await records.TryReadAsync(_key, cancellationToken);
-        return isDenied ? null : RolloutRecord.Read(text ?? "");
+        var (recordText, isDenied) = await records.TryReadAsync(_key, cancellationToken);
+        return isDenied ? null : RolloutRecord.Read(recordText ?? "");
     }
 
     /// <summary>

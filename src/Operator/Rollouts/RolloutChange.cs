@@ -44,6 +44,8 @@ internal sealed record ChangePart(int Wave, ImmutableArray<string> Commits, Immu
     public bool HasPassed => Edits.All(edit => edit.Result == EditResult.Passed);
 }
 
+internal readonly record struct ClusterPart(ClusterKey Cluster, ChangePart Part);
+
 /// <summary>The edits that one commit made, and their results so far. Commits that arrive in the same poll form one change.</summary>
 /// <param name="Id">A digest of the previous revision and the edits. A review can therefore compute it before the merge.</param>
 /// <remarks>Tests that a later edit of a list inherits form a separate change with the same ID, so one approval covers both.</remarks>

@@ -22,57 +22,76 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     public static RolloutForecast Create(RolloutInput input, IEnumerable<ClusterKey> changedClusters)
     {
         var plan = RolloutPlanner.Decide(input);
-        var pending = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
-        var isAffected = plan.StartingClusters.Any() || changedClusters.Any(IsInRollout);
-        var isTrivial = plan.Holds.Count == 0 && pending.Count < 2;
+        var pendingMembers = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
+        var isAffected =
+            plan.StartingClusters.Any() || changedClusters.Any(cluster => pendingMembers.ContainsKey(cluster) || IsInChange(plan, cluster));
+        var isTrivial = plan.Holds.Count == 0 && pendingMembers.Count <= 1;
         if (!isAffected || isTrivial)
         {
             return None;
         }
 
+        return new(DescribePlan(input.Waves, plan, pendingMembers), FindBlockedReason(plan, pendingMembers));
+    }
+
+    private static bool IsInChange(RolloutPlan plan, ClusterKey cluster) =>
+        plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
+
+    private static ImmutableArray<string> DescribePlan(Waves waves, RolloutPlan plan, Dictionary<ClusterKey, RolloutMember> pendingMembers)
+    {
+        List<string> lines = [];
         var immediateClusters = plan
-            .StartingClusters.Where(cluster => pending[cluster] is { SkipsWaves: true } or { IsUrgent: true })
+            .StartingClusters.Where(cluster => pendingMembers[cluster] is { SkipsWaves: true } or { IsUrgent: true })
             .ToHashSet();
+        if (immediateClusters.Count > 0)
+        {
+            lines.Add($"immediately, without waiting for a wave: {RolloutHold.ListNames(immediateClusters, MaxNames)}");
+        }
+
         var blockingHolds = plan.Holds.Where(hold => hold.Value.NeedsPerson).ToList();
-        var waveClusters = pending.Keys.Except(immediateClusters).Except(blockingHolds.Select(hold => hold.Key)).ToHashSet();
-        var delayedFixes = plan.Holds.Where(hold => pending[hold.Key].IsUrgent && !hold.Value.NeedsPerson);
-        ImmutableArray<string> lines =
-        [
-            .. immediateClusters.Count > 0
-                ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediateClusters, MaxNames)}"]
-                : Array.Empty<string>(),
-            .. waveClusters.Count > 0 ? DescribeWaves(input.Waves, plan, waveClusters) : [],
-            .. DescribeHolds("delayed although it may be a fix", delayedFixes),
-            .. DescribeHolds("blocked", blockingHolds),
-        ];
+        var waveClusters = pendingMembers.Keys.Except(immediateClusters).Except(blockingHolds.Select(hold => hold.Key)).ToHashSet();
+        if (waveClusters.Count > 0)
+        {
+            lines.AddRange(DescribeWaves(waves, plan, waveClusters));
+        }
 
+        var delayedFixes = plan.Holds.Where(hold => pendingMembers[hold.Key].IsUrgent && !hold.Value.NeedsPerson);
+        lines.AddRange(DescribeHolds("delayed although it may be a fix", delayedFixes));
+        lines.AddRange(DescribeHolds("blocked", blockingHolds));
+        return [.. lines];
+    }
+
+    private static string? FindBlockedReason(RolloutPlan plan, Dictionary<ClusterKey, RolloutMember> pendingMembers)
+    {
         // Clusters that the merge does not edit are ignored, so that a revert or a partial fix can be merged during a stopped rollout.
-        var editedHolds = blockingHolds.FindAll(hold => !pending[hold.Key].Edits.IsEmpty);
-        var names = RolloutHold.ListNames(editedHolds.Select(hold => hold.Key), MaxNames);
-        return new(lines, editedHolds.Count == 0 ? null : $"{names} would be blocked: {editedHolds[0].Value.Blocker.Reason}");
+        var blockingHolds = plan.Holds.Where(hold => hold.Value.NeedsPerson && !pendingMembers[hold.Key].Edits.IsEmpty).ToList();
+        if (blockingHolds.Count == 0)
+        {
+            return null;
+        }
 
-        bool IsInRollout(ClusterKey cluster) =>
-            pending.ContainsKey(cluster) || plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
+        var clusterNames = RolloutHold.ListNames(blockingHolds.Select(hold => hold.Key), MaxNames);
+        return $"{clusterNames} would be blocked: {blockingHolds[0].Value.Blocker.Reason}";
     }
 
     /// <param name="waveClusters">The pending clusters that start with their waves.</param>
     private static IEnumerable<string> DescribeWaves(Waves waves, RolloutPlan plan, HashSet<ClusterKey> waveClusters)
     {
-        var lastWave = plan.Members.Where(member => waveClusters.Contains(member.Key)).Max(member => member.WaveIndex);
-        var unfinishedWaves = plan.Report!.Waves.Where(wave => !wave.IsOver).Select(wave => wave.Name).ToHashSet();
-        var groups = plan
-            .Members.Where(member => member.WaveIndex <= lastWave && unfinishedWaves.Contains(waves.All[member.WaveIndex].Name))
+        var lastWaveIndex = plan.Members.Where(member => waveClusters.Contains(member.Key)).Max(member => member.WaveIndex);
+        var unfinishedWaveNames = plan.Report!.Waves.Where(wave => !wave.IsOver).Select(wave => wave.Name).ToHashSet();
+        var membersByWave = plan
+            .Members.Where(member => member.WaveIndex <= lastWaveIndex && unfinishedWaveNames.Contains(waves.All[member.WaveIndex].Name))
             .GroupBy(member => member.WaveIndex)
             .OrderBy(group => group.Key)
             .ToList();
-        foreach (var (index, members) in groups.Index())
+        foreach (var (index, members) in membersByWave.Index())
         {
             var wave = waves.All[members.Key];
             var startingClusters = members.Select(member => member.Key).Where(waveClusters.Contains).ToList();
             var names = startingClusters.Count > 0 ? RolloutHold.ListNames(startingClusters, MaxNames) : "in progress";
-            var limit = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
-            var wait = members.Key == lastWave ? "" : DescribeWait(wave);
-            yield return $"wave {index + 1} of {groups.Count} ({wave.Name}): {names}{limit}{wait}";
+            var limitSuffix = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
+            var waitSuffix = members.Key == lastWaveIndex ? "" : DescribeWait(wave);
+            yield return $"wave {index + 1} of {membersByWave.Count} ({wave.Name}): {names}{limitSuffix}{waitSuffix}";
         }
 
         yield return waves.StopAfterFailures == 1

@@ -36,19 +36,21 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         CreateWait($"waiting for other clusters in {waveLabel}, which has a concurrency limit of {wave.AtOnce}");
 
     /// <summary>The reason is a fragment that <see cref="ToLaterWaveHold"/> completes.</summary>
-    public static RolloutHold CreateForSoak(string waveLabel, Wave wave) =>
-        CreateWait($"{waveLabel} to converge{(wave.Soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(wave.Soak)}" : "")}");
+    public static RolloutHold CreateForSoak(string waveLabel, Wave wave)
+    {
+        var soakSuffix = wave.Soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(wave.Soak)}" : "";
+        return CreateWait($"{waveLabel} to converge{soakSuffix}");
+    }
 
     /// <inheritdoc cref="CreateForSoak"/>
     public static RolloutHold CreateForInvalid(string waveLabel, RolloutMember member)
     {
-        var (cause, fix) = member is { IsUnreadable: false, LostResource: { } resource }
-            ? (
-                $"{member.Key} skips {resource}",
-                $"Fix the error in the status of {member.Key}, remove the resource from Git, or revert the change"
-            )
-            : (DescribeInvalid(member), "Correct the manifest in Git");
-        return new(new(ChangeControlBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
+        var isSkippingResource = member is { IsUnreadable: false, LostResource: not null };
+        var cause = isSkippingResource ? $"{member.Key} skips {member.LostResource}" : DescribeInvalidMember(member);
+        var fix = isSkippingResource
+            ? $"Fix the error in the status of {member.Key}, remove the resource from Git, or revert the change"
+            : "Correct the manifest in Git";
+        return new(new Blocker(ChangeControlBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
     }
 
     /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
@@ -74,43 +76,57 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         var reason = $"the rollout stopped because {ListNames(failed.Select(member => member.Key), MaxNames)} failed after being updated";
         if (failed.Find(member => member.Desired is null) is { } invalidMember)
         {
-            return CreateStop($"{reason}, and {DescribeInvalid(invalidMember)}", "Correct the manifest in Git");
+            return CreateStop($"{reason}, and {DescribeInvalidMember(invalidMember)}", "Correct the manifest in Git");
         }
 
         var regression = failed.Select(member => member.Regression).FirstOrDefault(candidate => candidate is not null);
-        return CreateStop(
-            regression is { Problem: var problem } ? $"{reason}: {problem}" : reason,
-            $"Revert {FormatCommits(failed.SelectMany(member => FindFailedCommits(member, changes)))} or commit a fix. "
-                + $"The rollout resumes automatically if the failed {(failed.Count == 1 ? "cluster recovers" : "clusters recover")}"
-                + (regression is { Approval: var approval } ? $". {approval}" : "")
-        );
+        var commits = FormatCommits(failed.SelectMany(member => FindFailedCommits(member, changes)));
+        var recovery = failed.Count == 1 ? "cluster recovers" : "clusters recover";
+        var fix = $"Revert {commits} or commit a fix. The rollout resumes automatically if the failed {recovery}";
+        if (regression is { Problem: var problem, Approval: var approval })
+        {
+            return CreateStop($"{reason}: {problem}", $"{fix}. {approval}");
+        }
+
+        return CreateStop(reason, fix);
     }
 
     /// <summary>Returns the hold of a cluster whose change an earlier wave cannot pass without a new commit.</summary>
     public static RolloutHold CreateForUntested(RolloutMember member, List<MissingEvidence> missing)
     {
-        var firstMissing = missing[0];
-        var causes = firstMissing.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {DescribeTestState(test.State)}");
-        var moreSuffix =
-            firstMissing.Tests.Length > MaxNames ? $", and {firstMissing.Tests.Length - MaxNames} more clusters did not pass it" : "";
-        var memberCommits = missing.AsEnumerable().Reverse().SelectMany(evidence => evidence.Change.Parts[member.Key].Commits).ToList();
-
-        // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
-        var isSameCommit = firstMissing.Tests.Any(test => firstMissing.Change.Parts[test.Cluster].Commits.Any(memberCommits.Contains));
-        var commits = isSameCommit ? FormatCommits(memberCommits) : "the pending edits";
-        var suspended = firstMissing.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
-        var fix = suspended switch
-        {
-            [var cluster] => $"Resume {cluster} to test the change, or revert {commits}",
-            _ when firstMissing.Tests.Any(test => test.State == TestState.Stopped) =>
-                $"Start that cluster again to test the change, or revert {commits}",
-            _ => $"Revert {commits} in all manifests",
-        };
+        var firstEvidence = missing[0];
+        var causes = firstEvidence.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {DescribeTestState(test.State)}");
+        var omittedCount = firstEvidence.Tests.Length - MaxNames;
+        var omittedSuffix = omittedCount > 0 ? $", and {omittedCount} more clusters did not pass it" : "";
+        var fix = DescribeFixForUntestedChange(firstEvidence, DescribeCommitsToRevert(member, missing));
         var hold = CreateStop(
-            $"the change has not passed wave '{firstMissing.Wave.Name}', because {string.Join(", ", causes)}{moreSuffix}",
+            $"the change has not passed wave '{firstEvidence.Wave.Name}', because {string.Join(", ", causes)}{omittedSuffix}",
             $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
         );
         return hold with { Blocker = hold.Blocker with { Approval = FormatApprovals(missing) } };
+    }
+
+    private static string DescribeCommitsToRevert(RolloutMember member, List<MissingEvidence> missing)
+    {
+        var memberCommits = missing.AsEnumerable().Reverse().SelectMany(evidence => evidence.Change.Parts[member.Key].Commits).ToList();
+        var firstEvidence = missing[0];
+        var testedCommits = firstEvidence.Tests.SelectMany(test => firstEvidence.Change.Parts[test.Cluster].Commits);
+
+        // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
+        return testedCommits.Any(memberCommits.Contains) ? FormatCommits(memberCommits) : "the pending edits";
+    }
+
+    private static string DescribeFixForUntestedChange(MissingEvidence evidence, string commits)
+    {
+        var suspendedTests = evidence.Tests.Where(test => test.State == TestState.Suspended).ToList();
+        if (suspendedTests.Count > 0)
+        {
+            return $"Resume {suspendedTests[0].Cluster} to test the change, or revert {commits}";
+        }
+
+        return evidence.Tests.Any(test => test.State == TestState.Stopped)
+            ? $"Start that cluster again to test the change, or revert {commits}"
+            : $"Revert {commits} in all manifests";
     }
 
     /// <summary>Returns the hold of a broken cluster whose fix also changes an earlier wave.</summary>
@@ -137,13 +153,20 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         new(new(ChangeControlBlockers.RolloutStopped, reason, fix), NeedsPerson: true);
 
     /// <summary>Returns the commits that made the edits with which a cluster failed, newest first.</summary>
-    private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes) =>
-        changes
-            .Reverse()
-            .Select(change => change.Parts.GetValueOrDefault(member.Key))
-            .Where(part => part is not null && part.Edits.Any(edit => edit.Result == EditResult.Failed && member.MayContainEdit(edit)))
-            .SelectMany(part => part!.Commits)
-            .DefaultIfEmpty(PlanText.ShortenCommit(member.Entry!.Revision));
+    private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes)
+    {
+        List<string> commits = [];
+        foreach (var change in changes.Reverse())
+        {
+            var part = change.Parts.GetValueOrDefault(member.Key);
+            if (part is not null && part.Edits.Any(edit => edit.Result == EditResult.Failed && member.MayContainEdit(edit)))
+            {
+                commits.AddRange(part.Commits);
+            }
+        }
+
+        return commits.DefaultIfEmpty(PlanText.ShortenCommit(member.Entry!.Revision));
+    }
 
     private static string FormatCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
 
@@ -155,7 +178,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     private static string DescribeShortcut(List<MissingEvidence> missing) =>
         $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";
 
-    private static string DescribeInvalid(RolloutMember member) =>
+    private static string DescribeInvalidMember(RolloutMember member) =>
         $"{member.Key} has {(member.Desired is null ? "an invalid manifest" : "selected an invalid resource")}";
 
     private static string DescribeTestState(TestState state) =>

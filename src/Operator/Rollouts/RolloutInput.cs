@@ -16,12 +16,12 @@ internal sealed class RolloutInput(
 {
     private const int MaxCommits = 3;
 
-    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _revisions = new()
+    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _manifestsByRevision = new()
     {
         [target.Revision] = target.Manifests.ToDictionary(manifest => manifest.Cluster),
     };
 
-    private int? _retestedWaves;
+    private int? _retestedWaveCount;
 
     /// <summary>
     /// Returns a cluster's last report, even if a reconcile pass is pending. Changing the message of a hold causes such a pass, so the hold
@@ -40,6 +40,8 @@ internal sealed class RolloutInput(
 
     public DateTimeOffset Now => now;
 
+    private string? PreviousRevision => rollout.SeenRevision ?? rollout.Base;
+
     /// <summary>The manifests of the base revision whose clusters the target no longer defines.</summary>
     private List<ClusterManifest> RemovedManifests =>
         field ??= [
@@ -52,16 +54,21 @@ internal sealed class RolloutInput(
     /// Without a record, the operator cannot know whether the earlier waves have passed the spec that a cluster is waiting for. The waves
     /// before this index therefore repeat their soak time.
     /// </summary>
-    private int RetestedWaves =>
-        _retestedWaves ??= target.Manifests.Max(sourced =>
+    private int RetestedWaveCount =>
+        _retestedWaveCount ??= target.Manifests.Max(sourced =>
             rollout.IsMissing && target.IsLive(sourced.Manifest) ? waves.IndexOf(sourced.Manifest) : 0
         );
 
-    public RolloutInput WithTarget(RolloutTarget other) =>
-        new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport, Pause = Pause };
+    public RolloutInput WithTarget(RolloutTarget newTarget) =>
+        new(waves, rollout, newTarget, findReport, now) { FindLastReport = FindLastReport, Pause = Pause };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
-        [.. target.Manifests.Select(CreateMember).Concat(target.InvalidClusters.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
+        [
+            .. target
+                .Manifests.Select(CreateValidMember)
+                .Concat(target.InvalidClusters.Select(CreateInvalidMember))
+                .OrderBy(member => member.Key),
+        ];
 
     /// <summary>Returns the manifest that a cluster has received, or null if no known revision contains that manifest.</summary>
     public SourcedManifest? FindRunningManifest(ClusterKey cluster) =>
@@ -71,46 +78,58 @@ internal sealed class RolloutInput(
     public bool HasActiveBase(ClusterKey cluster) =>
         ReadRevision(rollout.Base).GetValueOrDefault(cluster) is { Manifest.IsSuspended: false };
 
-    private RolloutMember CreateMember(SourcedManifest sourced)
+    private RolloutMember CreateValidMember(SourcedManifest sourced)
     {
         var manifest = sourced.Manifest;
-        var before = FindBaseManifest(manifest);
-        var effective = before?.Key == manifest.Key ? manifest.WithLastKnownGood(before) : manifest;
-        var desired = ManifestDigest.FromManifest(effective);
-        var entry = rollout.Entries.GetValueOrDefault(manifest.Key);
-        var runningSpec = entry?.Spec ?? FindBaseSpec(manifest, before);
-        var settled = FindSettledManifest(manifest.Key) ?? before;
-        var wave = waves.IndexOf(manifest, settled);
-        var isRetested = runningSpec is null && wave < RetestedWaves;
-        var isUnreadable = desired.Spec != ManifestDigest.FromManifest(manifest).Spec;
-        var settledManifest = entry?.SettledRevision is null ? before : FindSettledManifest(manifest.Key);
-        var isRenamed = entry is null && before is not null && before.Key != manifest.Key;
-        var member = CreateMember(manifest.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
-        {
-            IsSuspended = manifest.IsSuspended,
-
-            // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
-            StartsImmediately = isRetested || (isRenamed && !target.IsLive(manifest)),
-            Settled = entry is null ? null : ComputeDigest(settledManifest, before),
-            HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(manifest),
-            IsUnreadable = isUnreadable,
-        };
-
-        member = HealthRegressions.EvaluateMember(member, findReport(manifest.Key), before, effective, waves.All[wave].Soak);
+        var baseManifest = FindBaseManifest(manifest);
+        var effectiveManifest = baseManifest?.Key == manifest.Key ? manifest.WithLastKnownGood(baseManifest) : manifest;
+        var member = CreateMemberInWave(manifest, baseManifest, ManifestDigest.FromManifest(effectiveManifest));
+        var soak = waves.All[member.WaveIndex].Soak;
+        member = HealthRegressions.EvaluateMember(member, findReport(manifest.Key), baseManifest, effectiveManifest, soak);
 
         // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
         if (member.IsBehind)
         {
-            var undone = ReadRevision(entry?.UndoneRevision).GetValueOrDefault(manifest.Key)?.Manifest;
-            member = member with { Undone = ComputeDigest(undone, before) };
+            var undoneManifest = ReadRevision(member.Entry?.UndoneRevision).GetValueOrDefault(manifest.Key)?.Manifest;
+            member = member with { Undone = ComputeDigest(undoneManifest, baseManifest) };
         }
         else
         {
-            member = member with { LostResource = SkippedResources.FindCausedByChange(findReport(manifest.Key), entry, before, effective) };
+            var lostResource = SkippedResources.FindCausedByChange(findReport(manifest.Key), member.Entry, baseManifest, effectiveManifest);
+            member = member with { LostResource = lostResource };
         }
 
-        var isRecorded = member.RunningSpec is null || rollout.SeenRevision == target.Revision;
-        return AddUnrecordedEdits(isRecorded ? member : AddEdits(member, sourced, before), sourced);
+        var isRevisionUnrecorded = member.RunningSpec is not null && rollout.SeenRevision != target.Revision;
+        if (isRevisionUnrecorded)
+        {
+            member = AddNewestRevisionEdits(member, sourced, baseManifest);
+        }
+
+        return AddUnrecordedEdits(member, sourced);
+    }
+
+    private RolloutMember CreateMemberInWave(ClusterManifest manifest, ClusterManifest? baseManifest, ManifestDigest desired)
+    {
+        var entry = rollout.Entries.GetValueOrDefault(manifest.Key);
+        var runningSpec = entry?.Spec ?? FindBaseSpec(manifest, baseManifest);
+        var manifestBeforeRollout = FindSettledManifest(manifest.Key) ?? baseManifest;
+        var waveIndex = waves.IndexOf(manifest, manifestBeforeRollout);
+        var isRetested = runningSpec is null && waveIndex < RetestedWaveCount;
+        var assumedSpec = isRetested ? RolloutEntry.UnknownSpec : runningSpec;
+        var settledManifest = entry?.SettledRevision is null ? baseManifest : FindSettledManifest(manifest.Key);
+        var member = CreateMember(manifest.Key, waveIndex, desired, assumedSpec, baseManifest);
+
+        // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
+        var isRenamed = entry is null && baseManifest is not null && baseManifest.Key != manifest.Key;
+        var isNewAfterRename = isRenamed && !target.IsLive(manifest);
+        return member with
+        {
+            IsSuspended = manifest.IsSuspended,
+            StartsImmediately = isRetested || isNewAfterRename,
+            Settled = entry is null ? null : ComputeDigest(settledManifest, baseManifest),
+            HasMoved = manifestBeforeRollout is not null && waves.IndexOf(manifestBeforeRollout) != waves.IndexOf(manifest),
+            IsUnreadable = desired.Spec != ManifestDigest.FromManifest(manifest).Spec,
+        };
     }
 
     /// <summary>
@@ -120,20 +139,37 @@ internal sealed class RolloutInput(
     private RolloutMember CreateInvalidMember(ClusterKey cluster)
     {
         var baseManifest = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Manifest;
-        var running = FindRunningManifest(cluster)?.Manifest;
-        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettledManifest(cluster) ?? baseManifest);
-        return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, baseManifest) with
+        var runningManifest = FindRunningManifest(cluster)?.Manifest;
+        var waveIndex = runningManifest is null
+            ? waves.IndexOf(cluster)
+            : waves.IndexOf(runningManifest, FindSettledManifest(cluster) ?? baseManifest);
+        return CreateMember(cluster, waveIndex, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, baseManifest) with
         {
             IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
             IsUnreadable = true,
-            HasUnreadableEdits =
-                rollout.SeenRevision != target.Revision
-                && (ReadRevision(rollout.SeenRevision ?? rollout.Base).ContainsKey(cluster) || ChangesInvalidFiles(cluster, running)),
+            HasUnreadableEdits = IsInvalidManifestEdited(cluster, runningManifest),
             Commits = [PlanText.ShortenCommit(target.Revision)],
         };
     }
 
-    private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? desired, string? runningSpec, ClusterManifest? before)
+    private bool IsInvalidManifestEdited(ClusterKey cluster, ClusterManifest? runningManifest)
+    {
+        if (rollout.SeenRevision == target.Revision)
+        {
+            return false;
+        }
+
+        var wasValid = ReadRevision(PreviousRevision).ContainsKey(cluster);
+        return wasValid || ChangesInvalidFiles(cluster, runningManifest);
+    }
+
+    private RolloutMember CreateMember(
+        ClusterKey cluster,
+        int waveIndex,
+        ManifestDigest? desired,
+        string? runningSpec,
+        ClusterManifest? baseManifest
+    )
     {
         var entry = rollout.Entries.GetValueOrDefault(cluster);
         var report = findReport(cluster);
@@ -141,38 +177,45 @@ internal sealed class RolloutInput(
         var (outcome, since) = ClusterOutcomes.FromReport(report);
 
         // A failure lasts from its stored time, so that retries cannot extend the wait for a tolerated failure.
-        var outcomeTime = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.ChangedAt : since ?? now;
+        var reportedTime = since ?? now;
+        var outcomeTime = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.ChangedAt : reportedTime;
         var soakStart = entry?.ChangedAt > outcomeTime ? entry.ChangedAt : outcomeTime;
-        return new(cluster, wave, desired, runningSpec)
+        return new(cluster, waveIndex, desired, runningSpec)
         {
             Entry = entry,
             FormerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []),
-            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, before), LazyThreadSafetyMode.None),
+            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, baseManifest), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
             Skipped = SkippedResources.ListDigests(lastReport, desired),
             Problems = HealthBaseline.ListDigests(lastReport, desired, target.Manifests.Count),
-            SoakEnd = soakStart + waves.All[wave].Soak,
+            SoakEnd = soakStart + waves.All[waveIndex].Soak,
             Now = now,
         };
     }
 
-    private RolloutMember AddEdits(RolloutMember member, SourcedManifest sourced, ClusterManifest? before)
+    private RolloutMember AddNewestRevisionEdits(RolloutMember member, SourcedManifest sourced, ClusterManifest? baseManifest)
     {
-        var previous = ReadRevision(rollout.SeenRevision ?? rollout.Base).GetValueOrDefault(member.Key);
-        var baseline = ComputeDigest(previous?.Manifest, before);
-        var wasReadable = previous is not null && ManifestDigest.FromManifest(previous.Manifest).Spec == baseline?.Spec;
+        var previousManifest = ReadRevision(PreviousRevision).GetValueOrDefault(member.Key);
+        var baseline = ComputeDigest(previousManifest?.Manifest, baseManifest);
+        var wasReadable = previousManifest is not null && ManifestDigest.FromManifest(previousManifest.Manifest).Spec == baseline?.Spec;
         if (baseline is null && member.IsBehind)
         {
             // The manifest was invalid, missing or named differently in the previous revision.
-            baseline = member.Running.Value ?? (before is null ? null : ManifestDigest.FromManifest(before));
+            baseline = FindRunningOrBaseDigest(member, baseManifest);
         }
 
         var edits = baseline is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baseline);
-        if (rollout.SeenRevision is null && baseline is not null && member.Running.Value is { } running && running.Spec != baseline.Spec)
+        var isFromEarlierRelease = rollout.SeenRevision is null;
+        if (
+            isFromEarlierRelease
+            && baseline is not null
+            && member.Running.Value is { } runningManifest
+            && runningManifest.Spec != baseline.Spec
+        )
         {
             // An earlier release started this rollout. The cluster is part of it even if the newest revision reverts the cluster.
-            edits = [.. edits.UnionBy(running.ListEditsSince(baseline), edit => edit.Field)];
+            edits = [.. edits.UnionBy(runningManifest.ListEditsSince(baseline), edit => edit.Field)];
             if (!member.FormerSpecs.Contains(baseline.Spec))
             {
                 member = member with { FormerSpecs = member.FormerSpecs.Insert(0, baseline.Spec) };
@@ -184,15 +227,30 @@ internal sealed class RolloutInput(
             return member;
         }
 
+        var hasUnreadableEdits = false;
+        if (member.IsUnreadable)
+        {
+            hasUnreadableEdits = wasReadable || ChangesInvalidFiles(member.Key, sourced.Manifest.WithLastKnownGood(baseManifest!));
+        }
+
         return member with
         {
             Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
-            HasUnreadableEdits =
-                member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Manifest.WithLastKnownGood(before!))),
-            IsReturning = previous is null,
-            Previous = previous is null ? null : baseline,
-            Commits = ListCommits(sourced, previous),
+            HasUnreadableEdits = hasUnreadableEdits,
+            IsReturning = previousManifest is null,
+            Previous = previousManifest is null ? null : baseline,
+            Commits = ListCommits(sourced, previousManifest),
         };
+    }
+
+    private static ManifestDigest? FindRunningOrBaseDigest(RolloutMember member, ClusterManifest? baseManifest)
+    {
+        if (member.Running.Value is { } runningManifest)
+        {
+            return runningManifest;
+        }
+
+        return baseManifest is null ? null : ManifestDigest.FromManifest(baseManifest);
     }
 
     /// <summary>
@@ -201,14 +259,17 @@ internal sealed class RolloutInput(
     /// </summary>
     private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedManifest sourced)
     {
-        if (!member.IsBehind || member.Running.Value is not { } running)
+        if (!member.IsBehind || member.Running.Value is null)
         {
             return member;
         }
 
-        var recorded = rollout.Changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? []).Concat(member.Edits);
-        var recordedValues = recorded.Select(edit => (edit.Field, edit.Value)).ToHashSet();
-        var unrecordedEdits = member.Desired!.ListEditsSince(running).RemoveAll(edit => recordedValues.Contains((edit.Field, edit.Value)));
+        var recordedEdits = rollout
+            .Changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? [])
+            .Concat(member.Edits);
+        var recordedValues = recordedEdits.Select(edit => (edit.Field, edit.Value)).ToHashSet();
+        var unappliedEdits = member.Desired!.ListEditsSince(member.Running.Value);
+        var unrecordedEdits = unappliedEdits.RemoveAll(edit => recordedValues.Contains((edit.Field, edit.Value)));
         if (unrecordedEdits.IsEmpty || recordedValues.Any(edit => edit.Field == FieldEdit.EntireSpec))
         {
             return member;
@@ -222,51 +283,51 @@ internal sealed class RolloutInput(
     private ClusterManifest? FindSettledManifest(ClusterKey cluster) =>
         ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Manifest;
 
-    private bool ChangesInvalidFiles(ClusterKey cluster, ClusterManifest? lastValid) =>
-        (rollout.SeenRevision ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
+    private bool ChangesInvalidFiles(ClusterKey cluster, ClusterManifest? lastValidManifest) =>
+        PreviousRevision is null || target.ChangesInvalidFiles(cluster, lastValidManifest, PreviousRevision);
 
     /// <summary>Returns the commits that changed a manifest or its selected resources. The newest commit may be unrelated.</summary>
-    private ImmutableArray<string> ListCommits(SourcedManifest current, SourcedManifest? previous)
+    private ImmutableArray<string> ListCommits(SourcedManifest currentManifest, SourcedManifest? previousManifest)
     {
-        return
-        [
-            .. ListSourceCommits(current)
-                .Except(ListSourceCommits(previous))
-                .DefaultIfEmpty(target.Revision)
-                .Take(MaxCommits)
-                .Select(PlanText.ShortenCommit),
-        ];
-
-        static IEnumerable<string> ListSourceCommits(SourcedManifest? manifest) =>
-            manifest is null ? [] : manifest.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(manifest.Source.Commit);
+        var newCommits = ListSourceCommits(currentManifest).Except(ListSourceCommits(previousManifest));
+        return [.. newCommits.DefaultIfEmpty(target.Revision).Take(MaxCommits).Select(PlanText.ShortenCommit)];
     }
 
-    /// <summary>Returns the cluster's manifest in the base revision. For a renamed cluster, this manifest has the old name.</summary>
-    private ClusterManifest? FindBaseManifest(ClusterManifest document) =>
-        ReadRevision(rollout.Base).GetValueOrDefault(document.Key)?.Manifest
-        ?? RemovedManifests.Find(manifest =>
-            manifest.Key.Domain == document.Key.Domain && manifest.Location.Path == document.Location.Path
-        );
+    private static IEnumerable<string> ListSourceCommits(SourcedManifest? manifest) =>
+        manifest is null ? [] : manifest.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(manifest.Source.Commit);
 
-    private string? FindBaseSpec(ClusterManifest manifest, ClusterManifest? before)
+    /// <summary>Returns the cluster's manifest in the base revision. For a renamed cluster, this manifest has the old name.</summary>
+    private ClusterManifest? FindBaseManifest(ClusterManifest manifest)
     {
-        if (before is not null)
+        if (ReadRevision(rollout.Base).TryGetValue(manifest.Key, out var baseManifest))
         {
-            return ManifestDigest.FromManifest(before).Spec;
+            return baseManifest.Manifest;
+        }
+
+        return RemovedManifests.Find(removedManifest =>
+            removedManifest.Key.Domain == manifest.Key.Domain && removedManifest.Location.Path == manifest.Location.Path
+        );
+    }
+
+    private string? FindBaseSpec(ClusterManifest manifest, ClusterManifest? baseManifest)
+    {
+        if (baseManifest is not null)
+        {
+            return ManifestDigest.FromManifest(baseManifest).Spec;
         }
 
         return target.IsLive(manifest) ? RolloutEntry.UnknownSpec : null;
     }
 
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
-    private static ManifestDigest? ComputeDigest(ClusterManifest? manifest, ClusterManifest? before)
+    private static ManifestDigest? ComputeDigest(ClusterManifest? manifest, ClusterManifest? baseManifest)
     {
         if (manifest is null)
         {
             return null;
         }
 
-        return ManifestDigest.FromManifest(before?.Key == manifest.Key ? manifest.WithLastKnownGood(before) : manifest);
+        return ManifestDigest.FromManifest(baseManifest?.Key == manifest.Key ? manifest.WithLastKnownGood(baseManifest) : manifest);
     }
 
     private IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadRevision(string? revision)
@@ -276,10 +337,10 @@ internal sealed class RolloutInput(
             return ImmutableDictionary<ClusterKey, SourcedManifest>.Empty;
         }
 
-        if (!_revisions.TryGetValue(revision, out var manifests))
+        if (!_manifestsByRevision.TryGetValue(revision, out var manifests))
         {
             manifests = target.ReadRevision(revision);
-            _revisions[revision] = manifests;
+            _manifestsByRevision[revision] = manifests;
         }
 
         return manifests;

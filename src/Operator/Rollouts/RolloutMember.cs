@@ -136,7 +136,14 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool HasStarted => Entry is { Kind: not EntryKind.Settled };
 
     /// <summary>A failure counts until the cluster is healthy again, even if a restarted operator has not observed it yet.</summary>
-    public bool HasFailed => HasStarted && (Outcome == ClusterOutcome.Failed || (Entry!.HasFailed && Outcome != ClusterOutcome.Healthy));
+    public bool HasFailed =>
+        HasStarted
+        && Outcome switch
+        {
+            ClusterOutcome.Failed => true,
+            ClusterOutcome.Healthy => false,
+            _ => Entry!.HasFailed,
+        };
 
     /// <summary>True if the cluster's current spec has passed its soak time without a later failure, or predates the rollout.</summary>
     public bool RunsKnownGoodSpec => Entry?.Kind == EntryKind.Done ? !HasFailed : Entry?.Kind != EntryKind.Started;
@@ -147,7 +154,9 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// True if Git undoes the cluster's change. A cluster whose tombstone is withdrawn must not keep its previous manifest, which would
     /// continue the deletion.
     /// </summary>
-    public bool IsWithdrawal => IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Desired?.Tombstone);
+    public bool IsWithdrawal => IsRollback || IsTombstoneWithdrawn;
+
+    private bool IsTombstoneWithdrawn => Running.Value?.Tombstone is { } tombstone && tombstone != Desired?.Tombstone;
 
     /// <summary>True if a pending cluster does not wait for its wave.</summary>
     public bool SkipsWaves => StartsImmediately || IsWithdrawal;
@@ -160,23 +169,36 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     {
         get
         {
-            if (Running.Value is not { Tombstone: null } running || running.HasApprovalMissingFrom(Desired!))
+            var runningManifest = Running.Value;
+            if (runningManifest is null || runningManifest.Tombstone is not null || runningManifest.HasApprovalMissingFrom(Desired!))
             {
                 return true;
             }
 
             return Entry?.Kind switch
             {
-                EntryKind.RollingBack => Undone is null || Undone.ListEditsSince(running).Any(MayContainEdit),
-                EntryKind.Started => LastApplied is not { } applied || !running.ListEditsSince(applied).All(Desired!.HasEdit),
+                EntryKind.RollingBack => Undone is null || Undone.ListEditsSince(runningManifest).Any(MayContainEdit),
+                EntryKind.Started => LastAppliedManifest is null
+                    || !runningManifest.ListEditsSince(LastAppliedManifest).All(Desired!.HasEdit),
                 _ => false,
             };
         }
     }
 
     /// <summary>The manifest from which a started cluster's change began, or null if it is unknown.</summary>
-    private ManifestDigest? LastApplied =>
-        FormerSpecs is [.., var newest] && Settled?.Spec.StartsWith(newest, StringComparison.Ordinal) == true ? Settled : null;
+    private ManifestDigest? LastAppliedManifest
+    {
+        get
+        {
+            if (FormerSpecs.IsEmpty || Settled is null)
+            {
+                return null;
+            }
+
+            var newestFormerSpec = FormerSpecs[^1];
+            return Settled.Spec.StartsWith(newestFormerSpec, StringComparison.Ordinal) ? Settled : null;
+        }
+    }
 
     /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
     public bool IsUrgent => HasFailed || IsBlocked;
@@ -195,16 +217,30 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// Returns whether the manifest in Git may still contain an edit. The answer is true if it cannot be determined, because the manifest
     /// is invalid or the edit stands for many fields.
     /// </summary>
-    public bool MayContainEdit(FieldEdit edit) => Desired is null || Desired.HasEdit(edit) || (edit.IsEntireSpec && IsBehind);
+    public bool MayContainEdit(FieldEdit edit)
+    {
+        if (Desired is null || Desired.HasEdit(edit))
+        {
+            return true;
+        }
+
+        return edit.IsEntireSpec && IsBehind;
+    }
 
     /// <summary>
     /// Returns whether the newest revision edits a list again before the cluster has received an earlier edit of it. The new list may still
     /// contain the earlier edit, unless it returns to the value that the edit replaced.
     /// </summary>
-    public bool BuildsOn(FieldEdit edit) =>
-        !MayContainEdit(edit)
-        && !Desired!.UndoesEdit(edit)
-        && Previous?.HasEdit(edit) != false
-        && Running.Value?.HasEdit(edit) != true
-        && Desired!.HasDifferentList(edit.Field, Running.Value);
+    public bool BuildsOn(FieldEdit edit)
+    {
+        if (MayContainEdit(edit) || Desired!.UndoesEdit(edit))
+        {
+            return false;
+        }
+
+        var wasReplacedEarlier = Previous is not null && !Previous.HasEdit(edit);
+        return !wasReplacedEarlier && !HasReceivedEdit(edit) && Desired.HasDifferentList(edit.Field, Running.Value);
+    }
+
+    public bool HasReceivedEdit(FieldEdit edit) => Running.Value is { } runningManifest && runningManifest.HasEdit(edit);
 }

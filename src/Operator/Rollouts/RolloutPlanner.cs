@@ -53,9 +53,11 @@ internal sealed class RolloutPlanner
             _members,
             input.Target.Manifests.SelectMany(sourced => sourced.Manifest.Approvals).ToHashSet()
         );
-        var failed = _members.Values.Where(member => member.Stage == RolloutStage.Failed).ToList();
+        var failedMembers = _members.Values.Where(member => member.Stage == RolloutStage.Failed).ToList();
         _failureHold =
-            failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.CreateForFailures(failed, _changes) : null;
+            failedMembers.Count > 0 && failedMembers.Count >= input.Waves.StopAfterFailures
+                ? RolloutHold.CreateForFailures(failedMembers, _changes)
+                : null;
     }
 
     public static RolloutPlan Decide(RolloutInput input) => new RolloutPlanner(input).Decide();
@@ -68,10 +70,21 @@ internal sealed class RolloutPlanner
         ];
         if (activeMembers.All(member => IsFinished(member) || member is { Stage: RolloutStage.Invalid, RunsKnownGoodSpec: true }))
         {
-            return new(RolloutTransitions.End(_input, _members, _changes), [], _holds, null, null);
+            return new(RolloutTransitions.End(_input, _members, _changes), Members: [], _holds, Report: null, NextSoakEnd: null);
         }
 
         var waves = activeMembers.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
+        HoldMembersWaveByWave(waves);
+
+        var stopHold = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
+        var rollout = RolloutTransitions.Continue(_input, _members, _changes, isHeld: _holds.ContainsKey);
+        var report = new RolloutReport(_input.Target.Revision, [.. waves.Select(SummarizeWave)]) { Stopped = stopHold?.Text };
+        var nextSoakEnd = activeMembers.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd);
+        return new(rollout, activeMembers, _holds, report, nextSoakEnd);
+    }
+
+    private void HoldMembersWaveByWave(List<IGrouping<int, RolloutMember>> waves)
+    {
         RolloutHold? earlierHold = null;
         foreach (var (index, members) in waves.Index())
         {
@@ -85,15 +98,6 @@ internal sealed class RolloutPlanner
                 earlierHold = waveHold;
             }
         }
-
-        var stop = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
-        return new(
-            RolloutTransitions.Continue(_input, _members, _changes, _holds.ContainsKey),
-            activeMembers,
-            _holds,
-            new(_input.Target.Revision, [.. waves.Select(SummarizeWave)]) { Stopped = stop?.Text },
-            activeMembers.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd)
-        );
     }
 
     private void HoldPendingMembers(Wave wave, string waveLabel, IEnumerable<RolloutMember> members, RolloutHold? earlierHold)
@@ -129,58 +133,70 @@ internal sealed class RolloutPlanner
             return _failureHold;
         }
 
-        var missing = _evidence.FindMissing(member);
-        if (missing.FindAll(evidence => !evidence.CanStillPass) is { Count: > 0 } untested)
+        var missingEvidence = _evidence.FindMissing(member);
+        var unobtainableEvidence = missingEvidence.FindAll(evidence => !evidence.CanStillPass);
+        if (unobtainableEvidence.Count > 0)
         {
-            return RolloutHold.CreateForUntested(member, untested);
+            return RolloutHold.CreateForUntested(member, unobtainableEvidence);
         }
 
-        if (!member.IsUrgent)
-        {
-            // A test that is still running belongs to an unfinished earlier wave.
-            return earlierHold ?? limitHold;
-        }
+        // A test that is still running belongs to an unfinished earlier wave.
+        var regularHold = earlierHold ?? limitHold;
+        return member.IsUrgent ? FindHoldOfUrgentFix(missingEvidence, waveLabel, earlierHold) : regularHold;
+    }
 
-        if (missing.Count == 0)
+    private static RolloutHold? FindHoldOfUrgentFix(List<MissingEvidence> missingEvidence, string waveLabel, RolloutHold? earlierHold)
+    {
+        if (missingEvidence.Count == 0)
         {
             return null;
         }
 
         return earlierHold is { NeedsPerson: true }
-            ? earlierHold.WithShortcut(missing)
-            : RolloutHold.CreateForUntestedFix(waveLabel, missing);
+            ? earlierHold.WithShortcut(missingEvidence)
+            : RolloutHold.CreateForUntestedFix(waveLabel, missingEvidence);
     }
 
     /// <summary>Returns the reason why later waves wait for a wave, or null if the wave is finished.</summary>
     private RolloutHold? FindHoldOfLaterWaves(Wave wave, string waveLabel, IEnumerable<RolloutMember> members)
     {
-        if (members.FirstOrDefault(member => member.IsInvalid) is { } invalid)
+        if (members.FirstOrDefault(member => member.IsInvalid) is { } invalidMember)
         {
-            return RolloutHold.CreateForInvalid(waveLabel, invalid);
+            return RolloutHold.CreateForInvalid(waveLabel, invalidMember);
         }
 
         var stopHold = members
             .Select(member => _holds.GetValueOrDefault(member.Key))
             .FirstOrDefault(hold => hold?.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
-        return stopHold ?? (members.All(IsFinished) ? null : RolloutHold.CreateForSoak(waveLabel, wave));
+        if (stopHold is not null)
+        {
+            return stopHold;
+        }
+
+        return members.All(IsFinished) ? null : RolloutHold.CreateForSoak(waveLabel, wave);
     }
 
     /// <summary>Below <c>stopAfterFailures</c>, a wave waits one soak time for a failed cluster and then finishes without it.</summary>
     private bool IsFinished(RolloutMember member) =>
-        member.Stage == RolloutStage.Done || (IsTolerated(member) && member.SoakEnd <= member.Now);
+        IsToleratedFailure(member) ? member.SoakEnd <= member.Now : member.Stage == RolloutStage.Done;
 
-    private bool IsTolerated(RolloutMember member) => member is { Stage: RolloutStage.Failed, Desired: not null } && _failureHold is null;
+    private bool IsToleratedFailure(RolloutMember member) =>
+        member is { Stage: RolloutStage.Failed, Desired: not null } && _failureHold is null;
 
-    private bool IsWaitingForSoakEnd(RolloutMember member) =>
-        (member.Stage == RolloutStage.Soaking || IsTolerated(member)) && member.SoakEnd > member.Now;
+    private bool IsWaitingForSoakEnd(RolloutMember member)
+    {
+        var hasSoakTime = member.Stage == RolloutStage.Soaking || IsToleratedFailure(member);
+        return hasSoakTime && member.SoakEnd > member.Now;
+    }
 
-    private WaveReport SummarizeWave(IGrouping<int, RolloutMember> members) =>
-        new(
-            _input.Waves.All[members.Key].Name,
-            members.Count(),
-            members.Count(member => member.Stage == RolloutStage.Pending ? !_holds.ContainsKey(member.Key) : member.HasStarted),
-            members.Count(member => member.Stage == RolloutStage.Done),
-            members.Count(member => member.Stage == RolloutStage.Failed),
-            members.All(IsFinished)
+    private WaveReport SummarizeWave(IGrouping<int, RolloutMember> members)
+    {
+        var waveName = _input.Waves.All[members.Key].Name;
+        var startedCount = members.Count(member =>
+            member.Stage == RolloutStage.Pending ? !_holds.ContainsKey(member.Key) : member.HasStarted
         );
+        var doneCount = members.Count(member => member.Stage == RolloutStage.Done);
+        var failedCount = members.Count(member => member.Stage == RolloutStage.Failed);
+        return new(waveName, members.Count(), startedCount, doneCount, failedCount, IsOver: members.All(IsFinished));
+    }
 }

@@ -31,13 +31,22 @@ internal static class RolloutRecord
         var entryLines = rollout
             .Entries.GroupBy(entry => entry.Value.Revision, entry => WriteEntry(rollout, entry.Key, entry.Value), StringComparer.Ordinal)
             .SelectMany(lines => lines.Prepend($"revision {lines.Key}"));
-        var formerLines =
-            from former in rollout.PreviousSpecs
-            let isNewestInEntry = FindFromSpec(rollout, former.Key) is not null
-            from spec in former.Value.SkipLast(isNewestInEntry ? 1 : 0)
-            select $"former {former.Key} {Abbreviate(spec)}";
+        var formerLines = WriteFormerSpecs(rollout);
         var changeLines = rollout.Changes.SelectMany(WriteChange);
         return string.Join('\n', [$"base {rollout.Base}", $"seen {rollout.SeenRevision}", .. entryLines, .. formerLines, .. changeLines]);
+    }
+
+    private static IEnumerable<string> WriteFormerSpecs(Rollout rollout)
+    {
+        foreach (var (cluster, formerSpecs) in rollout.PreviousSpecs)
+        {
+            var isNewestInEntry = FindFormerSpecForEntryLine(rollout, cluster) is not null;
+            var unwrittenSpecs = isNewestInEntry ? formerSpecs.SkipLast(1) : formerSpecs;
+            foreach (var spec in unwrittenSpecs)
+            {
+                yield return $"former {cluster} {Abbreviate(spec)}";
+            }
+        }
     }
 
     private static IEnumerable<string> WriteChange(RolloutChange change) =>
@@ -52,8 +61,8 @@ internal static class RolloutRecord
         var rollout = Rollout.None;
         var revision = "";
         var entries = rollout.Entries.ToBuilder();
-        var former = rollout.PreviousSpecs.ToBuilder();
-        List<(ClusterKey Cluster, string Spec)> lastGood = [];
+        var formerSpecsByCluster = rollout.PreviousSpecs.ToBuilder();
+        List<(ClusterKey Cluster, string Spec)> newestFormerSpecs = [];
         List<(string Id, ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder Parts)> changes = [];
         foreach (var line in text.Split('\n'))
         {
@@ -69,60 +78,80 @@ internal static class RolloutRecord
                     revision = commit;
                     break;
                 case ["former", var name, { Length: > 0 } spec] when ClusterKey.TryParse(name, out var cluster):
-                    AddFormer(cluster, spec);
+                    AddFormerSpec(formerSpecsByCluster, cluster, spec);
                     break;
                 case ["change", var id]:
                     changes.Add((id, ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>()));
                     break;
-                case ["part", var wave, var commits, var edits, .. var names]
+                case ["part", var wave, var commits, var edits, .. var clusterNames]
                     when changes.Count > 0 && int.TryParse(wave, NumberStyles.None, CultureInfo.InvariantCulture, out var index):
-                    AddParts(changes[^1].Parts, names, new(index, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)]));
+                    AddParts(changes[^1].Parts, clusterNames, new(index, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)]));
                     break;
                 case [var name, { Length: > 0 } fromSpec, var spec, var timestamp, .. var flags]
                     when ClusterKey.TryParse(name, out var cluster)
                         && long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds):
-                    entries[cluster] = new(revision, spec, ReadKind(flags, fromSpec == spec), DateTimeOffset.FromUnixTimeSeconds(seconds))
-                    {
-                        HasFailed = flags.Contains("failed"),
-                        Origin = FindFlag(flags, OriginFlag),
-                        UndoneRevision = FindFlag(flags, UndoneFlag),
-                        Skipped = FindList(flags, SkippedFlag),
-                        Problems = FindList(flags, ProblemsFlag),
-                    };
+                    entries[cluster] = ReadEntry(revision, fromSpec, spec, DateTimeOffset.FromUnixTimeSeconds(seconds), flags);
                     if (fromSpec != spec && fromSpec != NoSpec)
                     {
-                        lastGood.Add((cluster, fromSpec));
+                        newestFormerSpecs.Add((cluster, fromSpec));
                     }
 
                     break;
             }
         }
 
-        lastGood.ForEach(entry => AddFormer(entry.Cluster, entry.Spec));
+        foreach (var (cluster, spec) in newestFormerSpecs)
+        {
+            AddFormerSpec(formerSpecsByCluster, cluster, spec);
+        }
         return rollout with
         {
             Entries = entries.ToImmutable(),
-            PreviousSpecs = former.ToImmutable(),
+            PreviousSpecs = formerSpecsByCluster.ToImmutable(),
             Changes = [.. changes.Select(change => new RolloutChange(change.Id, change.Parts.ToImmutable()))],
         };
-
-        void AddFormer(ClusterKey cluster, string spec) => former[cluster] = former.GetValueOrDefault(cluster, []).Remove(spec).Add(spec);
     }
 
+    private static void AddFormerSpec(
+        ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>>.Builder specsByCluster,
+        ClusterKey cluster,
+        string spec
+    )
+    {
+        var olderSpecs = specsByCluster.GetValueOrDefault(cluster, []).Remove(spec);
+        specsByCluster[cluster] = olderSpecs.Add(spec);
+    }
+
+    private static RolloutEntry ReadEntry(string revision, string fromSpec, string spec, DateTimeOffset changedAt, string[] flags) =>
+        new(revision, spec, ReadKind(flags, isRollback: fromSpec == spec), changedAt)
+        {
+            HasFailed = flags.Contains("failed"),
+            Origin = FindFlag(flags, OriginFlag),
+            UndoneRevision = FindFlag(flags, UndoneFlag),
+            Skipped = FindList(flags, SkippedFlag),
+            Problems = FindList(flags, ProblemsFlag),
+        };
+
     /// <summary>Returns the former spec that is written on the line of the cluster's entry, which saves repeating the name.</summary>
-    private static string? FindFromSpec(Rollout rollout, ClusterKey cluster) =>
-        rollout.Entries.GetValueOrDefault(cluster) is { Kind: not EntryKind.RollingBack } entry
-        && rollout.PreviousSpecs.GetValueOrDefault(cluster, []) is [.., var newest]
-        && newest != entry.Spec
-            ? Abbreviate(newest)
-            : null;
+    private static string? FindFormerSpecForEntryLine(Rollout rollout, ClusterKey cluster)
+    {
+        var entry = rollout.Entries.GetValueOrDefault(cluster);
+        var formerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []);
+        if (entry is null || entry.Kind == EntryKind.RollingBack || formerSpecs.IsEmpty)
+        {
+            return null;
+        }
+
+        var newestSpec = formerSpecs[^1];
+        return newestSpec == entry.Spec ? null : Abbreviate(newestSpec);
+    }
 
     /// <summary>Digests cannot be compressed, so they account for most of the size of a record.</summary>
     private static string Abbreviate(string spec) => spec[..Math.Min(spec.Length, FormerLength)];
 
     private static string WriteEntry(Rollout rollout, ClusterKey cluster, RolloutEntry entry)
     {
-        var fromSpec = entry.Kind == EntryKind.RollingBack ? entry.Spec : FindFromSpec(rollout, cluster) ?? NoSpec;
+        var fromSpec = entry.Kind == EntryKind.RollingBack ? entry.Spec : FindFormerSpecForEntryLine(rollout, cluster) ?? NoSpec;
         var flags = entry.Kind switch
         {
             EntryKind.Settled => " done settled",
@@ -151,7 +180,8 @@ internal static class RolloutRecord
         {
             ["done", "settled", ..] => EntryKind.Settled,
             ["done", ..] => EntryKind.Done,
-            _ => isRollback ? EntryKind.RollingBack : EntryKind.Started,
+            _ when isRollback => EntryKind.RollingBack,
+            _ => EntryKind.Started,
         };
 
     private static string WritePart(ChangePart part)
@@ -161,14 +191,22 @@ internal static class RolloutRecord
     }
 
     /// <summary>A damaged edit counts as withdrawn, so that it never releases a later wave.</summary>
-    private static FieldEdit ReadEdit(string text) =>
-        text.Split('=') is [var name, var value, var result, .. var rest] && Enum.TryParse<EditResult>(result, out var parsed)
-            ? new(name, value, parsed) { Replaces = rest.FirstOrDefault() }
-            : FieldEdit.Withdrawn;
-
-    private static void AddParts(ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder parts, string[] names, ChangePart part)
+    private static FieldEdit ReadEdit(string text)
     {
-        foreach (var name in names)
+        if (
+            text.Split('=') is [var fieldDigest, var valueDigest, var resultName, .. var replacedValues]
+            && Enum.TryParse<EditResult>(resultName, out var editResult)
+        )
+        {
+            return new(fieldDigest, valueDigest, editResult) { Replaces = replacedValues.FirstOrDefault() };
+        }
+
+        return FieldEdit.Withdrawn;
+    }
+
+    private static void AddParts(ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder parts, string[] clusterNames, ChangePart part)
+    {
+        foreach (var name in clusterNames)
         {
             if (ClusterKey.TryParse(name, out var cluster))
             {

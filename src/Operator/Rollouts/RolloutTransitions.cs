@@ -21,23 +21,24 @@ internal static class RolloutTransitions
     )
     {
         var entries = input.Rollout.Entries.ToBuilder();
-        var formerSpecs = input.Rollout.PreviousSpecs.ToBuilder();
+        var formerSpecsByCluster = input.Rollout.PreviousSpecs.ToBuilder();
         foreach (var member in members.Values)
         {
-            var startsNow = member.Stage == RolloutStage.Pending && !isHeld(member.Key);
-            var (entry, specs) = startsNow ? StartCluster(input, member) : (RefreshEntry(input, member), member.FormerSpecs);
+            var isStarting = member.Stage == RolloutStage.Pending && !isHeld(member.Key);
+            var entry = isStarting ? CreateStartEntry(input, member) : RefreshEntry(input, member);
+            var memberFormerSpecs = isStarting ? ListFormerSpecsAfterStart(member) : member.FormerSpecs;
             if (entry is not null)
             {
                 entries[member.Key] = entry;
             }
 
-            if (specs.IsEmpty)
+            if (memberFormerSpecs.IsEmpty)
             {
-                formerSpecs.Remove(member.Key);
+                formerSpecsByCluster.Remove(member.Key);
             }
             else
             {
-                formerSpecs[member.Key] = specs;
+                formerSpecsByCluster[member.Key] = memberFormerSpecs;
             }
         }
 
@@ -45,7 +46,7 @@ internal static class RolloutTransitions
         {
             SeenRevision = input.Target.Revision,
             Entries = entries.ToImmutable(),
-            PreviousSpecs = formerSpecs.ToImmutable(),
+            PreviousSpecs = formerSpecsByCluster.ToImmutable(),
             Changes = changes,
         };
     }
@@ -62,8 +63,8 @@ internal static class RolloutTransitions
     {
         var revision = input.Target.Revision;
         var isNewBase = input.Target.IsComplete && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
-        var next = Continue(input, members, ChangeLedger.ListUnfinished(changes, members), _ => false);
-        var entries = next.Entries.ToBuilder();
+        var continuedRollout = Continue(input, members, ChangeLedger.ListUnfinished(changes, members), isHeld: _ => false);
+        var entries = continuedRollout.Entries.ToBuilder();
         foreach (var member in members.Values)
         {
             var entry = entries.GetValueOrDefault(member.Key);
@@ -78,50 +79,58 @@ internal static class RolloutTransitions
             else if (isNewBase && entry is null)
             {
                 // The suspended cluster still runs the old base.
-                entries[member.Key] = RolloutEntry.CreateSettled(next.Base ?? NoRevision, member.RunningSpec!);
+                entries[member.Key] = RolloutEntry.CreateSettled(continuedRollout.Base ?? NoRevision, member.RunningSpec!);
             }
         }
 
-        return next with
-        {
-            Base = isNewBase ? revision : next.Base,
-            Entries = entries.ToImmutable().RemoveRange(next.Entries.Keys.Where(IsForgotten)),
-            PreviousSpecs = next
-                .PreviousSpecs.Where(pair => !IsForgotten(pair.Key))
-                .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value[^1..]),
-        };
-
         bool IsForgotten(ClusterKey cluster) =>
-            isNewBase && !members.ContainsKey(cluster) && !next.Changes.Any(change => change.Parts.ContainsKey(cluster));
+            isNewBase && !members.ContainsKey(cluster) && !continuedRollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
+
+        var newestFormerSpecs = continuedRollout
+            .PreviousSpecs.Where(clusterSpecs => !IsForgotten(clusterSpecs.Key))
+            .ToImmutableSortedDictionary(clusterSpecs => clusterSpecs.Key, clusterSpecs => clusterSpecs.Value[^1..]);
+        return continuedRollout with
+        {
+            Base = isNewBase ? revision : continuedRollout.Base,
+            Entries = entries.ToImmutable().RemoveRange(continuedRollout.Entries.Keys.Where(IsForgotten)),
+            PreviousSpecs = newestFormerSpecs,
+        };
     }
 
-    /// <summary>
-    /// Starts a pending cluster. A rollback forgets the specs that it undoes, so that applying them again goes through the waves.
-    /// </summary>
-    private static (RolloutEntry? Entry, ImmutableArray<string> Former) StartCluster(RolloutInput input, RolloutMember member)
+    /// <summary>Returns the entry of a pending cluster that starts its change now.</summary>
+    private static RolloutEntry CreateStartEntry(RolloutInput input, RolloutMember member)
     {
-        var keepsBaseline = member.Entry is { Kind: EntryKind.Started } or { HasFailed: true, Problems: not null };
+        var shouldKeepBaseline = member.Entry is { Kind: EntryKind.Started } or { HasFailed: true, Problems: not null };
         var entry = new RolloutEntry(input.Target.Revision, member.Desired!.Spec, EntryKind.Started, input.Now)
         {
             Origin = member.Entry?.SettledRevision,
-
             // The resources that an unfinished change made the cluster skip are not earlier problems.
-            Skipped = member.Entry is { Kind: EntryKind.Started } unfinished ? unfinished.Skipped : member.Skipped,
-            Problems = keepsBaseline ? member.Entry!.Problems : member.Problems,
+            Skipped = member.Entry is { Kind: EntryKind.Started } unfinishedEntry ? unfinishedEntry.Skipped : member.Skipped,
+            Problems = shouldKeepBaseline ? member.Entry!.Problems : member.Problems,
         };
+        if (!member.IsRollback)
+        {
+            return entry;
+        }
+
+        return entry with
+        {
+            Kind = EntryKind.RollingBack,
+            Problems = null,
+            UndoneRevision = member.Entry?.Revision ?? input.Rollout.Base,
+        };
+    }
+
+    /// <summary>A rollback forgets the specs that it undoes, so that applying them again goes through the waves.</summary>
+    private static ImmutableArray<string> ListFormerSpecsAfterStart(RolloutMember member)
+    {
         if (member.IsRollback)
         {
-            var rollback = entry with
-            {
-                Kind = EntryKind.RollingBack,
-                Problems = null,
-                UndoneRevision = member.Entry?.Revision ?? input.Rollout.Base,
-            };
-            return (rollback, [.. member.FormerSpecs.TakeWhile(spec => !member.IsDesiredSpec(spec))]);
+            return [.. member.FormerSpecs.TakeWhile(spec => !member.IsDesiredSpec(spec))];
         }
 
         var isKnownGood = member.RunsKnownGoodSpec && member.RunningSpec != RolloutEntry.UnknownSpec;
-        return (entry, isKnownGood ? [.. member.FormerSpecs.Append(member.RunningSpec!).TakeLast(MaxFormerSpecs)] : member.FormerSpecs);
+        return isKnownGood ? [.. member.FormerSpecs.Append(member.RunningSpec!).TakeLast(MaxFormerSpecs)] : member.FormerSpecs;
     }
 
     /// <summary>Returns the entry of a cluster that does not start a change now, or null if the base revision describes it.</summary>
@@ -131,7 +140,8 @@ internal static class RolloutTransitions
         var hasNewAuthorizations =
             input.Rollout.SeenRevision != input.Target.Revision
             && member is { Desired: { } desired, IsBehind: false, IsSuspended: false }
-            && member.Running.Value?.HasSameAuthorizations(desired) == false;
+            && member.Running.Value is { } runningManifest
+            && !runningManifest.HasSameAuthorizations(desired);
         if (member.HasStarted)
         {
             var entry = member.Entry!;

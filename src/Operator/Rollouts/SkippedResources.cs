@@ -31,23 +31,27 @@ internal static class SkippedResources
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
     public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterManifest? before, ClusterManifest desired)
     {
-        if (report is not { Skipped: { IsEmpty: false } skipped })
+        if (report is null || report.Skipped.IsEmpty)
         {
             return null;
         }
 
-        if (entry is { Kind: EntryKind.Started, Skipped: { } skippedBefore })
+        if (entry is { Kind: EntryKind.Started, Skipped: { } previouslySkippedDigests })
         {
             var skippedNames = ListNames(report, ManifestDigest.FromManifest(desired));
-            if (skippedNames.FirstOrDefault(name => !skippedBefore.Contains(ComputeDigest(name))) is { } newlySkipped)
+            if (skippedNames.FirstOrDefault(name => !previouslySkippedDigests.Contains(ComputeDigest(name))) is { } newlySkippedName)
             {
-                return newlySkipped;
+                return newlySkippedName;
             }
         }
 
-        return before?.Key == desired.Key
-            ? SkippedByChange.FindEdited(FieldChange.Compare(before.Fields, desired.Fields), skipped).FirstOrDefault()?.Name
-            : null;
+        if (before is null || before.Key != desired.Key)
+        {
+            return null;
+        }
+
+        var fieldChanges = FieldChange.Compare(before.Fields, desired.Fields);
+        return SkippedByChange.FindEdited(fieldChanges, report.Skipped).FirstOrDefault()?.Name;
     }
 
     private static IEnumerable<string> ListNames(ClusterReport report, ManifestDigest desired) =>

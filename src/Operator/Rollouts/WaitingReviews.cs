@@ -16,7 +16,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     private readonly string _key = $"{repository}.reviewed";
 
     /// <summary>The plans, keyed by the digest of their manifest.</summary>
-    private Dictionary<string, ReviewedPlan> _plans = [];
+    private Dictionary<string, ReviewedPlan> _plansByManifestDigest = [];
 
     /// <summary>False until the API server has allowed a read.</summary>
     private bool _isRead;
@@ -33,25 +33,37 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
                 return;
             }
 
-            _plans = ParsePlans(text);
+            _plansByManifestDigest = ParsePlans(text);
             _isRead = true;
         }
 
-        _plans = IndexByDigest(
-            from manifest in manifests
-            let plan = RestorePlan(manifest).Source.Reviewed
-            where plan is not null
-            select (ComputeDigest(manifest.Manifest), plan)
-        );
-        var groups = _plans.GroupBy(entry => entry.Value, entry => entry.Key).Select(group => new PlanGroup(group.Key, [.. group]));
+        Dictionary<string, ReviewedPlan> plansByDigest = [];
+        foreach (var manifest in manifests)
+        {
+            if (RestorePlan(manifest).Source.Reviewed is { } plan)
+            {
+                plansByDigest.TryAdd(ComputeDigest(manifest.Manifest), plan);
+            }
+        }
+
+        _plansByManifestDigest = plansByDigest;
+        var groups = _plansByManifestDigest
+            .GroupBy(entry => entry.Value, entry => entry.Key)
+            .Select(group => new PlanGroup(group.Key, [.. group]));
         await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
-    public SourcedManifest RestorePlan(SourcedManifest manifest) =>
-        manifest.Source.Reviewed is null && _plans.Count > 0 && _plans.TryGetValue(ComputeDigest(manifest.Manifest), out var plan)
-            ? new(manifest.Manifest, manifest.Source with { Reviewed = plan })
-            : manifest;
+    public SourcedManifest RestorePlan(SourcedManifest manifest)
+    {
+        if (manifest.Source.Reviewed is not null || _plansByManifestDigest.Count == 0)
+        {
+            return manifest;
+        }
+
+        var storedPlan = _plansByManifestDigest.GetValueOrDefault(ComputeDigest(manifest.Manifest));
+        return storedPlan is null ? manifest : new(manifest.Manifest, manifest.Source with { Reviewed = storedPlan });
+    }
 
     /// <summary>The digest covers all fields, because any later edit of the manifest overrides the review.</summary>
     private static string ComputeDigest(ClusterManifest manifest) =>
@@ -61,15 +73,17 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     {
         // A damaged record counts as missing, like every other record. The next write replaces it.
         var groups = StoredJson.TryDeserialize<PlanGroup?[]>(text) ?? [];
-        return IndexByDigest(
-            groups
-                .Where(group => group is { Plan: not null, Manifests: not null })
-                .SelectMany(group => group!.Manifests.OfType<string>().Select(digest => (digest, group.Plan)))
-        );
-    }
+        Dictionary<string, ReviewedPlan> plansByDigest = [];
+        foreach (var group in groups.OfType<PlanGroup>().Where(group => group is { Plan: not null, Manifests: not null }))
+        {
+            foreach (var digest in group.Manifests.OfType<string>())
+            {
+                plansByDigest.TryAdd(digest, group.Plan);
+            }
+        }
 
-    private static Dictionary<string, ReviewedPlan> IndexByDigest(IEnumerable<(string Digest, ReviewedPlan Plan)> plans) =>
-        plans.DistinctBy(entry => entry.Digest).ToDictionary();
+        return plansByDigest;
+    }
 
     internal sealed record PlanGroup(
         [property: JsonPropertyName("Plan")] ReviewedPlan Plan,

@@ -24,15 +24,12 @@ internal enum TestState
     Reverted,
 }
 
+internal readonly record struct ClusterTest(ClusterKey Cluster, TestState State);
+
 /// <summary>A wave that has not passed a change that a cluster is waiting for.</summary>
 /// <param name="Tests">The wave's clusters that could provide the evidence, or that failed.</param>
 /// <param name="Approval">The digest that lets the change proceed without this wave.</param>
-internal sealed record MissingEvidence(
-    RolloutChange Change,
-    Wave Wave,
-    ImmutableArray<(ClusterKey Cluster, TestState State)> Tests,
-    string Approval
-)
+internal sealed record MissingEvidence(RolloutChange Change, Wave Wave, ImmutableArray<ClusterTest> Tests, string Approval)
 {
     /// <summary>True if the wave can still pass the change without a new commit.</summary>
     public bool CanStillPass => Tests.Any(test => test.State == TestState.Running);
@@ -55,7 +52,7 @@ internal sealed class WaveEvidence(
 
     public List<MissingEvidence> FindMissing(RolloutMember member)
     {
-        List<MissingEvidence> missing = [];
+        List<MissingEvidence> missingEvidence = [];
         foreach (var (index, change) in changes.Index())
         {
             if (change.Parts.GetValueOrDefault(member.Key) is not { } part)
@@ -63,22 +60,22 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var awaitedFields = ListFields(part, edit => member.MayContainEdit(edit) && member.Running.Value?.HasEdit(edit) != true);
+            var awaitedFields = ListFields(part, edit => member.MayContainEdit(edit) && !member.HasReceivedEdit(edit));
             var droppedFields = ListFields(part, edit => !member.MayContainEdit(edit));
             var restoredFields = ListFields(part, edit => member.Settled?.HasEdit(edit) == true);
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
             var fields = $"{string.Join(',', awaitedFields)} {string.Join(',', droppedFields)} {string.Join(',', restoredFields)}";
-            var key = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
-            if (!_cache.TryGetValue(key, out var evidence))
+            var cacheKey = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
+            if (!_cache.TryGetValue(cacheKey, out var evidence))
             {
                 evidence = FindMissing(change, member.Key.Domain, member.WaveIndex, awaitedFields, droppedFields, restoredFields, isRetry);
-                _cache[key] = evidence;
+                _cache[cacheKey] = evidence;
             }
 
-            missing.AddRange(evidence);
+            missingEvidence.AddRange(evidence);
         }
 
-        return missing;
+        return missingEvidence;
     }
 
     private static List<string> ListFields(ChangePart part, Func<FieldEdit, bool> isMatch) =>
@@ -92,16 +89,16 @@ internal sealed class WaveEvidence(
     private List<MissingEvidence> FindMissing(
         RolloutChange change,
         string domain,
-        int ownWave,
+        int ownWaveIndex,
         List<string> awaitedFields,
         List<string> droppedFields,
         List<string> restoredFields,
         bool isRetry
     )
     {
-        List<MissingEvidence> untested = [];
-        List<MissingEvidence> failures = [];
-        var partsByWave = change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave);
+        List<MissingEvidence> untestedWaves = [];
+        List<MissingEvidence> failedWaves = [];
+        var partsByWave = change.Parts.Where(part => part.Value.Wave <= ownWaveIndex).GroupBy(part => part.Value.Wave);
         foreach (var parts in partsByWave.OrderBy(group => group.Key))
         {
             var wave = waves.All[parts.Key];
@@ -111,90 +108,92 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var testsByField = awaitedFields.ConvertAll(fieldName =>
-                EvaluateTests(
-                    SelectTests(parts, domain, fieldName, droppedFields)
-                        .FindAll(test => test.Part.Edits[0].Field == fieldName || !restoredFields.Contains(fieldName))
-                )
-            );
-            untested.AddRange(
-                testsByField
-                    .Where(tests => parts.Key < ownWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
-                    .Select(tests => new MissingEvidence(change, wave, tests, approval))
-            );
-            ImmutableArray<(ClusterKey, TestState)> failed =
-            [
-                .. testsByField.SelectMany(tests => tests).Where(test => test.State == TestState.Failed).Distinct(),
-            ];
-            if (!failed.IsEmpty)
+            var isEarlierWave = parts.Key < ownWaveIndex;
+            List<ClusterTest> failedTests = [];
+            foreach (var fieldName in awaitedFields)
             {
-                failures.Add(new(change, wave, failed, approval));
+                var testedParts = SelectTests(parts, domain, fieldName, droppedFields);
+                if (restoredFields.Contains(fieldName))
+                {
+                    testedParts.RemoveAll(test => test.Part.Edits[0].Field != fieldName);
+                }
+
+                var tests = testedParts.Select(EvaluatePart).ToImmutableArray();
+                failedTests.AddRange(tests.Where(test => test.State == TestState.Failed));
+                if (isEarlierWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
+                {
+                    untestedWaves.Add(new(change, wave, tests, approval));
+                }
+            }
+
+            if (failedTests.Count > 0)
+            {
+                failedWaves.Add(new(change, wave, [.. failedTests.Distinct()], approval));
             }
         }
 
-        var isStopped = !isRetry && failures.Sum(failure => failure.Tests.Length) >= waves.StopAfterFailures;
-        return isStopped ? [.. failures, .. untested] : untested;
+        var isStopped = !isRetry && failedWaves.Sum(failure => failure.Tests.Length) >= waves.StopAfterFailures;
+        return isStopped ? [.. failedWaves, .. untestedWaves] : untestedWaves;
     }
 
     /// <summary>
     /// Returns the tests of one field in one wave. The values may differ between manifests. If the change edits the field in no manifest of
     /// the wave, the wave's other edits stand for it, because the same change can have a different form in different manifests.
     /// </summary>
-    public static List<(ClusterKey Cluster, ChangePart Part)> SelectTests(
-        IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> wave,
+    public static List<ClusterPart> SelectTests(
+        IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> waveParts,
         string domain,
         string fieldName,
         List<string> droppedFields
     )
     {
-        var hasDomain = wave.Any(part => part.Key.Domain == domain);
-        var parts = wave.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
-        var hasField = parts.Any(part => part.Value.Edits.Any(edit => edit.Field == fieldName));
-        return
-        [
-            .. from part in parts
-            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != fieldName : droppedFields.Contains(edit.Field))
-            where !edits.IsEmpty
-            select (part.Key, part.Value with { Edits = edits }),
-        ];
+        var hasDomain = waveParts.Any(part => part.Key.Domain == domain);
+        var candidateParts = waveParts.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
+        var hasField = candidateParts.SelectMany(part => part.Value.Edits).Any(edit => edit.Field == fieldName);
+        List<ClusterPart> tests = [];
+        foreach (var (cluster, part) in candidateParts)
+        {
+            var testedEdits = hasField
+                ? part.Edits.RemoveAll(edit => edit.Field != fieldName)
+                : part.Edits.RemoveAll(edit => droppedFields.Contains(edit.Field));
+            if (!testedEdits.IsEmpty)
+            {
+                tests.Add(new(cluster, part with { Edits = testedEdits }));
+            }
+        }
+
+        return tests;
     }
 
-    private ImmutableArray<(ClusterKey Cluster, TestState State)> EvaluateTests(List<(ClusterKey Cluster, ChangePart Part)> tests) =>
-        [
-            .. from test in tests
-            let openEdits = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed)
-            select (test.Cluster, EvaluateTest(members.GetValueOrDefault(test.Cluster), openEdits)),
-        ];
+    private ClusterTest EvaluatePart(ClusterPart test)
+    {
+        var openEdits = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed);
+        var state = openEdits.IsEmpty ? TestState.Passed : EvaluateOpenEdits(members.GetValueOrDefault(test.Cluster), openEdits);
+        return new(test.Cluster, state);
+    }
 
     /// <param name="member">The cluster, or null if Git no longer defines it.</param>
     /// <param name="openEdits">The edits that the cluster has not passed.</param>
-    private static TestState EvaluateTest(RolloutMember? member, ImmutableArray<FieldEdit> openEdits)
+    private static TestState EvaluateOpenEdits(RolloutMember? member, ImmutableArray<FieldEdit> openEdits)
     {
-        if (openEdits.IsEmpty)
+        var hasFailedEdit = openEdits.Any(edit => edit.Result == EditResult.Failed);
+        if (member is null)
         {
-            return TestState.Passed;
+            return hasFailedEdit ? TestState.Failed : TestState.Removed;
         }
 
-        var isDesired =
-            member is not null && openEdits.All(edit => edit == FieldEdit.Unreadable || (member.Desired?.HasEdit(edit) ?? true));
-        var isStopped = isDesired && openEdits.Any(edit => edit != FieldEdit.Unreadable && member!.Desired?.TestsEdit(edit) == false);
-        var isInProgress = member?.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
-        if (isInProgress && isDesired && !isStopped)
+        var readableEdits = openEdits.Where(edit => edit != FieldEdit.Unreadable);
+        var isDesired = member.Desired is null || readableEdits.All(member.Desired.HasEdit);
+        var isStopped = isDesired && member.Desired is not null && !readableEdits.All(member.Desired.TestsEdit);
+        var isInProgress = member.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
+        return member.Stage switch
         {
-            return TestState.Running;
-        }
-
-        var isFailing = isDesired && member?.Stage == RolloutStage.Failed;
-        if (isFailing || openEdits.Any(edit => edit.Result == EditResult.Failed))
-        {
-            return TestState.Failed;
-        }
-
-        return member?.Stage switch
-        {
-            null => TestState.Removed,
+            _ when isInProgress && isDesired && !isStopped => TestState.Running,
+            _ when hasFailedEdit => TestState.Failed,
+            RolloutStage.Failed when isDesired => TestState.Failed,
             RolloutStage.Suspended when isDesired => TestState.Suspended,
-            _ => isStopped ? TestState.Stopped : TestState.Reverted,
+            _ when isStopped => TestState.Stopped,
+            _ => TestState.Reverted,
         };
     }
 }
