@@ -20,13 +20,13 @@ internal static class CompactText
             return text;
         }
 
-        using var compressed = new MemoryStream();
-        using (var gzip = new GZipStream(compressed, CompressionLevel.Optimal))
+        using var compressedStream = new MemoryStream();
+        using (var gzip = new GZipStream(compressedStream, CompressionLevel.Optimal))
         {
             gzip.Write(Encoding.UTF8.GetBytes(text));
         }
 
-        return GzipPrefix + Convert.ToBase64String(compressed.ToArray());
+        return GzipPrefix + Convert.ToBase64String(compressedStream.ToArray());
     }
 
     /// <summary>Restores the text that was passed to <see cref="Encode"/>. Returns null if the stored value is corrupt.</summary>
@@ -39,11 +39,11 @@ internal static class CompactText
 
         try
         {
-            var compressed = Convert.FromBase64String(storedText[GzipPrefix.Length..]);
-            using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
-            using var plain = new MemoryStream();
-            gzip.CopyTo(plain);
-            return IsComplete(compressed, plain.Length) ? Encoding.UTF8.GetString(plain.ToArray()) : null;
+            var compressedBytes = Convert.FromBase64String(storedText[GzipPrefix.Length..]);
+            using var gzip = new GZipStream(new MemoryStream(compressedBytes), CompressionMode.Decompress);
+            using var plainStream = new MemoryStream();
+            gzip.CopyTo(plainStream);
+            return IsComplete(compressedBytes, plainStream.Length) ? Encoding.UTF8.GetString(plainStream.ToArray()) : null;
         }
         catch (Exception error) when (error is FormatException or InvalidDataException)
         {
@@ -55,6 +55,6 @@ internal static class CompactText
     /// Returns true if the gzip stream is complete. The gzip reader does not report truncation, so this method checks the uncompressed
     /// length that is stored at the end of the stream.
     /// </summary>
-    private static bool IsComplete(ReadOnlySpan<byte> compressed, long length) =>
-        compressed.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) == length;
+    private static bool IsComplete(ReadOnlySpan<byte> compressedBytes, long length) =>
+        compressedBytes.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressedBytes[^sizeof(uint)..]) == length;
 }

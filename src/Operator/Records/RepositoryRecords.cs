@@ -34,13 +34,13 @@ internal sealed partial class RepositoryRecords(
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, (string Text, long At)> _lastWrites = [];
-    private long? _refusedAt;
+    private long? _deniedAt;
 
     /// <summary>
     /// True if the API server recently denied access to the ConfigMap. The flag expires because the permission can be restored, for example
     /// when a RoleBinding is recreated.
     /// </summary>
-    private bool IsRefused => _refusedAt is { } deniedAt && time.GetElapsedTime(deniedAt) < RefreshInterval;
+    private bool WasRecentlyDenied => _deniedAt is { } deniedAt && time.GetElapsedTime(deniedAt) < RefreshInterval;
 
     /// <summary>The ConfigMap's <c>NAMESPACE/NAME</c>.</summary>
     public string Location => $"{@namespace}/{name}";
@@ -58,15 +58,33 @@ internal sealed partial class RepositoryRecords(
         var status = await CallApiAsync(async () =>
             configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
         );
-        var text = configMap?.Data is { } data && data.TryGetValue(key, out var value) ? CompactText.Decode(value) : null;
-        return (text, status == HttpStatusCode.Forbidden);
+        var isDenied = status == HttpStatusCode.Forbidden;
+        if (configMap?.Data is { } recordsByKey && recordsByKey.TryGetValue(key, out var storedText))
+        {
+            return (CompactText.Decode(storedText), isDenied);
+        }
+
+        return (Text: null, IsDenied: isDenied);
     }
 
     /// <summary>Writes a record that the operator can work without. If access was recently denied, the write is skipped.</summary>
     /// <returns>False if the operator is stopped or this replica is not active.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken) =>
-        !isStopped() && leadership.IsLeader && (IsRefused || await StoreAsync(key, text, cancellationToken) != RecordWrite.Inactive);
+    public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken)
+    {
+        if (isStopped() || !leadership.IsLeader)
+        {
+            return false;
+        }
+
+        if (WasRecentlyDenied)
+        {
+            return true;
+        }
+
+        var writeResult = await StoreAsync(key, text, cancellationToken);
+        return writeResult != RecordWrite.Inactive;
+    }
 
     /// <summary>
     /// Writes a record that a rollout depends on. The write is attempted even after a denial and during the emergency stop, so that a
@@ -96,10 +114,13 @@ internal sealed partial class RepositoryRecords(
             Metadata = new() { Name = name, NamespaceProperty = @namespace },
             Data = new Dictionary<string, string> { [key] = CompactText.Encode(text) },
         };
-        var isStored =
-            await CallApiAsync(() => PatchAsync(configMap, cancellationToken)) == HttpStatusCode.OK
-            || await CallApiAsync(() => CreateAsync(configMap, cancellationToken)) == HttpStatusCode.OK;
-        if (isStored)
+        var status = await CallApiAsync(() => PatchAsync(configMap, cancellationToken));
+        if (status != HttpStatusCode.OK)
+        {
+            status = await CallApiAsync(() => CreateAsync(configMap, cancellationToken));
+        }
+
+        if (status == HttpStatusCode.OK)
         {
             _lastWrites[key] = (text, time.GetTimestamp());
             return RecordWrite.Stored;
@@ -144,12 +165,12 @@ internal sealed partial class RepositoryRecords(
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            if (_refusedAt is null)
+            if (_deniedAt is null)
             {
                 LogRefused(@namespace, name);
             }
 
-            _refusedAt = time.GetTimestamp();
+            _deniedAt = time.GetTimestamp();
             return HttpStatusCode.Forbidden;
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)

@@ -14,8 +14,13 @@ internal sealed class AcceptedRevisions(RepositoryRecords records)
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken)
     {
-        var entry = await records.ReadAsync(repository, cancellationToken);
-        return entry?.Split(' ', 2) is [var revision, var storedSource] && storedSource == source ? revision : null;
+        var record = await records.ReadAsync(repository, cancellationToken);
+        if (record?.Split(' ', 2) is [var revision, var storedSource] && storedSource == source)
+        {
+            return revision;
+        }
+
+        return null;
     }
 
     /// <inheritdoc cref="ReadAsync"/>

@@ -17,7 +17,7 @@ internal sealed class BulkChangeBaseline(string repository, RepositoryRecords re
     /// A revision that passed the bulk change limit but could not be written to the repository records ConfigMap. Null if no write is
     /// pending.
     /// </summary>
-    private (string Revision, ImmutableDictionary<ClusterKey, ClusterManifest> Documents)? _pendingWrite;
+    private (string Revision, ImmutableDictionary<ClusterKey, ClusterManifest> Manifests)? _pendingWrite;
 
     public static string GetRecordKey(string repository) => $"{repository}.admitted";
 
@@ -76,7 +76,14 @@ internal sealed class BulkChangeBaseline(string repository, RepositoryRecords re
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RetryWriteAsync(CancellationToken cancellationToken)
     {
-        if (_pendingWrite is var (revision, manifests) && await records.WriteAsync(_key, revision, cancellationToken))
+        if (_pendingWrite is null)
+        {
+            return;
+        }
+
+        var (revision, manifests) = _pendingWrite.Value;
+        var isWritten = await records.WriteAsync(_key, revision, cancellationToken);
+        if (isWritten)
         {
             _manifests = manifests;
             _pendingWrite = null;

@@ -23,15 +23,12 @@ internal static class KeptClusters
             };
         }
 
-        var field = error.Field.Length == 0 ? "" : $"{error.Field}: ";
-        return new(
-            ReconcileBlockers.ManifestUnusable,
-            $"the latest manifest is invalid: {error.Location}: {field}{error.Message}",
-            wasAccepted ? $"{DescribeFix(error)}. The last accepted manifest remains in effect for now" : "Correct the manifest in Git"
-        )
-        {
-            RefusesManifest = true,
-        };
+        var fieldPrefix = error.Field.Length == 0 ? "" : $"{error.Field}: ";
+        var reason = $"the latest manifest is invalid: {error.Location}: {fieldPrefix}{error.Message}";
+        var fix = wasAccepted
+            ? $"{DescribeFix(error)}. The last accepted manifest remains in effect for now"
+            : "Correct the manifest in Git";
+        return new(ReconcileBlockers.ManifestUnusable, reason, fix) { RefusesManifest = true };
     }
 
     private static string DescribeFix(Finding error) =>

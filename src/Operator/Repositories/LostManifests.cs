@@ -33,57 +33,84 @@ internal static class LostManifests
         Func<ClusterKey, ManifestOrigin?> findOrigin
     )
     {
-        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
         var fileErrors = findings.Where(IsUnreadableFile).DistinctBy(finding => finding.Location.Path).ToList();
         var manifestPaths = manifests.Select(manifest => manifest.Location.Path).ToHashSet();
         var definedKeys = manifests
             .Select(manifest => manifest.Key)
             .Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
-        return previousPaths
-            .ExceptBy(definedKeys, entry => entry.Key)
-            .Where(entry => entry.Value.Length > 0)
-            .OrderBy(entry => entry.Key)
-            .Select(entry => EvaluateRemoval(entry.Key, entry.Value))
-            .OfType<Finding>();
-
-        Finding? EvaluateRemoval(ClusterKey cluster, string file)
+        var undefinedClusters = previousPaths.Keys.Except(definedKeys).Where(cluster => previousPaths[cluster].Length > 0);
+        foreach (var cluster in undefinedClusters.Order())
         {
+            var file = previousPaths[cluster];
+            var sources = files.FindSources(file, searchesIncluded: !isReleased(cluster));
+            var origin = findOrigin(cluster);
             if (files.IsFullyRead(file) && !manifestPaths.Contains(file))
             {
-                return CreateEmptyFileError(cluster, file);
+                yield return CreateEmptyFileError(cluster, file);
             }
-
-            var sources = files.FindSources(file, searchesIncluded: !isReleased(cluster));
-            if (sources.FirstOrDefault(source => IsTruncated(cluster, truncations.FindLostClusters(source))) is { } truncatedFile)
+            else if (FindTruncatedSource(cluster, sources, truncations, isReleased) is { } truncatedFile)
             {
-                return CreateTruncationError(cluster, truncatedFile);
+                yield return CreateTruncationError(cluster, truncatedFile);
             }
-
-            var origin = findOrigin(cluster);
-            var includers = origin?.Inputs.Paths ?? [file];
-            if (!isReleased(cluster) && includers.FirstOrDefault(truncations.EndsAbruptly) is { } includer)
+            else if (!isReleased(cluster) && FindTruncatedIncluder(file, origin, truncations) is { } includer)
             {
-                return CreateTruncationError(cluster, includer);
+                yield return CreateTruncationError(cluster, includer);
             }
-
-            var cause =
-                fileErrors.Find(error => CoversFile(error, file))
-                ?? errors.FirstOrDefault(error => error.Location.Path == file || sources.Contains(error.Location.Path));
-            if (cause is not null && !isReleased(cluster))
+            else if (FindErrorInSources(file, sources, fileErrors, findings) is { } cause && !isReleased(cluster))
             {
-                return CreateInvalidFileError(cluster, file, cause);
+                yield return CreateInvalidFileError(cluster, file, cause);
             }
+            else if (origin is null && !scope.Contains(file) && exists(file))
+            {
+                // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops
+                // including it.
+                yield return CreateOutsidePathError(cluster, file, scope.Path);
+            }
+        }
+    }
 
-            // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops including
-            // it.
-            var isOutsidePath = origin is null && !scope.Contains(file) && exists(file);
-            return isOutsidePath ? CreateOutsidePathError(cluster, file, scope.Path) : null;
+    private static string? FindTruncatedSource(
+        ClusterKey cluster,
+        IReadOnlyCollection<string> sources,
+        TruncatedFiles truncations,
+        Func<ClusterKey, bool> isReleased
+    )
+    {
+        foreach (var source in sources)
+        {
+            // Treat a managed cluster as affected if the truncated file lost any manifest of the same workload type. The names do not
+            // have to match, because a Kustomize overlay can override the name and namespace.
+            var lostClusters = truncations.FindLostClusters(source);
+            var mayBeLostUnderOtherName = lostClusters.Any(lostCluster => lostCluster.Domain == cluster.Domain) && !isReleased(cluster);
+            if (lostClusters.Contains(cluster) || mayBeLostUnderOtherName)
+            {
+                return source;
+            }
         }
 
-        // Treat a managed cluster as affected if the truncated file lost any manifest of the same workload type. The names do not have to
-        // match, because a Kustomize overlay can override the name and namespace.
-        bool IsTruncated(ClusterKey cluster, ImmutableHashSet<ClusterKey> lostKeys) =>
-            lostKeys.Contains(cluster) || (lostKeys.Any(other => other.Domain == cluster.Domain) && !isReleased(cluster));
+        return null;
+    }
+
+    private static string? FindTruncatedIncluder(string file, ManifestOrigin? origin, TruncatedFiles truncations)
+    {
+        var includerPaths = origin?.Inputs.Paths ?? [file];
+        return includerPaths.FirstOrDefault(truncations.EndsAbruptly);
+    }
+
+    private static Finding? FindErrorInSources(
+        string file,
+        IReadOnlyCollection<string> sources,
+        List<Finding> fileErrors,
+        ImmutableArray<Finding> findings
+    )
+    {
+        if (fileErrors.Find(error => CoversFile(error, file)) is { } fileError)
+        {
+            return fileError;
+        }
+
+        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        return errors.FirstOrDefault(error => error.Location.Path == file || sources.Contains(error.Location.Path));
     }
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>

@@ -25,8 +25,9 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
             return;
         }
 
-        var baseline = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
-        var files = baseline is not null && baseline != head && mirror.HasCommit(baseline) ? mirror.ReadFiles(baseline) : null;
+        var baselineRevision = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
+        var hasOlderBaseline = baselineRevision is not null && baselineRevision != head && mirror.HasCommit(baselineRevision);
+        var files = hasOlderBaseline ? mirror.ReadFiles(baselineRevision!) : null;
         _baselineFailure = files is RevisionFiles.BuildFailed or RevisionFiles.TooLarge ? (RevisionFiles.Unusable)files : null;
         if (_baselineFailure is null)
         {
@@ -41,11 +42,8 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
             return files.RejectLostSource(_appliedSources, path => mirror.HasPath(revision, path));
         }
 
-        if (
-            _baselineFailure is null
-            || files is not RevisionFiles.Read { Sources.Skipped: [var skipped, ..] }
-            || mirror.IsEmptyCommit(revision)
-        )
+        var skippedSourceWarning = files is RevisionFiles.Read { Sources.Skipped: [var skippedSource, ..] } ? skippedSource.Warning : null;
+        if (_baselineFailure is null || skippedSourceWarning is null || mirror.IsEmptyCommit(revision))
         {
             return files;
         }
@@ -53,7 +51,7 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
         var message =
             "cannot check whether this skipped source used to provide manifests, because the last applied revision is unreadable. "
             + $"If no manifest is missing, confirm with git commit --allow-empty. Cause: {_baselineFailure.Message}";
-        return new RevisionFiles.BuildFailed(skipped.Warning with { Severity = FindingSeverity.Error, Message = message });
+        return new RevisionFiles.BuildFailed(skippedSourceWarning with { Severity = FindingSeverity.Error, Message = message });
     }
 
     public void MarkApplied(RevisionFiles.Read files) => _appliedSources = files.Sources;

@@ -12,47 +12,60 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
         RevisionFiles.Read files,
         RevisionManifests manifests,
         IReadOnlyDictionary<ClusterKey, string?> managedPaths,
-        RepositoryManifests documents
+        RepositoryManifests repository
     )
     {
-        var findings = manifests.Findings;
+        bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !repository.WasManaged(cluster);
 
-        // An orphan has no manifest that could be lost, regardless of what its former file contains now.
         ImmutableArray<ClusterManifest> validManifests = [.. manifests.Manifests.Select(manifest => manifest.Manifest)];
-        var paths = clusters
-            .ListRunning(scope.Name)
-            .ExceptBy(validManifests.Select(manifest => manifest.Key), entry => entry.Key)
-            .Where(entry => !IsOrphan(entry.Key))
-            .ToDictionary(entry => entry.Key, entry => entry.Value.Path);
-        foreach (var (cluster, file) in managedPaths)
-        {
-            paths[cluster] = file ?? paths.GetValueOrDefault(cluster, "");
-        }
-
-        ImmutableArray<Finding> errors =
-        [
-            .. LostManifests.Find(
-                paths,
+        var previousPaths = FindPreviousPaths(validManifests, managedPaths, repository);
+        var lostManifestErrors = LostManifests
+            .Find(
+                previousPaths,
                 scope,
-                new(files),
+                new RevisionPaths(files),
                 validManifests,
-                findings,
-                file => mirror.HasPath(revision, file),
+                manifests.Findings,
+                exists: file => mirror.HasPath(revision, file),
                 IsReleased,
-                documents.FindTruncatedFiles(revision),
+                repository.FindTruncatedFiles(revision),
                 clusters.FindManifestOrigin
-            ),
-        ];
+            )
+            .ToList();
 
         // Check only the clusters whose manifests this process has never read. The other clusters need no check, because the operator keeps
         // managing them while any file is unreadable.
-        var unreadKeys = paths.Keys.Where(cluster => managedPaths.GetValueOrDefault(cluster) is null && !IsReleased(cluster));
-        return errors.Concat(LostManifests.FindMoved(unreadKeys, validManifests, findings.AddRange(errors)));
-
-        bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !documents.WasManaged(cluster);
-
-        // Unlike IsReleased, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
-        bool IsOrphan(ClusterKey cluster) =>
-            !managedPaths.ContainsKey(cluster) && (clusters.IsOrphaned(scope.Name, cluster) || documents.WasOrphaned(cluster));
+        var unreadKeys = previousPaths.Keys.Where(cluster => managedPaths.GetValueOrDefault(cluster) is null && !IsReleased(cluster));
+        var movedManifestErrors = LostManifests.FindMoved(unreadKeys, validManifests, manifests.Findings.AddRange(lostManifestErrors));
+        return lostManifestErrors.Concat(movedManifestErrors);
     }
+
+    private Dictionary<ClusterKey, string> FindPreviousPaths(
+        ImmutableArray<ClusterManifest> validManifests,
+        IReadOnlyDictionary<ClusterKey, string?> managedPaths,
+        RepositoryManifests repository
+    )
+    {
+        Dictionary<ClusterKey, string> pathsByCluster = [];
+        var definedKeys = validManifests.Select(manifest => manifest.Key);
+        foreach (var (cluster, origin) in clusters.ListRunning(scope.Name).ExceptBy(definedKeys, runningCluster => runningCluster.Key))
+        {
+            // An orphan has no manifest that could be lost, regardless of what its former file contains now.
+            if (managedPaths.ContainsKey(cluster) || !IsKnownOrphan(cluster, repository))
+            {
+                pathsByCluster.Add(cluster, origin.Path);
+            }
+        }
+
+        foreach (var (cluster, file) in managedPaths)
+        {
+            pathsByCluster[cluster] = file ?? pathsByCluster.GetValueOrDefault(cluster, "");
+        }
+
+        return pathsByCluster;
+    }
+
+    /// <summary>This requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.</summary>
+    private bool IsKnownOrphan(ClusterKey cluster, RepositoryManifests repository) =>
+        clusters.IsOrphaned(scope.Name, cluster) || repository.WasOrphaned(cluster);
 }

@@ -15,18 +15,19 @@ internal static class ReadingDifference
             return earlier is null ? null : "the folder cannot be rendered";
         }
 
-        var before = IndexManifests(earlier);
-        var after = IndexManifests(rendered);
-        var commonKeys = before.Keys.Intersect(after.Keys);
+        var earlierManifests = IndexManifests(earlier);
+        var renderedManifests = IndexManifests(rendered);
+        var commonKeys = earlierManifests.Keys.Intersect(renderedManifests.Keys);
         var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(earlier));
         string?[] effects =
         [
-            DescribeEffect("add", after.Keys.Except(before.Keys).Order()),
-            DescribeEffect("no longer manage", before.Keys.Except(after.Keys).Order()),
-            DescribeEffect("change", commonKeys.Where(key => !IsSame(before[key], after[key])).Order()),
+            DescribeEffect("add", renderedManifests.Keys.Except(earlierManifests.Keys).Order()),
+            DescribeEffect("no longer manage", earlierManifests.Keys.Except(renderedManifests.Keys).Order()),
+            DescribeEffect("change", commonKeys.Where(key => !HaveSameFields(earlierManifests[key], renderedManifests[key])).Order()),
             DescribeEffect("reject", newErrors),
         ];
-        return effects.OfType<string>().ToList() is { Count: > 0 } clauses ? $"the operator would {string.Join("; ", clauses)}" : null;
+        var clauses = effects.OfType<string>().ToList();
+        return clauses.Count > 0 ? $"the operator would {string.Join("; ", clauses)}" : null;
     }
 
     /// <summary>
@@ -35,17 +36,24 @@ internal static class ReadingDifference
     private static Dictionary<ClusterKey, ClusterManifest?> IndexManifests(DesiredState? state)
     {
         var manifests = (state?.Manifests ?? []).Concat(state?.Resources ?? []);
-        var byKey = manifests.ToDictionary(item => item.Key, ClusterManifest? (item) => item);
+        var manifestsByKey = manifests.ToDictionary(manifest => manifest.Key, ClusterManifest? (manifest) => manifest);
         foreach (var subject in FindErrors(state).Select(error => error.Subject).OfType<ClusterKey>())
         {
-            byKey.TryAdd(subject, null);
+            manifestsByKey.TryAdd(subject, null);
         }
 
-        return byKey;
+        return manifestsByKey;
     }
 
-    private static bool IsSame(ClusterManifest? before, ClusterManifest? after) =>
-        before is null || after is null ? before == after : before.Fields.SequenceEqual(after.Fields);
+    private static bool HaveSameFields(ClusterManifest? earlierManifest, ClusterManifest? renderedManifest)
+    {
+        if (earlierManifest is null || renderedManifest is null)
+        {
+            return earlierManifest is null && renderedManifest is null;
+        }
+
+        return earlierManifest.Fields.SequenceEqual(renderedManifest.Fields);
+    }
 
     private static IEnumerable<Finding> FindErrors(DesiredState? state) =>
         (state?.Findings ?? []).Where(finding => finding.Severity == FindingSeverity.Error);

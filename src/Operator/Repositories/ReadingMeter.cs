@@ -51,7 +51,9 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
         }
 
         _spentBytes += bytes;
-        if (_spentBytes > MaxBytes || !_claim.TryResize(Math.Max(0, _spentBytes - CreditBytes)))
+        var chargedBytes = Math.Max(0, _spentBytes - CreditBytes);
+        var isReserved = _spentBytes <= MaxBytes && _claim.TryResize(chargedBytes);
+        if (!isReserved)
         {
             _claim.Set(0);
             throw CreateError(subject, account, Math.Min(MaxBytes, account.AvailableBytes));

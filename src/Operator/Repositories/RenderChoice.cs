@@ -56,8 +56,8 @@ internal sealed class RenderChoice(
         var effectiveMode = await FindEffectiveModeAsync(revision, cancellationToken);
         if (mirror.Mode is RenderMode.Auto or RenderMode.Kustomize)
         {
-            var keepsPlain = effectiveMode == RenderMode.Plain && mirror.Mode == RenderMode.Auto;
-            _isEarlierModeKept = keepsPlain || effectiveMode == RenderMode.KustomizeV1;
+            var shouldKeepPlain = effectiveMode == RenderMode.Plain && mirror.Mode == RenderMode.Auto;
+            _isEarlierModeKept = shouldKeepPlain || effectiveMode == RenderMode.KustomizeV1;
             mirror.Mode = _isEarlierModeKept ? effectiveMode!.Value : RenderMode.KustomizeV2;
         }
 
@@ -72,7 +72,13 @@ internal sealed class RenderChoice(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task StoreModeAsync(CancellationToken cancellationToken)
     {
-        if (_isDecided && await records.WriteAsync(RecordKey, RecordedModeName, cancellationToken))
+        if (!_isDecided)
+        {
+            return;
+        }
+
+        var isStored = await records.WriteAsync(RecordKey, RecordedModeName, cancellationToken);
+        if (isStored)
         {
             PreviousMode = null;
         }
@@ -97,16 +103,28 @@ internal sealed class RenderChoice(
         }
 
         // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
-        var baseline = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
-        var effectiveRevision = baseline is not null && mirror.HasCommit(baseline) ? baseline : revision;
+        var baselineRevision = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
+        var effectiveRevision = baselineRevision is not null && mirror.HasCommit(baselineRevision) ? baselineRevision : revision;
+        return InferModeFromRenderedFiles(effectiveRevision, origins, hasStoredMode: storedMode is not null);
+    }
+
+    private RenderMode? InferModeFromRenderedFiles(
+        string effectiveRevision,
+        List<KeyValuePair<ClusterKey, ClusterOrigin>> origins,
+        bool hasStoredMode
+    )
+    {
         var filesV1 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV1);
         var filesV2 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV2);
-        if (storedMode is null && origins.Exists(cluster => WasRendered(cluster, filesV2) && !DefinesCluster(filesV1, cluster.Key)))
+        var dependsOnV2 =
+            !hasStoredMode && origins.Exists(cluster => WasRendered(cluster, filesV2) && !DefinesCluster(filesV1, cluster.Key));
+        if (dependsOnV2)
         {
             return RenderMode.KustomizeV2;
         }
 
-        if (storedMode is null && !origins.Exists(cluster => WasRendered(cluster, filesV1)))
+        var wasReadAsPlainYaml = !hasStoredMode && !origins.Exists(cluster => WasRendered(cluster, filesV1));
+        if (wasReadAsPlainYaml)
         {
             var plainFiles = mirror.ReadFiles(effectiveRevision, mode: RenderMode.Plain);
             return FindDifference(plainFiles, filesV2, meter: null) is null ? null : RenderMode.Plain;
@@ -131,29 +149,35 @@ internal sealed class RenderChoice(
 
         if (_lastWarning?.Revision != revision)
         {
-            var (oldMode, newMode, rule) =
-                mirror.Mode == RenderMode.Plain
-                    ? ("plain", "kustomize", RepositoryValidationRules.PlainReadingKept)
-                    : ("kustomizeV1", "kustomizeV2", RepositoryValidationRules.PreviousReadingKept);
-            var message =
-                $"the operator keeps the render mode {oldMode} from before its upgrade. "
-                + $"With {newMode}, {DescribeDifference(revision, meter)}. "
-                + $"Preview the change with \"plan PATH --render {newMode}\". Then set \"render: {newMode}\" for the repository in the "
-                + $"operator's configuration, or set \"render: {oldMode}\" to keep the current mode";
-            var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
-            _lastWarning = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, rule.Id));
+            _lastWarning = (revision, CreateEarlierModeWarning(revision, meter));
         }
 
         return [_lastWarning.Value.Warning];
+    }
+
+    private Finding CreateEarlierModeWarning(string revision, IReadingMeter? meter)
+    {
+        var (oldMode, newMode, rule) =
+            mirror.Mode == RenderMode.Plain
+                ? ("plain", "kustomize", RepositoryValidationRules.PlainReadingKept)
+                : ("kustomizeV1", "kustomizeV2", RepositoryValidationRules.PreviousReadingKept);
+        var message =
+            $"the operator keeps the render mode {oldMode} from before its upgrade. "
+            + $"With {newMode}, {DescribeDifference(revision, meter)}. "
+            + $"Preview the change with \"plan PATH --render {newMode}\". Then set \"render: {newMode}\" for the repository in the "
+            + $"operator's configuration, or set \"render: {oldMode}\" to keep the current mode";
+        var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
+        return new(FindingSeverity.Warning, new SourceLocation(folder, Line: 1, Column: 1), Field: "", message, rule.Id);
     }
 
     private string DescribeDifference(string revision, IReadingMeter? meter)
     {
         try
         {
-            var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.TrackMemory, RenderMode.KustomizeV2);
-            return FindDifference(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
-                ?? "the manifests are now the same";
+            var comparisonMeter = meter is null ? null : new SpendOnlyMeter(meter);
+            Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
+            var renderedFiles = mirror.ReadFiles(revision, trackMemory, RenderMode.KustomizeV2);
+            return FindDifference(mirror.ReadFiles(revision), renderedFiles, comparisonMeter) ?? "the manifests are now the same";
         }
         catch (OverBudgetException)
         {
@@ -162,10 +186,10 @@ internal sealed class RenderChoice(
     }
 
     /// <returns>A clause that describes the difference between the two modes, or null if their results are equal.</returns>
-    private string? FindDifference(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
-        rendered is RevisionFiles.BuildFailed { Error: var error }
+    private string? FindDifference(RevisionFiles earlierFiles, RevisionFiles renderedFiles, IReadingMeter? meter) =>
+        renderedFiles is RevisionFiles.BuildFailed { Error: var error }
             ? $"the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
-            : ReadingDifference.Describe(ParseManifests(earlier, meter), ParseManifests(rendered, meter));
+            : ReadingDifference.Describe(ParseManifests(earlierFiles, meter), ParseManifests(renderedFiles, meter));
 
     private DesiredState? ParseManifests(RevisionFiles files, IReadingMeter? meter)
     {
@@ -182,7 +206,7 @@ internal sealed class RenderChoice(
     /// Returns true if a cluster's path annotation points to a Kustomize, Flux or Argo CD source. The operator uses this check if the
     /// render mode is missing from the repository records ConfigMap.
     /// </summary>
-    private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles rendered)
+    private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles renderedFiles)
     {
         var path = cluster.Value.Path;
         if (Path.GetFileNameWithoutExtension(path) is "kustomization" or "Kustomization")
@@ -190,9 +214,13 @@ internal sealed class RenderChoice(
             return true;
         }
 
-        return rendered is RevisionFiles.Read content
-            && content.Entries.Contains(path)
-            && content.Files.Any(file => file.EntryPath == path && file.Path != path && reader.ListClusters(file).Contains(cluster.Key));
+        if (renderedFiles is RevisionFiles.Read content && content.Entries.Contains(path))
+        {
+            var includedFiles = content.Files.Where(file => file.EntryPath == path && file.Path != path);
+            return includedFiles.Any(file => reader.ListClusters(file).Contains(cluster.Key));
+        }
+
+        return false;
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed partial class RepositoryFollower(
     RepositoryScope scope,
     GitMirror mirror,
-    RenderChoice rendering,
+    RenderChoice renderChoice,
     LostSourceGuard sources,
     RepositoryManifests documents,
     RevisionHandover handover,
@@ -59,38 +59,18 @@ internal sealed partial class RepositoryFollower(
     public async Task SyncAsync(CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
-        var before = snapshots[Name];
-        var after = before;
-        var failure = await PollAsync(acceptsRevision: true, cancellationToken);
-        var error = failure?.ToString();
-        var errorKind = failure?.Kind;
+        var previousSnapshot = snapshots[Name];
+        var pollError = await PollAsync(shouldAcceptRevision: true, cancellationToken);
+        var outcome = new SyncOutcome(previousSnapshot, pollError?.ToString(), pollError?.Kind);
         var revision = _isRevisionLoaded ? mirror.Revision : null;
-        if (revision is not null && (revision != before.Applied?.Revision || MustReapply))
+        if (revision is not null && MustApply(revision, previousSnapshot))
         {
-            await ReadStatusesAsync(cancellationToken);
-            try
-            {
-                await rendering.SelectModeAsync(revision, cancellationToken);
-                await sources.LoadSourcesAsync(revision, cancellationToken);
-                (after, var revisionError) = await ApplyRevisionAsync(before, revision, cancellationToken);
-
-                // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
-                // force-pushed to undo that revision.
-                if (revisionError is not null && errorKind != SyncErrorKind.Rewritten)
-                {
-                    error = revisionError;
-                    errorKind = null;
-                }
-            }
-            catch (IOException exception)
-            {
-                // If the local Git mirror is damaged, the next poll fetches the repository again and then applies the revision.
-                error ??= exception.Message;
-            }
+            outcome = await PrepareAndApplyRevisionAsync(revision, outcome, cancellationToken);
         }
 
+        var (snapshot, error, errorKind) = outcome;
         LogPolled(Name, revision ?? "none", error ?? "none");
-        if (error != before.Report.Error)
+        if (error != previousSnapshot.Report.Error)
         {
             LogErrorChanged(Name, error ?? "sync has recovered");
         }
@@ -99,7 +79,7 @@ internal sealed partial class RepositoryFollower(
         try
         {
             await handover.RetryBaselineWriteAsync(cancellationToken);
-            await StoreOrRestoreStateAsync(after, error, cancellationToken);
+            await StoreOrRestoreStateAsync(snapshot, error, cancellationToken);
         }
         catch (IOException exception)
         {
@@ -107,18 +87,19 @@ internal sealed partial class RepositoryFollower(
             error ??= exception.Message;
         }
 
+        var report = snapshot.Report with
+        {
+            Revision = revision,
+            Error = error,
+            ErrorKind = errorKind,
+            IsReadPlain = mirror.Mode == RenderMode.Plain,
+            IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
+        };
         snapshots.Set(
-            after with
+            snapshot with
             {
-                Report = after.Report with
-                {
-                    Revision = revision,
-                    Error = error,
-                    ErrorKind = errorKind,
-                    IsReadPlain = mirror.Mode == RenderMode.Plain,
-                    IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
-                },
-                LastPolled = error is null ? time.GetTimestamp() : before.LastPolled,
+                Report = report,
+                LastPolled = error is null ? time.GetTimestamp() : previousSnapshot.LastPolled,
                 IsPolled = true,
                 AwaitsStatuses = documents.AwaitsStatuses,
                 PollStartedAt = startedAt,
@@ -127,13 +108,40 @@ internal sealed partial class RepositoryFollower(
         );
     }
 
+    private bool MustApply(string revision, RepositorySnapshot snapshot) => revision != snapshot.Applied?.Revision || MustReapply;
+
+    private async Task<SyncOutcome> PrepareAndApplyRevisionAsync(
+        string revision,
+        SyncOutcome pollOutcome,
+        CancellationToken cancellationToken
+    )
+    {
+        await ReadStatusesAsync(cancellationToken);
+        try
+        {
+            await renderChoice.SelectModeAsync(revision, cancellationToken);
+            await sources.LoadSourcesAsync(revision, cancellationToken);
+            var applyOutcome = await ApplyRevisionAsync(pollOutcome.Snapshot, revision, cancellationToken);
+
+            // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
+            // force-pushed to undo that revision.
+            var shouldKeepPollError = applyOutcome.Error is null || pollOutcome.ErrorKind == SyncErrorKind.Rewritten;
+            return shouldKeepPollError ? pollOutcome with { Snapshot = applyOutcome.Snapshot } : applyOutcome;
+        }
+        catch (IOException exception)
+        {
+            // If the local Git mirror is damaged, the next poll fetches the repository again and then applies the revision.
+            return pollOutcome with { Error = pollOutcome.Error ?? exception.Message };
+        }
+    }
+
     /// <summary>
     /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has never read a revision, the method
     /// loads the stored state instead. The operator uses that state to keep reconciling the clusters.
     /// </summary>
-    private async Task StoreOrRestoreStateAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
+    private async Task StoreOrRestoreStateAsync(RepositorySnapshot snapshot, string? error, CancellationToken cancellationToken)
     {
-        if (after.Applied is not null)
+        if (snapshot.Applied is not null)
         {
             await inactiveClusters.WriteAsync(Name, clusters.ListInactive(Name), cancellationToken);
             await memory.StoreManifestSizeAsync(cancellationToken);
@@ -153,14 +161,14 @@ internal sealed partial class RepositoryFollower(
     /// <exception cref="IOException">The repository cannot be read. The message contains the cause.</exception>
     public async Task<RevisionManifests> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
-        if (await PollAsync(acceptsRevision: false, cancellationToken) is { } error)
+        if (await PollAsync(shouldAcceptRevision: false, cancellationToken) is { } error)
         {
             throw new IOException(error.Message);
         }
 
         await ReadStatusesAsync(cancellationToken);
         var revision = mirror.Revision!;
-        await rendering.SelectModeAsync(revision, cancellationToken);
+        await renderChoice.SelectModeAsync(revision, cancellationToken);
         await sources.LoadSourcesAsync(revision, cancellationToken);
         var files = sources.RejectLostSources(revision, mirror.ReadFiles(revision));
         if (files is not RevisionFiles.Read content)
@@ -171,32 +179,24 @@ internal sealed partial class RepositoryFollower(
         var manifests = documents.ParseManifests(revision, content);
         var conflicts = clusters.Owners.FindOwnedByOthers(manifests.Manifests.Select(manifest => manifest.Cluster), Name);
         var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunning(Name)) with { Conflicts = conflicts });
-        var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(rendering.GetWarnings(revision, meter: null));
+        var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(renderChoice.GetWarnings(revision, meter: null));
         return new(outcome.SelectForPlans(manifests.Manifests), findings) { Revision = revision };
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>
-    private async Task<SyncError?> PollAsync(bool acceptsRevision, CancellationToken cancellationToken)
+    private async Task<SyncError?> PollAsync(bool shouldAcceptRevision, CancellationToken cancellationToken)
     {
         var source = $"{mirror.Options.Url} {mirror.Options.Ref}";
         try
         {
-            if (!_isRevisionLoaded)
-            {
-                if (await acceptedRevisions.ReadAsync(Name, source, cancellationToken) is { } lastRevision)
-                {
-                    mirror.SetAcceptedRevision(lastRevision);
-                }
-
-                _isRevisionLoaded = true;
-            }
+            await LoadAcceptedRevisionOnceAsync(source, cancellationToken);
 
             if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failure)
             {
                 return failure.Error;
             }
 
-            if (acceptsRevision)
+            if (shouldAcceptRevision)
             {
                 await acceptedRevisions.WriteAsync(Name, source, mirror.Revision!, cancellationToken);
             }
@@ -207,6 +207,21 @@ internal sealed partial class RepositoryFollower(
         {
             return new(SyncErrorKind.Unreachable, exception.Message);
         }
+    }
+
+    private async Task LoadAcceptedRevisionOnceAsync(string source, CancellationToken cancellationToken)
+    {
+        if (_isRevisionLoaded)
+        {
+            return;
+        }
+
+        if (await acceptedRevisions.ReadAsync(Name, source, cancellationToken) is { } lastRevision)
+        {
+            mirror.SetAcceptedRevision(lastRevision);
+        }
+
+        _isRevisionLoaded = true;
     }
 
     /// <summary>Reads the cluster statuses from the status branch. A failure blocks only the creation of new clusters.</summary>
@@ -222,38 +237,45 @@ internal sealed partial class RepositoryFollower(
     /// <returns>
     /// The updated snapshot, and an error if the whole revision is unusable. The error is null if the revision was applied.
     /// </returns>
-    private async Task<(RepositorySnapshot After, string? Error)> ApplyRevisionAsync(
-        RepositorySnapshot before,
-        string revision,
-        CancellationToken cancellationToken
-    )
+    private async Task<SyncOutcome> ApplyRevisionAsync(RepositorySnapshot snapshot, string revision, CancellationToken cancellationToken)
     {
         if (_lastRefusal is { } refusal && refusal.Revision == revision && time.GetUtcNow() < refusal.Until)
         {
-            return (before, refusal.Reason);
+            return new(snapshot, refusal.Reason);
         }
 
         var startedAt = time.GetTimestamp();
         try
         {
             using var meter = memory.CreateMeter(revision);
-            return sources.RejectLostSources(revision, mirror.ReadFiles(revision, meter.TrackMemory)) switch
+            var files = sources.RejectLostSources(revision, mirror.ReadFiles(revision, meter.TrackMemory));
+            return files switch
             {
-                RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
-                RevisionFiles.Unusable unusable => (before, unusable.Message),
-                RevisionFiles.Read content => (await ApplyFilesAsync(before, revision, content, meter, cancellationToken), null),
+                RevisionFiles.Empty emptyFiles => new(
+                    snapshot with
+                    {
+                        Report = snapshot.Report with { Findings = emptyFiles.Findings },
+                    },
+                    emptyFiles.Message
+                ),
+                RevisionFiles.Unusable unusableFiles => new(snapshot, unusableFiles.Message),
+                RevisionFiles.Read content => new(
+                    await ApplyFilesAsync(snapshot, revision, content, meter, cancellationToken),
+                    Error: null
+                ),
                 _ => throw new InvalidOperationException("Unknown result from reading a revision"),
             };
         }
         catch (OverBudgetException exception)
         {
-            _lastRefusal = (revision, exception.Message, time.GetUtcNow() + (time.GetElapsedTime(startedAt) * PauseFactor));
-            return (before, exception.Message);
+            var retryAt = time.GetUtcNow() + (time.GetElapsedTime(startedAt) * PauseFactor);
+            _lastRefusal = (revision, exception.Message, retryAt);
+            return new(snapshot, exception.Message);
         }
     }
 
     private async Task<RepositorySnapshot> ApplyFilesAsync(
-        RepositorySnapshot before,
+        RepositorySnapshot previousSnapshot,
         string revision,
         RevisionFiles.Read content,
         ReadingMeter meter,
@@ -262,23 +284,23 @@ internal sealed partial class RepositoryFollower(
     {
         var manifests = documents.ParseManifests(revision, content, meter);
         var renderWarnings = GetRenderWarnings(revision);
-        var findings = await handover.ApplyAsync(revision, content, manifests, documents, rendering.PreviousMode, cancellationToken);
+        var findings = await handover.ApplyAsync(revision, content, manifests, documents, renderChoice.PreviousMode, cancellationToken);
         sources.MarkApplied(content);
         var exceedsBulkLimit = findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
-        if (!exceedsBulkLimit || rendering.PreviousMode is null)
+        if (!exceedsBulkLimit || renderChoice.PreviousMode is null)
         {
-            await rendering.StoreModeAsync(cancellationToken);
+            await renderChoice.StoreModeAsync(cancellationToken);
         }
 
         findings = findings.AddRange(renderWarnings);
-        if (revision != before.Applied?.Revision)
+        if (revision != previousSnapshot.Applied?.Revision)
         {
             LogRevisionLoaded(Name, revision, manifests.Manifests.Length, findings.Length);
         }
 
-        return before with
+        return previousSnapshot with
         {
-            Report = before.Report with { Findings = findings, Rollout = handover.Rollout },
+            Report = previousSnapshot.Report with { Findings = findings, Rollout = handover.Rollout },
             Applied = mirror.Describe(revision),
             Commits = mirror.ListNewestCommits(revision, MaxCommits),
         };
@@ -287,7 +309,7 @@ internal sealed partial class RepositoryFollower(
     private List<Finding> GetRenderWarnings(string revision)
     {
         using var meter = memory.CreateMeter(revision);
-        return [.. rendering.GetWarnings(revision, meter)];
+        return [.. renderChoice.GetWarnings(revision, meter)];
     }
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "repository {Repository}: polled (revision: {Revision}, error: {Error})")]
@@ -307,4 +329,6 @@ internal sealed partial class RepositoryFollower(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: {Error}")]
     private partial void LogErrorChanged(string repository, string error);
+
+    private sealed record SyncOutcome(RepositorySnapshot Snapshot, string? Error, SyncErrorKind? ErrorKind = null);
 }

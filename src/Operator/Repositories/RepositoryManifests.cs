@@ -65,35 +65,38 @@ internal sealed class RepositoryManifests(
         catch (IOException exception)
         {
             StatusReadError = exception.Message;
-            AwaitsStatuses &= exception is not UnreadableTipException;
+            if (exception is UnreadableTipException)
+            {
+                AwaitsStatuses = false;
+            }
         }
     }
 
     public RevisionManifests ParseManifests(string revision, RevisionFiles.Read files, IReadingMeter? meter = null)
     {
-        var state = reader.Read(files.Files, files.Refused, files.Skipped, meter);
-        var commits = mirror.FindLastChanges(revision, state.Manifests.Concat(state.Resources).Select(manifest => manifest.Files));
-        var resourceCommits = state
-            .Resources.Where(resource => commits.ContainsKey(resource.Files))
+        var desiredState = reader.Read(files.Files, files.Refused, files.Skipped, meter);
+        var manifestFiles = desiredState.Manifests.Concat(desiredState.Resources).Select(manifest => manifest.Files);
+        var commitsByFiles = mirror.FindLastChanges(revision, manifestFiles);
+        var commitsByResourcePath = desiredState
+            .Resources.Where(resource => commitsByFiles.ContainsKey(resource.Files))
             .DistinctBy(resource => resource.Location.Path)
-            .ToDictionary(resource => resource.Location.Path, resource => commits[resource.Files]);
-        return new(
-            [
-                .. state.Manifests.Select(manifest => new SourcedManifest(
-                    manifest,
-                    CreateSource(manifest.Key, commits.GetValueOrDefault(manifest.Files, revision), state.Approvals) with
-                    {
-                        Reviewed = reviewedPlans.Find(manifest),
-                        Note = windows.FindDenial(manifest.Key)?.Reason,
-                        ResourceCommits = manifest
-                            .ResourceFiles.Distinct()
-                            .Where(resourceCommits.ContainsKey)
-                            .ToImmutableDictionary(path => path, path => resourceCommits[path]),
-                    }
-                )),
-            ],
-            files.Findings.AddRange(state.Findings)
-        );
+            .ToDictionary(resource => resource.Location.Path, resource => commitsByFiles[resource.Files]);
+
+        List<SourcedManifest> manifests = [];
+        foreach (var manifest in desiredState.Manifests)
+        {
+            var commit = commitsByFiles.GetValueOrDefault(manifest.Files, revision);
+            var resourcePaths = manifest.ResourceFiles.Distinct().Where(commitsByResourcePath.ContainsKey);
+            var source = CreateSource(manifest.Key, commit, desiredState.Approvals) with
+            {
+                Reviewed = reviewedPlans.Find(manifest),
+                Note = windows.FindDenial(manifest.Key)?.Reason,
+                ResourceCommits = resourcePaths.ToImmutableDictionary(path => path, path => commitsByResourcePath[path]),
+            };
+            manifests.Add(new(manifest, source));
+        }
+
+        return new([.. manifests], files.Findings.AddRange(desiredState.Findings));
     }
 
     /// <param name="commit">The last commit that changed the manifest.</param>
@@ -123,8 +126,13 @@ internal sealed class RepositoryManifests(
     public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
-    public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? render = null) =>
-        mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read files
-            ? ParseManifests(revision, files).Manifests.ToDictionary(manifest => manifest.Cluster)
-            : ImmutableDictionary<ClusterKey, SourcedManifest>.Empty;
+    public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? render = null)
+    {
+        if (mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read files)
+        {
+            return ParseManifests(revision, files).Manifests.ToDictionary(manifest => manifest.Cluster);
+        }
+
+        return ImmutableDictionary<ClusterKey, SourcedManifest>.Empty;
+    }
 }

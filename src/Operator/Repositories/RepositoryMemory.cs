@@ -21,6 +21,7 @@ internal sealed class RepositoryMemory(
     public const long BytesPerCluster = 88 * 1024;
 
     private const long Mebibyte = 1024 * 1024;
+    private const long UnknownSize = long.MaxValue;
 
     private readonly BudgetClaim _revisionClaim = account.CreateClaim();
     private readonly BudgetClaim _statusClaim = account.CreateClaim();
@@ -30,7 +31,7 @@ internal sealed class RepositoryMemory(
     /// The size in bytes of the manifests in the last revision that passed the memory check. The initial value is <c>long.MaxValue</c>. The
     /// first revision after startup therefore passes if all of its clusters are already running.
     /// </summary>
-    private long _manifestBytes = long.MaxValue;
+    private long _manifestBytes = UnknownSize;
 
     /// <summary>
     /// The number of bytes that the manifests used before the restart. This memory remains reserved until a revision is accepted.
@@ -52,7 +53,8 @@ internal sealed class RepositoryMemory(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RestoreReservationAsync(CancellationToken cancellationToken)
     {
-        if (uint.TryParse(await records.ReadAsync(RecordKey, cancellationToken), CultureInfo.InvariantCulture, out var mebibytes))
+        var storedSize = await records.ReadAsync(RecordKey, cancellationToken);
+        if (uint.TryParse(storedSize, CultureInfo.InvariantCulture, out var mebibytes))
         {
             _restoredBytes = mebibytes * Mebibyte;
             _revisionClaim.Set(_revisionClaim.Bytes + _restoredBytes);
@@ -65,7 +67,7 @@ internal sealed class RepositoryMemory(
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task StoreManifestSizeAsync(CancellationToken cancellationToken) =>
-        _manifestBytes == long.MaxValue
+        _manifestBytes == UnknownSize
             ? Task.CompletedTask
             : records.WriteAsync(RecordKey, (_manifestBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
 
@@ -78,23 +80,27 @@ internal sealed class RepositoryMemory(
         {
             CreditBytes = (_revisionClaim.Bytes / 4) + _restoredBytes,
             MaxTime = maxReadTime,
-            ReserveMemory = state => ReserveForRevision(revision, state),
+            ReserveMemory = desiredState => ReserveForRevision(revision, desiredState),
         };
 
     /// <summary>Replaces the previous revision's memory reservation with a reservation for the new revision.</summary>
     /// <exception cref="OverBudgetException">The new revision exceeds the budget. The previous revision remains in effect.</exception>
-    private void ReserveForRevision(string revision, DesiredState state)
+    private void ReserveForRevision(string revision, DesiredState desiredState)
     {
-        var definedKeys = state.Manifests.Select(manifest => manifest.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
+        var definedKeys = desiredState
+            .Manifests.Select(manifest => manifest.Key)
+            .Where(key => !clusters.BelongsToAnotherShard(key))
+            .ToHashSet();
         var managedKeys = clusters
             .ListByRepository(repository)
             .Keys.Union(clusters.ListRunning(repository).Select(entry => entry.Key))
             .ToHashSet();
 
         // A cluster whose manifest was removed still has its reconcile loop and cached objects.
-        var requiredBytes = state.Bytes + (definedKeys.Union(managedKeys).Count() * BytesPerCluster);
-        var addsNothing = definedKeys.IsSubsetOf(managedKeys) && state.Bytes <= _manifestBytes;
-        if (!addsNothing && !_revisionClaim.TryResize(requiredBytes))
+        var requiredBytes = desiredState.Bytes + (definedKeys.Union(managedKeys).Count() * BytesPerCluster);
+        var addsNothing = definedKeys.IsSubsetOf(managedKeys) && desiredState.Bytes <= _manifestBytes;
+        var fitsBudget = addsNothing || _revisionClaim.TryResize(requiredBytes);
+        if (!fitsBudget)
         {
             var subject =
                 $"{DescribeRevision(revision)} (clusters: {definedKeys.Count}, memory required: {ByteCount.Format(requiredBytes)})";
@@ -102,7 +108,7 @@ internal sealed class RepositoryMemory(
         }
 
         _revisionClaim.Set(requiredBytes);
-        _manifestBytes = state.Bytes;
+        _manifestBytes = desiredState.Bytes;
         _restoredBytes = 0;
     }
 

@@ -30,9 +30,10 @@ internal sealed partial class RepositoryUpkeep(
     {
         try
         {
-            if (await prune(cancellationToken) is var (before, after))
+            var sizes = await prune(cancellationToken);
+            if (sizes is { Before: var bytesBefore, After: var bytesAfter })
             {
-                LogPruned(scope.Name, subject, before, after);
+                LogPruned(scope.Name, subject, bytesBefore, bytesAfter);
             }
         }
         catch (IOException error)

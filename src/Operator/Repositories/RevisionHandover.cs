@@ -38,8 +38,19 @@ internal sealed class RevisionHandover(
     /// <summary>
     /// True if an ownership conflict with another repository has changed or been resolved. If so, the last revision must be applied again.
     /// </summary>
-    public bool HaveConflictsChanged =>
-        _conflicts.Count > 0 && clusters.Owners is var owners && _conflicts.Any(entry => FindConflict(owners, entry.Key) != entry.Value);
+    public bool HaveConflictsChanged
+    {
+        get
+        {
+            if (_conflicts.Count == 0)
+            {
+                return false;
+            }
+
+            var owners = clusters.Owners;
+            return _conflicts.Any(conflict => FindConflict(owners, conflict.Key) != conflict.Value);
+        }
+    }
 
     /// <param name="previousMode">
     /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
@@ -54,18 +65,17 @@ internal sealed class RevisionHandover(
         CancellationToken cancellationToken
     )
     {
-        var baseline = await _baseline.ReadAsync(
-            commit =>
-                commit == revision && previousMode is null
-                    ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
-                    : documents.ReadManifests(commit, previousMode),
-            cancellationToken
-        );
+        IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadBaselineManifests(string commit) =>
+            commit == revision && previousMode is null
+                ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
+                : documents.ReadManifests(commit, previousMode);
+
+        var baseline = await _baseline.ReadAsync(ReadBaselineManifests, cancellationToken);
         var owners = clusters.Owners;
         var conflicts = FindConflicts(owners, manifests);
         var input = CreateInput(revision, files, manifests, documents) with
         {
-            Conflicts = conflicts.ToDictionary(entry => entry.Key, entry => entry.Value.Describe(entry.Key, scope.Name)),
+            Conflicts = conflicts.ToDictionary(conflict => conflict.Key, conflict => conflict.Value.Describe(conflict.Key, scope.Name)),
             PreviousManifests = baseline,
 
             // Waves detect only differences between commits, so they do not cover a change of the render mode.
@@ -82,18 +92,16 @@ internal sealed class RevisionHandover(
         await UpdateBaselineAsync(revision, validManifests, outcome, cancellationToken);
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
-        var holds = await rollout.DecideAsync(
-            new(
-                revision,
-                validManifests,
-                invalidKeys,
-                assignments.AllFilesReadable && assignments.Blockers.Count == 0,
-                commit => documents.ReadManifests(commit),
-                clusters.IsChange,
-                new InvalidFiles(mirror, revision, assignments.Findings).HaveChanged
-            ),
-            cancellationToken
+        var target = new RolloutTarget(
+            revision,
+            validManifests,
+            invalidKeys,
+            IsComplete: assignments.AllFilesReadable && assignments.Blockers.Count == 0,
+            ReadRevision: commit => documents.ReadManifests(commit),
+            IsLive: clusters.IsChange,
+            ChangesInvalidFiles: new InvalidFiles(mirror, revision, assignments.Findings).HaveChanged
         );
+        var holds = await rollout.DecideAsync(target, cancellationToken);
         AssignManifests(assignments, validManifests, holds);
         KeepBlockedClusters(assignments, revision, manifests, documents);
         if (assignments.AllFilesReadable)
@@ -105,11 +113,19 @@ internal sealed class RevisionHandover(
         return assignments.Findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
-    private Dictionary<ClusterKey, OwnershipConflict> FindConflicts(ClusterOwners owners, RevisionManifests manifests) =>
-        manifests
-            .Manifests.Select(manifest => (manifest.Cluster, Reason: FindConflict(owners, manifest.Cluster)))
-            .Where(entry => entry.Reason is not null)
-            .ToDictionary(entry => entry.Cluster, entry => entry.Reason!);
+    private Dictionary<ClusterKey, OwnershipConflict> FindConflicts(ClusterOwners owners, RevisionManifests manifests)
+    {
+        Dictionary<ClusterKey, OwnershipConflict> conflictsByCluster = [];
+        foreach (var manifest in manifests.Manifests)
+        {
+            if (FindConflict(owners, manifest.Cluster) is { } conflict)
+            {
+                conflictsByCluster.Add(manifest.Cluster, conflict);
+            }
+        }
+
+        return conflictsByCluster;
+    }
 
     private RevisionInput CreateInput(string revision, RevisionFiles.Read files, RevisionManifests manifests, RepositoryManifests documents)
     {
@@ -155,36 +171,38 @@ internal sealed class RevisionHandover(
 
     private void ReportUnusedPatterns(Assignments assignments, RevisionManifests manifests)
     {
-        if (assignments.AllFilesReadable)
+        if (!assignments.AllFilesReadable)
         {
-            assignments.Findings = assignments.Findings.AddRange(
-                UnusedPatterns.Find(
-                    rollout.Waves,
-                    windows,
-                    [.. manifests.Manifests.Select(manifest => manifest.Manifest)],
-                    [.. assignments.Blockers.Keys]
-                )
-            );
+            return;
         }
+
+        var validManifests = manifests.Manifests.Select(manifest => manifest.Manifest).ToImmutableArray();
+        var warnings = UnusedPatterns.Find(rollout.Waves, windows, validManifests, invalidKeys: [.. assignments.Blockers.Keys]);
+        assignments.Findings = assignments.Findings.AddRange(warnings);
     }
 
     private void HoldBulkChange(Assignments assignments, RevisionInput input, RevisionOutcome outcome)
     {
-        // With waves, a cluster may run a manifest that is older than the admitted one.
-        var uneditedManifests = outcome.BulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : input.Manifests.Where(IsUnedited);
+        if (outcome.BulkErrors.IsEmpty)
+        {
+            return;
+        }
+
+        // With waves, a cluster may run a manifest that is older than the baseline.
+        var uneditedManifests = rollout.Waves.IsEmpty ? input.Manifests.Where(manifest => IsManifestUnedited(manifest, input)) : [];
         var uneditedKeys = uneditedManifests.Select(manifest => manifest.Key).ToHashSet();
         foreach (var (cluster, blocker) in KeptClusters.FromFindings(outcome.BulkErrors, assignments.WasAccepted))
         {
             assignments.Blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
         }
+    }
 
-        // A revision that changes only selected resources withdraws no change.
-        bool IsUnedited(ClusterManifest manifest)
-        {
-            var previous = clusters.FindLastManifest(manifest.Key) ?? input.PreviousManifests.GetValueOrDefault(manifest.Key);
-            return previous is not null
-                && ManifestDigest.FromManifest(manifest).EqualsExceptForResources(ManifestDigest.FromManifest(previous));
-        }
+    /// <summary>A revision that changes only selected resources withdraws no change.</summary>
+    private bool IsManifestUnedited(ClusterManifest manifest, RevisionInput input)
+    {
+        var previousManifest = clusters.FindLastManifest(manifest.Key) ?? input.PreviousManifests.GetValueOrDefault(manifest.Key);
+        return previousManifest is not null
+            && ManifestDigest.FromManifest(manifest).EqualsExceptForResources(ManifestDigest.FromManifest(previousManifest));
     }
 
     private async Task UpdateBaselineAsync(
@@ -212,24 +230,29 @@ internal sealed class RevisionHandover(
     {
         foreach (var manifest in validManifests)
         {
-            var effective = holds.TryGetValue(manifest.Cluster, out var hold)
-                ? FindEffectiveManifest(manifest, hold)
-                : rollout.RestoreReview(manifest);
-            if (effective is null)
+            var hold = holds.GetValueOrDefault(manifest.Cluster);
+            var effectiveManifest = hold is null ? rollout.RestoreReview(manifest) : FindEffectiveManifest(manifest, hold);
+            if (effectiveManifest is null)
             {
                 assignments.Blockers[manifest.Cluster] = hold!.Reason;
+                continue;
             }
-            else if (!TryAssignManifest(effective, assignments.Owners))
+
+            var isAssigned = TryAssignManifest(effectiveManifest, assignments.Owners);
+            if (!isAssigned)
             {
-                assignments.DefinedKeys.Remove(manifest.Cluster);
-                var conflict = new OwnershipConflict(ConflictCause.ClaimedConcurrently, OtherRepository: "");
-                var reason = conflict.Describe(manifest.Cluster, scope.Name);
-                assignments.Conflicts[manifest.Cluster] = conflict;
-                assignments.Findings = assignments.Findings.Add(
-                    RepositoryValidationRules.CreateOwnershipConflict(manifest.Manifest, reason)
-                );
+                RecordConcurrentClaim(assignments, manifest);
             }
         }
+    }
+
+    private void RecordConcurrentClaim(Assignments assignments, SourcedManifest manifest)
+    {
+        var conflict = new OwnershipConflict(ConflictCause.ClaimedConcurrently, OtherRepository: "");
+        var reason = conflict.Describe(manifest.Cluster, scope.Name);
+        assignments.DefinedKeys.Remove(manifest.Cluster);
+        assignments.Conflicts[manifest.Cluster] = conflict;
+        assignments.Findings = assignments.Findings.Add(RepositoryValidationRules.CreateOwnershipConflict(manifest.Manifest, reason));
     }
 
     private void KeepBlockedClusters(Assignments assignments, string revision, RevisionManifests manifests, RepositoryManifests documents)
@@ -237,7 +260,7 @@ internal sealed class RevisionHandover(
         ImmutableArray<string> approvals = [.. manifests.Manifests.SelectMany(manifest => manifest.Manifest.Approvals)];
         foreach (var (cluster, blocker) in assignments.Blockers)
         {
-            // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
+            // Keeping a cluster makes this repository its owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
             var source = documents.CreateSource(cluster, revision, approvals) with
             {
@@ -259,12 +282,12 @@ internal sealed class RevisionHandover(
     /// clusters only after all repositories listed before it have been polled.
     /// </summary>
     private OwnershipConflict? FindConflict(ClusterOwners owners, ClusterKey cluster) =>
-        owners.IsNew(cluster) && FindEarlierUnpolledRepository() is { } unpolled
-            ? new OwnershipConflict(ConflictCause.NotSynced, unpolled.Name)
+        owners.IsNew(cluster) && FindEarlierUnpolledRepository() is { } unpolledRepository
+            ? new OwnershipConflict(ConflictCause.NotSynced, unpolledRepository.Name)
             : owners.FindOwnershipConflict(cluster, scope.Name);
 
     private RepositorySnapshot? FindEarlierUnpolledRepository() =>
-        snapshots.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled);
+        snapshots.All.TakeWhile(repository => repository.Name != scope.Name).FirstOrDefault(repository => !repository.IsPolled);
 
     /// <summary>
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
@@ -272,13 +295,14 @@ internal sealed class RevisionHandover(
     /// </summary>
     private static SourcedManifest? FindEffectiveManifest(SourcedManifest manifest, HeldCluster hold)
     {
-        if (hold.Manifest is not var (document, source))
+        if (hold.Manifest is null)
         {
             return null;
         }
 
+        var (heldManifest, source) = hold.Manifest;
         return new(
-            document,
+            heldManifest,
             manifest.Source with
             {
                 Commit = source.Commit,
@@ -291,11 +315,11 @@ internal sealed class RevisionHandover(
 
     private bool TryAssignManifest(SourcedManifest manifest, ClusterOwners owners)
     {
-        var (document, source) = manifest;
-        var origin = owners.HasOutdatedOrigin(document, scope.Name, source.Repository)
-            ? new ClusterOrigin(source.Repository, document.Entry.Path)
+        var (clusterManifest, source) = manifest;
+        var origin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, source.Repository)
+            ? new ClusterOrigin(source.Repository, clusterManifest.Entry.Path)
             : null;
-        return clusters.TrySetDesired(scope.Name, document, source, origin);
+        return clusters.TrySetDesired(scope.Name, clusterManifest, source, origin);
     }
 
     /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyAsync"/> refine.</summary>

@@ -5,8 +5,8 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <summary>Classifies the files of a revision, so that the operator can decide whether a cluster was removed intentionally.</summary>
 internal sealed class RevisionPaths(RevisionFiles.Read content)
 {
-    private readonly ILookup<string, string> _byEntry = content.Files.ToLookup(file => file.EntryPath, file => file.Path);
-    private readonly ImmutableHashSet<string> _entries = content.Entries;
+    private readonly ILookup<string, string> _pathsByEntryPath = content.Files.ToLookup(file => file.EntryPath, file => file.Path);
+    private readonly ImmutableHashSet<string> _entryPaths = content.Entries;
     private readonly HashSet<string> _usedPaths = [.. content.Files.Select(file => file.Path), .. content.Inputs];
 
     private readonly HashSet<string> _fullyReadPaths =
@@ -26,9 +26,9 @@ internal sealed class RevisionPaths(RevisionFiles.Read content)
     /// </param>
     public IReadOnlyCollection<string> FindSources(string file, bool searchesIncluded)
     {
-        if (searchesIncluded && _entries.Contains(file))
+        if (searchesIncluded && _entryPaths.Contains(file))
         {
-            return _byEntry[file].ToHashSet();
+            return _pathsByEntryPath[file].ToHashSet();
         }
 
         return _usedPaths.Contains(file) ? [file] : [];

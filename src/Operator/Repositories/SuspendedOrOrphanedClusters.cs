@@ -13,13 +13,14 @@ internal sealed class SuspendedOrOrphanedClusters(RepositoryRecords records)
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<IReadOnlySet<ClusterKey>?> ReadAsync(string repository, CancellationToken cancellationToken)
     {
-        if (await records.ReadAsync(GetRecordKey(repository), cancellationToken) is not { } text)
+        var record = await records.ReadAsync(GetRecordKey(repository), cancellationToken);
+        if (record is null)
         {
             return null;
         }
 
         var clusters = new HashSet<ClusterKey>();
-        foreach (var line in text.Split('\n'))
+        foreach (var line in record.Split('\n'))
         {
             if (ClusterKey.TryParse(line, out var cluster))
             {

@@ -14,8 +14,8 @@ internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumer
     /// </summary>
     private const int MaxVersions = 20;
 
-    private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lostClusters = [];
-    private readonly Dictionary<string, bool> _endsAbruptly = [];
+    private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lostClustersByPath = [];
+    private readonly Dictionary<string, bool> _endsAbruptlyByPath = [];
 
     /// <summary>
     /// Returns the clusters that were defined in the missing part of the file. The result is empty if the file is not truncated.
@@ -23,12 +23,13 @@ internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumer
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public ImmutableHashSet<ClusterKey> FindLostClusters(string path)
     {
-        if (!_lostClusters.TryGetValue(path, out var clusters))
+        if (!_lostClustersByPath.TryGetValue(path, out var clusters))
         {
-            clusters = FindTruncation(path) is var (current, complete)
-                ? [.. reader.ListClusters(complete).Except(reader.ListClusters(current))]
-                : [];
-            _lostClusters[path] = clusters;
+            var truncation = FindTruncation(path);
+            clusters = truncation is null
+                ? []
+                : [.. reader.ListClusters(truncation.CompleteVersion).Except(reader.ListClusters(truncation.CurrentVersion))];
+            _lostClustersByPath[path] = clusters;
         }
 
         return clusters;
@@ -41,11 +42,13 @@ internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumer
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public bool EndsAbruptly(string path)
     {
-        if (!_endsAbruptly.TryGetValue(path, out var isAbrupt))
+        if (!_endsAbruptlyByPath.TryGetValue(path, out var isAbrupt))
         {
             var versions = readVersions(path).Take(2).DistinctBy(version => version.BlobId).ToList();
-            isAbrupt = versions is [var current, var previous] && Truncation.EndsAbruptly(current.Content.Span, previous.Content.Span);
-            _endsAbruptly[path] = isAbrupt;
+            isAbrupt =
+                versions is [var currentVersion, var previousVersion]
+                && Truncation.EndsAbruptly(currentVersion.Content.Span, previousVersion.Content.Span);
+            _endsAbruptlyByPath[path] = isAbrupt;
         }
 
         return isAbrupt;
@@ -55,7 +58,7 @@ internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumer
     /// Finds the last complete version of a truncated file. The search skips consecutive truncated versions, because a failing generator
     /// can truncate a file at a different position in each commit.
     /// </summary>
-    private (SourceFile Current, SourceFile Complete)? FindTruncation(string path)
+    private TruncatedFile? FindTruncation(string path)
     {
         using var versions = readVersions(path).Take(MaxVersions).GetEnumerator();
         if (!versions.MoveNext())
@@ -63,27 +66,29 @@ internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumer
             return null;
         }
 
-        var current = versions.Current;
-        var newer = current;
-        var completeVersion = current;
+        var currentVersion = versions.Current;
+        var newerVersion = currentVersion;
+        var completeVersion = currentVersion;
         while (versions.MoveNext())
         {
-            var older = versions.Current;
-            var hasGrown = newer.Content.Span.StartsWith(older.Content.Span);
-            if (!hasGrown && !Truncation.IsTruncated(newer.Content.Span, older.Content.Span))
+            var olderVersion = versions.Current;
+            var hasGrown = newerVersion.Content.Span.StartsWith(olderVersion.Content.Span);
+            if (!hasGrown && !Truncation.IsTruncated(newerVersion.Content.Span, olderVersion.Content.Span))
             {
                 break;
             }
 
-            var extendsComplete = older.Content.Span.StartsWith(completeVersion.Content.Span);
-            if (extendsComplete && Truncation.IsTruncated(current.Content.Span, older.Content.Span))
+            var extendsComplete = olderVersion.Content.Span.StartsWith(completeVersion.Content.Span);
+            if (extendsComplete && Truncation.IsTruncated(currentVersion.Content.Span, olderVersion.Content.Span))
             {
-                completeVersion = older;
+                completeVersion = olderVersion;
             }
 
-            newer = older;
+            newerVersion = olderVersion;
         }
 
-        return completeVersion == current ? null : (current, completeVersion);
+        return completeVersion == currentVersion ? null : new(currentVersion, completeVersion);
     }
+
+    private sealed record TruncatedFile(SourceFile CurrentVersion, SourceFile CompleteVersion);
 }

@@ -14,22 +14,24 @@ internal static class UnusedPatterns
     )
     {
         var clusters = manifests.Select(manifest => manifest.Key).Concat(invalidKeys).ToHashSet();
-        foreach (var pattern in FindUnused(windows.Patterns, clusters))
+        foreach (var pattern in FindUnusedPatterns(windows.Patterns, clusters))
         {
             yield return CreateWarning("maintenanceWindows.clusters", $"pattern '{pattern}' in a maintenance window matches no cluster");
         }
 
-        foreach (var wave in waves.All.SkipLast(1))
+        var configuredWaves = waves.All.SkipLast(1);
+        foreach (var wave in configuredWaves)
         {
-            var unusedPatterns = FindUnused(wave.Clusters, clusters).ToList();
+            var unusedPatterns = FindUnusedPatterns(wave.Clusters, clusters).ToList();
             foreach (var pattern in unusedPatterns)
             {
                 yield return CreateWarning("waves.clusters", $"pattern '{pattern}' in wave '{wave.Name}' matches no cluster");
             }
 
             // The labels of an invalid manifest are unknown, so its cluster may belong to this wave.
-            var mayHaveInvalid = invalidKeys.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
-            if (unusedPatterns.Count == 0 && !mayHaveInvalid && !manifests.Any(manifest => waves.All[waves.IndexOf(manifest)] == wave))
+            var mayHaveInvalidCluster = invalidKeys.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
+            var occupiedWaves = manifests.Select(manifest => waves.All[waves.IndexOf(manifest)]);
+            if (unusedPatterns.Count == 0 && !mayHaveInvalidCluster && !occupiedWaves.Contains(wave))
             {
                 yield return CreateWarning(
                     "waves",
@@ -39,7 +41,7 @@ internal static class UnusedPatterns
         }
     }
 
-    private static IEnumerable<string> FindUnused(IEnumerable<string> patterns, HashSet<ClusterKey> clusters) =>
+    private static IEnumerable<string> FindUnusedPatterns(IEnumerable<string> patterns, HashSet<ClusterKey> clusters) =>
         patterns.Distinct().Where(pattern => clusters.Count > 0 && !clusters.Any(cluster => ClusterPatterns.Match(pattern, cluster)));
 
     /// <summary>Creates a warning at the repository root, because the operator's configuration is not a file in the repository.</summary>

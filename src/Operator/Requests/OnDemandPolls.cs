@@ -9,32 +9,33 @@ namespace GitOpsOperator.Operator.Requests;
 internal sealed class OnDemandPolls(PollHints hints, RepositorySnapshots repositories, TimeProvider time)
 {
     /// <summary>Waits until each repository has completed a poll that started after this call.</summary>
-    /// <param name="names">The repository names from the configuration.</param>
+    /// <param name="repositoryNames">The repository names from the configuration.</param>
     /// <param name="elapsed">How long the caller has already waited. A poll that started within this period also counts.</param>
-    public async Task PollAsync(ImmutableArray<string> names, TimeSpan elapsed, CancellationToken cancellationToken)
+    public async Task PollAsync(ImmutableArray<string> repositoryNames, TimeSpan elapsed, CancellationToken cancellationToken)
     {
-        var polls = new ChangeSignal();
-        void Notify(string repository) => polls.Notify();
-        var requestedAt = time.GetTimestamp() - (long)(elapsed.TotalSeconds * time.TimestampFrequency);
+        var pollSignal = new ChangeSignal();
+        void Notify(string repository) => pollSignal.Notify();
+        var elapsedTicks = (long)(elapsed.TotalSeconds * time.TimestampFrequency);
+        var requestedAt = time.GetTimestamp() - elapsedTicks;
         repositories.Polled += Notify;
         try
         {
-            foreach (var repository in names)
+            foreach (var repository in repositoryNames)
             {
                 await hints.RequestPollAsync(repository, cancellationToken);
             }
 
             while (true)
             {
-                var pollCount = polls.Count;
+                var pollCount = pollSignal.Count;
 
                 // A poll that started before the request may have missed the latest push.
-                if (names.All(repository => repositories[repository].PollStartedAt >= requestedAt))
+                if (repositoryNames.All(repository => repositories[repository].PollStartedAt >= requestedAt))
                 {
                     return;
                 }
 
-                await polls.WaitAsync(pollCount, cancellationToken);
+                await pollSignal.WaitAsync(pollCount, cancellationToken);
             }
         }
         finally

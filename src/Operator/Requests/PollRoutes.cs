@@ -42,11 +42,8 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
-            await polls.PollAsync(
-                [.. state.Repositories.All.Select(repository => repository.Name).Where(viewer.CanView)],
-                ReadElapsedTime(context.Request),
-                linkedSource.Token
-            );
+            var visibleRepositoryNames = state.Repositories.All.Select(repository => repository.Name).Where(viewer.CanView);
+            await polls.PollAsync([.. visibleRepositoryNames], ReadElapsedTime(context.Request), linkedSource.Token);
             return CreateTextResult(StatusCodes.Status200OK, "polled");
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)

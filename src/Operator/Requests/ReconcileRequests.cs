@@ -9,9 +9,9 @@ namespace GitOpsOperator.Operator.Requests;
 /// Processes reconcile requests one at a time. For each request, the operator polls the repositories and reconciles the target cluster,
 /// even if the cluster is in backoff after failures. Safety rules, maintenance windows and limits still apply.
 /// </summary>
-/// <param name="map">The ConfigMap that holds the request annotation.</param>
+/// <param name="configMap">The ConfigMap that holds the request annotation.</param>
 internal sealed partial class ReconcileRequests(
-    WatchedConfigMap map,
+    WatchedConfigMap configMap,
     OnDemandPolls polls,
     ClusterSupervisor clusters,
     OperatorState state,
@@ -24,14 +24,14 @@ internal sealed partial class ReconcileRequests(
     /// </summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    private string? RequestValue => map.Current?.GetAnnotation(ReconcileRequest.Annotation);
+    private string? RequestValue => configMap.Current?.GetAnnotation(ReconcileRequest.Annotation);
 
     /// <summary>Processes requests until canceled. Only the active replica runs this method.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await map.WaitAsync(_ => RequestValue is { } value && value != state.HandledRequest?.Value, cancellationToken);
+            await configMap.WaitAsync(_ => RequestValue is { } value && value != state.HandledRequest?.Value, cancellationToken);
             if (RequestValue is { } annotation)
             {
                 state.HandledRequest = await HandleRequestAsync(ReconcileRequest.Parse(annotation), cancellationToken);
@@ -46,14 +46,11 @@ internal sealed partial class ReconcileRequests(
         var repositories = FindRepositories(request.Target, cluster, repositoryNames);
         if (repositories.IsEmpty)
         {
-            var knownNames = state.Clusters.All.Select(report => report.Cluster.ToString()).ToList();
-            return new(
-                request.Value,
-                [],
-                cluster is null
-                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", repositoryNames)}"
-                    : $"no repository defines {cluster}. {ClusterNameHint.Describe(cluster.Value, knownNames)}"
-            );
+            var knownClusterNames = state.Clusters.All.Select(report => report.Cluster.ToString()).ToList();
+            var error = cluster is null
+                ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", repositoryNames)}"
+                : $"no repository defines {cluster}. {ClusterNameHint.Describe(cluster.Value, knownClusterNames)}";
+            return new(request.Value, Repositories: [], error);
         }
 
         LogRequested(string.Join(", ", repositories), cluster?.ToString() ?? "none");

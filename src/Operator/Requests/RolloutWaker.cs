@@ -53,17 +53,15 @@ internal sealed class RolloutWaker(
     private async Task WaitForChangeAsync(long changeCount, CancellationToken cancellationToken)
     {
         var timeUntilDue = rollouts.Values.Select(rollout => rollout.DueAt).Min() - time.GetUtcNow();
-        if (timeUntilDue is not { } delay)
+        if (timeUntilDue is null)
         {
             await _changes.WaitAsync(changeCount, cancellationToken);
             return;
         }
 
+        var delay = timeUntilDue > PollHints.MinInterval ? timeUntilDue.Value : PollHints.MinInterval;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(
-            Task.Delay(delay > PollHints.MinInterval ? delay : PollHints.MinInterval, time, stop.Token),
-            _changes.WaitAsync(changeCount, stop.Token)
-        );
+        await Task.WhenAny(Task.Delay(delay, time, stop.Token), _changes.WaitAsync(changeCount, stop.Token));
         await stop.CancelAsync();
         cancellationToken.ThrowIfCancellationRequested();
     }

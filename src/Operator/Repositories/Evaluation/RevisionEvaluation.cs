@@ -12,17 +12,18 @@ internal static class RevisionEvaluation
     {
         var ownManifests = revision.Manifests.RemoveAll(manifest => revision.Conflicts.ContainsKey(manifest.Key));
         var definedKeys = ListDefinedKeys(revision);
-        var removedPaths = FindRemovedClusters(revision, definedKeys);
+        var pathsByRemovedCluster = FindRemovedClusters(revision, definedKeys);
         var changedManifests = ownManifests.RemoveAll(manifest => !CountsTowardLimit(manifest, revision));
-        var refusal = revision.Limit?.Check(changedManifests, removedPaths.Keys, revision.Approvals);
+        var refusal = revision.Limit?.Check(changedManifests, pathsByRemovedCluster.Keys, revision.Approvals);
         var heldKeys = refusal is null ? [] : changedManifests.Select(manifest => manifest.Key);
+        var bulkErrors = refusal is null ? [] : CreateBulkErrors(refusal, changedManifests, pathsByRemovedCluster);
         return new(
-            [.. ownManifests.Select(manifest => manifest.Key).Except(heldKeys)],
-            [.. removedPaths.Keys],
-            [.. CreateConflictErrors(revision)],
-            [.. FindRenames(ownManifests, revision.EntryPaths, definedKeys)],
+            AcceptedKeys: [.. ownManifests.Select(manifest => manifest.Key).Except(heldKeys)],
+            RemovedKeys: [.. pathsByRemovedCluster.Keys],
+            ConflictErrors: [.. CreateConflictErrors(revision)],
+            Renames: [.. FindRenames(ownManifests, revision.EntryPaths, definedKeys)],
             refusal,
-            refusal is null ? [] : CreateBulkErrors(refusal, changedManifests, removedPaths)
+            bulkErrors
         );
     }
 
@@ -44,11 +45,18 @@ internal static class RevisionEvaluation
             return [];
         }
 
-        return revision
-            .PreviousManifests.Select(entry => KeyValuePair.Create(entry.Key, (string?)entry.Value.Location.Path))
-            .UnionBy(revision.ManagedPaths, entry => entry.Key)
-            .Where(entry => !definedKeys.Contains(entry.Key))
-            .ToDictionary();
+        Dictionary<ClusterKey, string?> formerPathsByCluster = [];
+        foreach (var (cluster, manifest) in revision.PreviousManifests)
+        {
+            formerPathsByCluster[cluster] = manifest.Location.Path;
+        }
+
+        foreach (var (cluster, path) in revision.ManagedPaths)
+        {
+            formerPathsByCluster.TryAdd(cluster, path);
+        }
+
+        return formerPathsByCluster.Where(clusterPath => !definedKeys.Contains(clusterPath.Key)).ToDictionary();
     }
 
     private static bool CountsTowardLimit(ClusterManifest manifest, RevisionInput revision)
@@ -59,8 +67,8 @@ internal static class RevisionEvaluation
             return false;
         }
 
-        return revision.PreviousManifests.TryGetValue(manifest.Key, out var previous)
-            ? manifest.DiffersFrom(previous)
+        return revision.PreviousManifests.TryGetValue(manifest.Key, out var previousManifest)
+            ? manifest.DiffersFrom(previousManifest)
             : revision.ChangesExistingCluster(manifest);
     }
 
@@ -70,15 +78,15 @@ internal static class RevisionEvaluation
         HashSet<ClusterKey> definedKeys
     )
     {
-        var undefinedClusters = entryPaths
-            .Where(entry => !definedKeys.Contains(entry.Key))
-            .ToLookup(entry => (entry.Key.Domain, entry.Value), entry => entry.Key);
-        foreach (var added in manifests.Where(manifest => !entryPaths.ContainsKey(manifest.Key)))
+        var undefinedClustersByDomainAndPath = entryPaths
+            .Where(clusterPath => !definedKeys.Contains(clusterPath.Key))
+            .ToLookup(clusterPath => (clusterPath.Key.Domain, clusterPath.Value), clusterPath => clusterPath.Key);
+        foreach (var addedManifest in manifests.Where(manifest => !entryPaths.ContainsKey(manifest.Key)))
         {
-            var formerKeys = undefinedClusters[(added.Key.Domain, added.Entry.Path)].ToList();
+            var formerKeys = undefinedClustersByDomainAndPath[(addedManifest.Key.Domain, addedManifest.Entry.Path)].ToList();
             if (formerKeys.Count > 0)
             {
-                yield return new(added, formerKeys.Min());
+                yield return new(addedManifest, formerKeys.Min());
             }
         }
     }
@@ -91,16 +99,18 @@ internal static class RevisionEvaluation
     private static ImmutableArray<Finding> CreateBulkErrors(
         BulkRefusal refusal,
         ImmutableArray<ClusterManifest> changedManifests,
-        Dictionary<ClusterKey, string?> removedPaths
+        Dictionary<ClusterKey, string?> pathsByRemovedCluster
     )
     {
-        return
-        [
-            .. changedManifests.Select(manifest => CreateError(manifest.Location, manifest.Key)),
-            .. removedPaths.Select(entry => CreateError(new(entry.Value ?? ".", 1, 1), entry.Key)),
-        ];
+        var errors = changedManifests.Select(manifest => CreateBulkError(refusal, manifest.Location, manifest.Key)).ToList();
+        foreach (var (cluster, path) in pathsByRemovedCluster)
+        {
+            errors.Add(CreateBulkError(refusal, new SourceLocation(path ?? ".", Line: 1, Column: 1), cluster));
+        }
 
-        Finding CreateError(SourceLocation location, ClusterKey cluster) =>
-            new(FindingSeverity.Error, location, "", $"{refusal}", BulkChangeLimit.Rule.Id, cluster);
+        return [.. errors];
     }
+
+    private static Finding CreateBulkError(BulkRefusal refusal, SourceLocation location, ClusterKey cluster) =>
+        new(FindingSeverity.Error, location, Field: "", $"{refusal}", BulkChangeLimit.Rule.Id, cluster);
 }
