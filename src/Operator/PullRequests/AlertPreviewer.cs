@@ -47,8 +47,19 @@ internal sealed partial class AlertPreviewer(
         }
     }
 
-    private List<(PreviewedCluster, T)> PairWithDomain<T>(IEnumerable<PreviewedCluster> clusters) =>
-        [.. from cluster in clusters from domain in new[] { FindDomain(cluster.Key) }.OfType<T>() select (cluster, domain)];
+    private List<(PreviewedCluster, TDomain)> PairWithDomain<TDomain>(IEnumerable<PreviewedCluster> clusters)
+    {
+        List<(PreviewedCluster, TDomain)> clustersWithDomain = [];
+        foreach (var cluster in clusters)
+        {
+            if (FindDomain(cluster.Key) is TDomain domain)
+            {
+                clustersWithDomain.Add((cluster, domain));
+            }
+        }
+
+        return clustersWithDomain;
+    }
 
     private IClusterDomain? FindDomain(ClusterKey cluster) => domains.FirstOrDefault(domain => domain.Domain == cluster.Domain);
 

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// </summary>
 internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerable<SourceFile> targetFiles)
 {
-    private readonly Dictionary<FindingIdentity, int> _counts = GroupByIdentity(existing, targetFiles)
+    private readonly Dictionary<FindingIdentity, int> _existingCountsByIdentity = GroupByIdentity(existing, targetFiles)
         .ToDictionary(group => group.Key, group => group.Count());
 
     /// <summary>
@@ -14,8 +14,9 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     /// </summary>
     public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files)
     {
-        var introduced = GroupByIdentity(findings, files).SelectMany(group => group.Skip(_counts.GetValueOrDefault(group.Key)));
-        return [.. WarningGroups.Combine(introduced).Select(finding => finding with { Members = [] })];
+        var introducedFindings = GroupByIdentity(findings, files)
+            .SelectMany(group => group.Skip(_existingCountsByIdentity.GetValueOrDefault(group.Key)));
+        return [.. WarningGroups.Combine(introducedFindings).Select(finding => finding with { Members = [] })];
     }
 
     private static IEnumerable<IGrouping<FindingIdentity, Finding>> GroupByIdentity(
@@ -24,21 +25,15 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     )
     {
         var texts = new ManifestTexts(files);
-        return WarningGroups
-            .Split(findings)
-            .GroupBy(finding => new FindingIdentity(
-                finding.Severity,
-                finding.Location.Path,
-                finding.Subject,
-                finding.Field,
-                finding.Message,
-                finding.Rule,
-                // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
-                // again so that the author notices.
-                finding.Severity == FindingSeverity.Error
-                    ? texts.GetManifestText(finding)
-                    : ""
-            ));
+        return WarningGroups.Split(findings).GroupBy(finding => CreateIdentity(finding, texts));
+    }
+
+    private static FindingIdentity CreateIdentity(Finding finding, ManifestTexts texts)
+    {
+        // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
+        // again so that the author notices.
+        var manifestText = finding.Severity == FindingSeverity.Error ? texts.GetManifestText(finding) : "";
+        return new(finding.Severity, finding.Location.Path, finding.Subject, finding.Field, finding.Message, finding.Rule, manifestText);
     }
 
     /// <summary>

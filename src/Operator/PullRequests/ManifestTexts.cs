@@ -7,18 +7,18 @@ internal sealed class ManifestTexts(IEnumerable<SourceFile> files)
 {
     private const string Separator = "---";
 
-    private readonly Dictionary<string, SourceFile> _files = files
+    private readonly Dictionary<string, SourceFile> _plainFilesByPath = files
         .Where(file => !IsBuilt(file))
         .DistinctBy(file => file.Path)
         .ToDictionary(file => file.Path);
     private readonly List<SourceFile> _builtFiles = [.. files.Where(IsBuilt)];
-    private readonly Dictionary<string, string[]> _lines = [];
+    private readonly Dictionary<string, string[]> _linesByPath = [];
 
     /// <summary>Returns the text of the manifest that a finding refers to, or an empty string if the manifest is not found.</summary>
     public string GetManifestText(Finding finding)
     {
         var location = finding.Location;
-        if (!_files.TryGetValue(location.Path, out var file))
+        if (!_plainFilesByPath.TryGetValue(location.Path, out var file))
         {
             // The finding points to a line in a Kustomize base or patch, so search the built manifests by name instead.
             var nameLine = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
@@ -26,16 +26,17 @@ internal sealed class ManifestTexts(IEnumerable<SourceFile> files)
             return string.Concat(manifests.Select(output => Encoding.UTF8.GetString(output.Content.Span)));
         }
 
-        if (!_lines.TryGetValue(location.Path, out var lines))
+        if (!_linesByPath.TryGetValue(location.Path, out var lines))
         {
             lines = Encoding.UTF8.GetString(file.Content.Span).Split('\n');
-            _lines[location.Path] = lines;
+            _linesByPath[location.Path] = lines;
         }
 
         var lineIndex = Math.Clamp(location.Line - 1, 0, lines.Length - 1);
         var start = Array.FindLastIndex(lines, lineIndex, IsSeparator) + 1;
-        var end = Array.FindIndex(lines, lineIndex, IsSeparator);
-        return string.Join('\n', lines[start..(end < start ? lines.Length : end)]).Trim();
+        var nextSeparatorIndex = Array.FindIndex(lines, lineIndex, IsSeparator);
+        var end = nextSeparatorIndex < start ? lines.Length : nextSeparatorIndex;
+        return string.Join('\n', lines[start..end]).Trim();
     }
 
     private static bool IsBuilt(SourceFile file) => file.Rendering is { IsBuilt: true };

@@ -25,14 +25,14 @@ internal sealed class MergeQueue(
 
     public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
     {
-        IReadOnlyList<QueuedMerge>? entries = null;
-        await _listing.RunAsync(async () => entries = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
-        if (entries is null)
+        IReadOnlyList<QueuedMerge>? queuedMerges = null;
+        await _listing.RunAsync(async () => queuedMerges = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
+        if (queuedMerges is null)
         {
             return;
         }
 
-        foreach (var merge in entries)
+        foreach (var merge in queuedMerges)
         {
             await _tracker.RunWithBackoffAsync(
                 merge.Pull.Number,
@@ -41,7 +41,7 @@ internal sealed class MergeQueue(
             );
         }
 
-        foreach (var number in _tracker.ListNumbersExcept(entries.Select(merge => merge.Pull.Number)))
+        foreach (var number in _tracker.ListNumbersExcept(queuedMerges.Select(merge => merge.Pull.Number)))
         {
             _tracker.Remove(number);
             await mirror.RemoveProposalAsync(GetProposalName(number), cancellationToken);
@@ -53,7 +53,8 @@ internal sealed class MergeQueue(
     private async Task ReviewEntryAsync(QueuedMerge merge, PullRequestCache cache, string target, CancellationToken cancellationToken)
     {
         var head = merge.Pull.Head;
-        if (cache.Status is { } lastStatus && lastStatus.Commit == head && lastStatus.Status.State != CommitState.Pending)
+        var hasFinalStatus = cache.Status is { } lastStatus && lastStatus.Commit == head && lastStatus.Status.State != CommitState.Pending;
+        if (hasFinalStatus)
         {
             return;
         }

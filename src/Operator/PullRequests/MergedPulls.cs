@@ -38,7 +38,7 @@ internal sealed class MergedPulls(
             return;
         }
 
-        var isAnyMissing = false;
+        var isAnyMergeCommitMissing = false;
 
         var mergedPulls = (await forge.ListRecentlyClosedAsync(cancellationToken))
             .Where(pull => pull is { State: PullRequestState.Merged, MergeCommit: not null } && pull.Target == settings.Branch)
@@ -48,33 +48,36 @@ internal sealed class MergedPulls(
             if (!mirror.HasCommit(pull.MergeCommit!))
             {
                 // The local Git mirror does not have the merge commit yet. The next poll fetches the commit.
-                isAnyMissing = true;
+                isAnyMergeCommitMissing = true;
                 continue;
             }
 
-            var comment = await comments.FindCommentAsync(pull.Number, cancellationToken);
-            if (comment is not null && !ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body)))
-            {
-                var digest = comments.FindValidDigest(comment);
-
-                pulls.Set(
-                    pull.Number,
-                    new()
-                    {
-                        HasSearched = true,
-                        Comment = comment,
-                        Digest = digest,
-
-                        // If a user edited the comment, its text no longer represents the review.
-                        ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetText(comment.Body)),
-                        MergedPull = pull,
-                    }
-                );
-            }
+            await TrackIfUnfinishedAsync(pull, cancellationToken);
         }
 
-        _hasResumed = !isAnyMissing;
+        _hasResumed = !isAnyMergeCommitMissing;
         _searchedRevision = target;
+    }
+
+    private async Task TrackIfUnfinishedAsync(PullRequest pull, CancellationToken cancellationToken)
+    {
+        var comment = await comments.FindCommentAsync(pull.Number, cancellationToken);
+        if (comment is null || ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body)))
+        {
+            return;
+        }
+
+        var digest = comments.FindValidDigest(comment);
+        var cache = new PullRequestCache
+        {
+            HasSearched = true,
+            Comment = comment,
+            Digest = digest,
+            // If a user edited the comment, its text no longer represents the review.
+            ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetText(comment.Body)),
+            MergedPull = pull,
+        };
+        pulls.Set(pull.Number, cache);
     }
 
     /// <summary>Updates the comment of a closed or merged pull request. Stops tracking the pull request after the final update.</summary>
@@ -93,18 +96,30 @@ internal sealed class MergedPulls(
             cache.MergedPull = pull is { State: PullRequestState.Merged } ? pull : null;
         }
 
-        if (cache is not { MergedPull: { MergeCommit: { } commit } mergedPull, Comment: not null })
+        if (cache is { MergedPull: { MergeCommit: not null } mergedPull, Comment: not null })
+        {
+            await UpdateProgressCommentAsync(number, mergedPull, cache, cancellationToken);
+        }
+        else
         {
             await StopTrackingAsync(number, cancellationToken);
-            return;
         }
+    }
 
+    private async Task UpdateProgressCommentAsync(
+        int number,
+        PullRequest mergedPull,
+        PullRequestCache cache,
+        CancellationToken cancellationToken
+    )
+    {
+        var mergeCommit = mergedPull.MergeCommit!;
         var isReviewed = cache.Proposal is { Blocker: null, Changes.IsEmpty: false } lastProposal && lastProposal.Head == mergedPull.Head;
-        if (!cache.HasMergedManifests && mirror.FindParent(commit) is { } parent)
+        if (!cache.HasMergedManifests && mirror.FindParent(mergeCommit) is { } parentCommit)
         {
             var proposal = isReviewed
-                ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, commit)
-                : proposals.CheckBudget(await CompareMergeAsync(mergedPull, parent, cancellationToken), isTrusted: true);
+                ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, mergeCommit)
+                : proposals.CheckBudget(await FindMergedChangesAsync(mergedPull, parentCommit, cancellationToken), isTrusted: true);
             CacheMergedProposal(cache, proposal);
         }
 
@@ -115,7 +130,7 @@ internal sealed class MergedPulls(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, cache.Review).Evaluate(commit, cache.FullProposal ?? cache.Proposal!);
+        var progress = new Progress(mirror, proposals, clusters, cache.Review).Evaluate(mergeCommit, cache.FullProposal ?? cache.Proposal!);
         await comments.UpsertIfChangedAsync(
             number,
             cache,
@@ -144,13 +159,13 @@ internal sealed class MergedPulls(
     }
 
     /// <summary>After a rebase or fast-forward, the merge commit is only the last of the pull request's commits.</summary>
-    private async Task<Proposal> CompareMergeAsync(PullRequest pull, string parent, CancellationToken cancellationToken)
+    private async Task<Proposal> FindMergedChangesAsync(PullRequest pull, string parentCommit, CancellationToken cancellationToken)
     {
-        var commit = pull.MergeCommit!;
-        var isFastForward = commit == pull.Head;
-        if (!isFastForward && mirror.Contains(commit, pull.Head))
+        var mergeCommit = pull.MergeCommit!;
+        var isFastForward = mergeCommit == pull.Head;
+        if (!isFastForward && mirror.Contains(mergeCommit, pull.Head))
         {
-            return proposals.Compare(parent, commit);
+            return proposals.Compare(parentCommit, mergeCommit);
         }
 
         if (!mirror.HasCommit(pull.Head))
@@ -163,10 +178,20 @@ internal sealed class MergedPulls(
         }
 
         // Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.
-        var targetBefore = isFastForward ? pull.Base ?? (await forge.FindAsync(pull.Number, cancellationToken))?.Base : parent;
-        return mirror.FindMergeBase(targetBefore ?? "", pull.Head) is { } mergeBase && mergeBase != pull.Head
-            ? proposals.WithMergedManifests(proposals.Compare(mergeBase, pull.Head), commit)
-            : proposals.Compare(parent, commit);
+        var targetBeforeMerge = isFastForward ? pull.Base : parentCommit;
+        if (targetBeforeMerge is null)
+        {
+            var detailedPull = await forge.FindAsync(pull.Number, cancellationToken);
+            targetBeforeMerge = detailedPull?.Base;
+        }
+
+        var mergeBase = mirror.FindMergeBase(targetBeforeMerge ?? "", pull.Head);
+        if (mergeBase is null || mergeBase == pull.Head)
+        {
+            return proposals.Compare(parentCommit, mergeCommit);
+        }
+
+        return proposals.WithMergedManifests(proposals.Compare(mergeBase, pull.Head), mergeCommit);
     }
 
     private async Task StopTrackingAsync(int number, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ internal sealed partial class OptionalRequest(string repository, string subject,
 
     public async Task RunAsync(Func<Task> request)
     {
-        if (_backoff?.IsActive(null, time.GetUtcNow()) == true)
+        if (_backoff is not null && _backoff.IsActive(head: null, time.GetUtcNow()))
         {
             return;
         }
@@ -29,8 +29,8 @@ internal sealed partial class OptionalRequest(string repository, string subject,
 
             // A server error or timeout pauses all requests. This request waits longer, so that the other requests run first.
             _backoff = error.RetryAt is { } retryAt
-                ? PullRequestBackoff.CreateNext(null, null, retryAt.AddMinutes(1))
-                : PullRequestBackoff.CreateNext(_backoff, null, time.GetUtcNow());
+                ? PullRequestBackoff.CreateNext(previous: null, head: null, retryAt.AddMinutes(1))
+                : PullRequestBackoff.CreateNext(_backoff, head: null, time.GetUtcNow());
         }
     }
 

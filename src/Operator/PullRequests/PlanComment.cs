@@ -38,8 +38,14 @@ internal sealed partial record PlanComment(string MarkerPrefix, string Text)
         }
 
         var marker = MarkerRegex().Match(text[prefix.Length..]);
-        var digest = marker.Groups[1].Value;
-        return marker.Success && ComputeDigest(text[(prefix.Length + marker.Length)..]) == digest ? digest : null;
+        if (!marker.Success)
+        {
+            return null;
+        }
+
+        var markerDigest = marker.Groups[1].Value;
+        var textAfterMarker = text[(prefix.Length + marker.Length)..];
+        return ComputeDigest(textAfterMarker) == markerDigest ? markerDigest : null;
     }
 
     public static string GetText(string body)

@@ -12,8 +12,8 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     public PlanComment Render(Func<int, string> write) => new(markerPrefix, write(forge.MaxCommentLength - PlanComment.MaxMarkerLength));
 
     /// <returns>The operator's comment, or null if the pull request does not have one.</returns>
-    public Task<ForgeComment?> FindCommentAsync(int number, CancellationToken cancellationToken) =>
-        forge.FindCommentAsync(number, $"{markerPrefix} ", cancellationToken);
+    public Task<ForgeComment?> FindCommentAsync(int pullNumber, CancellationToken cancellationToken) =>
+        forge.FindCommentAsync(pullNumber, $"{markerPrefix} ", cancellationToken);
 
     /// <returns>The comment's digest, or null if a user has edited the comment.</returns>
     public string? FindValidDigest(ForgeComment comment) => PlanComment.FindValidDigest(markerPrefix, comment.Body);
@@ -25,9 +25,9 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     /// Checks whether a user has edited the operator's comment. If so, the operator rewrites the comment on the next update. A deleted
     /// comment is not recreated until the operator has new text to post.
     /// </summary>
-    public async Task DetectEditAsync(int number, PullRequestCache cache, CancellationToken cancellationToken)
+    public async Task DetectEditAsync(int pullNumber, PullRequestCache cache, CancellationToken cancellationToken)
     {
-        var liveComment = await forge.ReadCommentAsync(number, cache.Comment!.Id, cancellationToken);
+        var liveComment = await forge.ReadCommentAsync(pullNumber, cache.Comment!.Id, cancellationToken);
         if (liveComment is not null && FindValidDigest(liveComment) != cache.Digest)
         {
             cache.Digest = null;
@@ -38,7 +38,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
 
     /// <summary>Writes the operator's comment, unless the pull request's conversation is locked.</summary>
     public async Task UpsertIfChangedAsync(
-        int number,
+        int pullNumber,
         PullRequestCache cache,
         PlanComment comment,
         bool createIfMissing,
@@ -47,7 +47,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     {
         if (!cache.HasSearched)
         {
-            cache.Comment = await FindCommentAsync(number, cancellationToken);
+            cache.Comment = await FindCommentAsync(pullNumber, cancellationToken);
             cache.Digest = cache.Comment is { } ownComment ? FindValidDigest(ownComment) : null;
             cache.HasSearched = true;
             cache.CommentCheckedAt = time.GetUtcNow();
@@ -64,7 +64,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
             {
                 // The result is null if a user deleted the comment. The operator then recreates the comment, because it has new text to
                 // post.
-                cache.Comment = await EditCommentAsync(number, liveComment.Id, comment.Body, cancellationToken);
+                cache.Comment = await EditCommentAsync(pullNumber, liveComment.Id, comment.Body, cancellationToken);
             }
 
             if (cache.Comment is null && createIfMissing)
@@ -72,7 +72,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
                 // The Git provider may create the comment even if the request fails. After a failure, search for the comment again to avoid
                 // posting a duplicate.
                 cache.HasSearched = false;
-                cache.Comment = await forge.PostCommentAsync(number, comment.Body, cancellationToken);
+                cache.Comment = await forge.PostCommentAsync(pullNumber, comment.Body, cancellationToken);
                 cache.HasSearched = true;
             }
         }
@@ -88,21 +88,21 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     }
 
     /// <summary>Returns null if the comment was deleted, or if it belongs to the user of an earlier token.</summary>
-    private async Task<ForgeComment?> EditCommentAsync(int number, long id, string body, CancellationToken cancellationToken)
+    private async Task<ForgeComment?> EditCommentAsync(int pullNumber, long id, string body, CancellationToken cancellationToken)
     {
         try
         {
-            return await forge.EditCommentAsync(number, id, body, cancellationToken);
+            return await forge.EditCommentAsync(pullNumber, id, body, cancellationToken);
         }
         catch (ForgeException error) when (error.Kind == ForgeErrorKind.Forbidden)
         {
-            var ownComment = await FindCommentAsync(number, cancellationToken);
+            var ownComment = await FindCommentAsync(pullNumber, cancellationToken);
             if (ownComment?.Id == id)
             {
                 throw;
             }
 
-            return ownComment is null ? null : await forge.EditCommentAsync(number, ownComment.Id, body, cancellationToken);
+            return ownComment is null ? null : await forge.EditCommentAsync(pullNumber, ownComment.Id, body, cancellationToken);
         }
     }
 }

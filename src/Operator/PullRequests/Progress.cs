@@ -14,30 +14,28 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     /// <param name="proposal">The changes of the merge, with the manifests from the merge commit.</param>
     public MergeProgress Evaluate(string mergeCommit, Proposal proposal)
     {
-        if (clusters.AppliedRevision is not { } revision || !mirror.Contains(revision, mergeCommit))
+        var revision = clusters.AppliedRevision;
+        if (revision is null || !mirror.Contains(revision, mergeCommit))
         {
             return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
         }
 
         var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
-        var commits = mirror.FindLastChanges(revision, files);
-        return new(
-            mergeCommit,
-            [.. proposal.Changes.Select(change => EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), commits))]
-        )
-        {
-            Errors = proposals.FindRemainingErrors(proposal, revision),
-        };
+        var lastCommitsByFiles = mirror.FindLastChanges(revision, files);
+        var clusterProgress = proposal.Changes.Select(change =>
+            EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
+        );
+        return new(mergeCommit, [.. clusterProgress]) { Errors = proposals.FindRemainingErrors(proposal, revision) };
     }
 
     /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
-    /// <param name="commits">The last commit that changed each manifest.</param>
+    /// <param name="lastCommitsByFiles">The last commit that changed each manifest.</param>
     private ClusterProgress EvaluateCluster(
         ProposedChange change,
         string revision,
         ClusterManifest? latestManifest,
-        ImmutableDictionary<ManifestFiles, string> commits
+        ImmutableDictionary<ManifestFiles, string> lastCommitsByFiles
     )
     {
         if (change.Manifest is not { } manifest)
@@ -49,7 +47,13 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var effectiveFields = latestManifest is null
             ? change.Fields
             : ListEffectiveChanges(change.Fields, manifest, latestManifest.WithLastKnownGood(manifest));
-        if (effectiveFields.IsEmpty || (latestManifest is null && proposals.IsWithdrawn(revision, change.Cluster)))
+        var isSuperseded = effectiveFields.IsEmpty;
+        if (!isSuperseded && latestManifest is null)
+        {
+            isSuperseded = proposals.IsWithdrawn(revision, change.Cluster);
+        }
+
+        if (isSuperseded)
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -59,12 +63,22 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
             return new(change.Cluster, ProgressStage.OfAnotherShard);
         }
 
-        if (clusters.FindReport(change.Cluster) is not { } report)
+        return EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
+    }
+
+    private ClusterProgress EvaluateOwnCluster(
+        ProposedChange change,
+        ClusterManifest? latestManifest,
+        ImmutableDictionary<ManifestFiles, string> lastCommitsByFiles
+    )
+    {
+        var report = clusters.FindReport(change.Cluster);
+        if (report is null)
         {
             return new(change.Cluster, ProgressStage.NotYetSeen);
         }
 
-        var isCurrent = latestManifest is null || report.Revision == commits.GetValueOrDefault(latestManifest.Files);
+        var isReportCurrent = latestManifest is null || report.Revision == lastCommitsByFiles.GetValueOrDefault(latestManifest.Files);
         if (ChangeControlBlockers.Contains(report.Blocker?.Rule))
         {
             // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not set
@@ -73,14 +87,14 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
                 change.Cluster,
                 GetPostponedStage(report.Blocker!),
                 report.Summary,
-                Remaining: isCurrent ? report.Remaining : [],
+                Remaining: isReportCurrent ? report.Remaining : [],
                 Blocker: report.Blocker
             );
         }
 
         // A failed pass prevents any progress, even if the cluster still uses an older commit because it waits for its wave.
-        return isCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
-            ? EvaluateReport(change with { Fields = effectiveFields }, report)
+        return isReportCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
+            ? EvaluateReport(change, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
     }
 
@@ -91,21 +105,17 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     /// </summary>
     private static ImmutableArray<FieldChange> ListEffectiveChanges(
         ImmutableArray<FieldChange> changes,
-        ClusterManifest merged,
-        ClusterManifest newest
+        ClusterManifest mergedManifest,
+        ClusterManifest newestManifest
     )
     {
-        var desired = changes.RemoveAll(field => !ClusterManifest.IsDesiredField(field.Path));
-        return
-        [
-            .. (desired.IsEmpty ? changes : desired)
-                .GroupBy(field => field.Resource ?? field.Path)
-                .Where(group => group.All(IsStillCurrent))
-                .SelectMany(group => group),
-        ];
+        bool IsStillCurrent(FieldChange change) =>
+            mergedManifest.Fields.GetValueOrDefault(change.Path) == newestManifest.Fields.GetValueOrDefault(change.Path);
 
-        bool IsStillCurrent(FieldChange field) =>
-            merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path);
+        var specChanges = changes.RemoveAll(change => !ClusterManifest.IsDesiredField(change.Path));
+        var relevantChanges = specChanges.IsEmpty ? changes : specChanges;
+        var changesByResourceOrPath = relevantChanges.GroupBy(change => change.Resource ?? change.Path);
+        return [.. changesByResourceOrPath.Where(group => group.All(IsStillCurrent)).SelectMany(group => group)];
     }
 
     private ProgressStage GetRemovalStage(ClusterKey cluster, ClusterManifest? latestManifest)
@@ -141,12 +151,18 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         if (report.IsAtRest || isSuspended)
         {
             var finalStage = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
-            return new(change.Cluster, stopReason is null ? finalStage : ProgressStage.Stopped, report.Summary, stopReason);
+            var restingStage = stopReason is null ? finalStage : ProgressStage.Stopped;
+            return new(change.Cluster, restingStage, report.Summary, stopReason);
         }
 
+        return EvaluateUnfinishedCluster(change, report, stopReason);
+    }
+
+    private ClusterProgress EvaluateUnfinishedCluster(ProposedChange change, ClusterReport report, string? stopReason)
+    {
         var reviewVerdict = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
         var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
-        var isUnexpected = stage == ProgressStage.Stopped && reviewVerdict?.AllowsMerge() == true;
+        var isUnexpected = stage == ProgressStage.Stopped && reviewVerdict is { } verdict && verdict.AllowsMerge();
         return new(
             change.Cluster,
             stage,

@@ -31,17 +31,14 @@ internal sealed record Proposal(
     /// </summary>
     public bool IsOverBudget { get; private init; }
 
-    public static Proposal CreateOverBudget(string target, string head, string message) =>
-        CreateUnusable(
-            target,
-            head,
-            new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Split the pull request, or wait for a retry", [])
-        ) with
-        {
-            IsOverBudget = true,
-        };
+    public static Proposal CreateOverBudget(string target, string head, string message)
+    {
+        var blocker = new ReviewBlocker(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Split the pull request, or wait for a retry", []);
+        return CreateUnusable(target, head, blocker) with { IsOverBudget = true };
+    }
 
-    public static Proposal CreateUnusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
+    public static Proposal CreateUnusable(string target, string head, ReviewBlocker blocker) =>
+        new(target, head, TotalClusters: 0, Changes: [], Findings: [], ErrorsBefore: 0, blocker);
 }
 
 /// <param name="Path">

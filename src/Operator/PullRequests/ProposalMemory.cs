@@ -20,15 +20,15 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     /// </summary>
     private const long BytesPerChange = 4096;
 
-    private readonly BudgetClaim _target = account.CreateClaim();
-    private readonly BudgetClaim _proposals = account.CreateClaim();
+    private readonly BudgetClaim _targetClaim = account.CreateClaim();
+    private readonly BudgetClaim _proposalsClaim = account.CreateClaim();
 
-    public void SetCachedBytes(long bytes) => _proposals.Set(bytes);
+    public void SetCachedBytes(long bytes) => _proposalsClaim.Set(bytes);
 
     public ReadingMeter CreateTargetMeter(string revision) =>
         new($"Target revision {revision[..12]}", account)
         {
-            CreditBytes = _target.Bytes,
+            CreditBytes = _targetClaim.Bytes,
             MaxTime = maxReadTime,
             ReserveMemory = state => ReserveTargetMemory(revision, state),
         };
@@ -36,9 +36,9 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     /// <exception cref="OverBudgetException">The target branch's manifests exceed the memory budget.</exception>
     private void ReserveTargetMemory(string revision, DesiredState state)
     {
-        if (!_target.TryResize(state.Bytes))
+        if (!_targetClaim.TryResize(state.Bytes))
         {
-            throw ReadingMeter.CreateError($"Target revision {revision[..12]}", account, _target.Bytes + account.AvailableBytes);
+            throw ReadingMeter.CreateError($"Target revision {revision[..12]}", account, _targetClaim.Bytes + account.AvailableBytes);
         }
     }
 
@@ -49,8 +49,9 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     public Proposal CheckBudget(Proposal proposal, bool isTrusted)
     {
         var bytes = proposal.Bytes + proposal.Changes.Sum(EstimateBytes) + proposal.Findings.Sum(MemoryEstimate.MeasureFinding);
-        var allowedBytes = (_proposals.Bytes + account.AvailableBytes) / (isTrusted ? 2 : 4);
-        var freeBytes = Math.Max(0, allowedBytes - _proposals.Bytes);
+        var remainingBytes = _proposalsClaim.Bytes + account.AvailableBytes;
+        var allowedBytes = isTrusted ? remainingBytes / 2 : remainingBytes / 4;
+        var freeBytes = Math.Max(0, allowedBytes - _proposalsClaim.Bytes);
         if (bytes > freeBytes)
         {
             throw ReadingMeter.CreateError(Subject, account, freeBytes);
@@ -66,8 +67,11 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     /// Estimates the memory use of one cluster's change. A changed field is stored twice, in the diff and in the manifest. Unchanged fields
     /// are shared with the target branch's manifest. Each selected resource, such as a monitor, costs only one reference.
     /// </summary>
-    private static long EstimateBytes(ProposedChange change) =>
-        BytesPerChange
-        + (2 * MemoryEstimate.MeasurePaths(change.Fields.Select(field => field.Path)))
-        + ((change.Manifest?.ResourceFiles.Count() ?? 0L) * IntPtr.Size);
+    private static long EstimateBytes(ProposedChange change)
+    {
+        const int CopiesPerField = 2;
+        var fieldBytes = CopiesPerField * MemoryEstimate.MeasurePaths(change.Fields.Select(field => field.Path));
+        var resourceCount = change.Manifest?.ResourceFiles.Count() ?? 0L;
+        return BytesPerChange + fieldBytes + (resourceCount * IntPtr.Size);
+    }
 }

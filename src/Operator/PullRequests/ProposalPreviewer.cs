@@ -21,9 +21,9 @@ internal sealed class ProposalPreviewer(
         CancellationToken cancellationToken
     )
     {
-        if (cache.Preview is { } cached && now - cached.Time < previewer.RefreshInterval)
+        if (cache.Preview is { } cachedPreview && now - cachedPreview.Time < previewer.RefreshInterval)
         {
-            return cached.Alerts;
+            return cachedPreview.Alerts;
         }
 
         var alerts = await PreviewAsync(proposal, cancellationToken);
@@ -31,22 +31,29 @@ internal sealed class ProposalPreviewer(
         return alerts;
     }
 
-    public async Task<AlertPreview> PreviewAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Changes.Any(change => change.Manifest is not null && previewer.CanPreview(change.Cluster))
-            ? await Impersonation.RunAsync(account, () => previewer.PreviewAsync(() => ListClusters(proposal), cancellationToken))
-            : AlertPreview.Empty;
+    public async Task<AlertPreview> PreviewAsync(Proposal proposal, CancellationToken cancellationToken)
+    {
+        var hasPreviewableChange = proposal.Changes.Any(change => change.Manifest is not null && previewer.CanPreview(change.Cluster));
+        if (!hasPreviewableChange)
+        {
+            return AlertPreview.Empty;
+        }
+
+        Task<AlertPreview> BuildPreviewAsync() => previewer.PreviewAsync(() => ListClusters(proposal), cancellationToken);
+        return await Impersonation.RunAsync(account, BuildPreviewAsync);
+    }
 
     private IEnumerable<PreviewedCluster> ListClusters(Proposal proposal)
     {
         var changedKeys = proposal.Changes.Select(change => change.Cluster).ToHashSet();
+        var changedClusters = proposal
+            .Changes.Where(change => change.Manifest is not null)
+            .Select(change => new PreviewedCluster(change.Manifest!, change.PreviousManifest));
+        var unchangedManifests = readManifests(proposal.Target).Values.Where(manifest => !changedKeys.Contains(manifest.Key));
         List<PreviewedCluster> candidates =
         [
-            .. from change in proposal.Changes
-            where change.Manifest is not null
-            select new PreviewedCluster(change.Manifest!, change.PreviousManifest),
-            .. from manifest in readManifests(proposal.Target).Values
-            where !changedKeys.Contains(manifest.Key)
-            select new PreviewedCluster(manifest, manifest),
+            .. changedClusters,
+            .. unchangedManifests.Select(manifest => new PreviewedCluster(manifest, manifest)),
         ];
         var conflicts = clusters.FindOwnedByOthers(candidates.Select(cluster => cluster.Key));
         return candidates.Where(cluster => !conflicts.ContainsKey(cluster.Key));

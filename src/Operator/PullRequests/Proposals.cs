@@ -39,38 +39,30 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     /// <exception cref="IOException">The local Git mirror is damaged, or the target revision is too large.</exception>
     public Proposal Compare(string target, string head)
     {
-        switch (mirror.Merge(target, head))
-        {
-            case MergeOutcome.Conflict conflict:
-                return Proposal.CreateUnusable(
-                    target,
-                    head,
-                    new(
-                        ProposalBlockers.MergeConflict,
-                        "The branch has merge conflicts with the target branch",
-                        "Merge the target branch into this branch, resolve the conflicts, and push",
-                        conflict.Paths
-                    )
-                );
-            case MergeOutcome.TooLarge tooLarge:
-                return Proposal.CreateUnusable(target, head, CreateSizeBlocker(tooLarge.Message));
-            case MergeOutcome.Unrelated:
-                return Proposal.CreateUnusable(
-                    target,
-                    head,
-                    new(
-                        ProposalBlockers.UnrelatedHistory,
-                        "The branch has no common history with the target branch",
-                        "Recreate the branch from the target branch",
-                        []
-                    )
-                );
-            case MergeOutcome.Merged merged:
-                return CompareWithinBudget(target, head, merged.Tree);
-            default:
-                throw new InvalidOperationException("Unknown merge outcome");
-        }
+        var mergeOutcome = mirror.Merge(target, head);
+        return mergeOutcome is MergeOutcome.Merged merge
+            ? CompareWithinBudget(target, head, merge.Tree)
+            : Proposal.CreateUnusable(target, head, CreateMergeBlocker(mergeOutcome));
     }
+
+    private static ReviewBlocker CreateMergeBlocker(MergeOutcome failedMerge) =>
+        failedMerge switch
+        {
+            MergeOutcome.Conflict conflict => new(
+                ProposalBlockers.MergeConflict,
+                "The branch has merge conflicts with the target branch",
+                "Merge the target branch into this branch, resolve the conflicts, and push",
+                conflict.Paths
+            ),
+            MergeOutcome.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
+            MergeOutcome.Unrelated => new(
+                ProposalBlockers.UnrelatedHistory,
+                "The branch has no common history with the target branch",
+                "Recreate the branch from the target branch",
+                []
+            ),
+            _ => throw new InvalidOperationException("Unknown merge outcome"),
+        };
 
     private Proposal CompareWithinBudget(string target, string head, string mergedTree)
     {
@@ -79,13 +71,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         try
         {
             using var meter = memory?.CreateHeadMeter();
-            return Compare(
-                target,
-                head,
-                mergedTree,
-                mirror.ReadTree(mergedTree, "the merge result", meter is null ? null : meter.TrackMemory),
-                meter
-            );
+            Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
+            var mergedFiles = mirror.ReadTree(mergedTree, "the merge result", trackMemory);
+            return CompareMergedFiles(target, head, mergedTree, mergedFiles, meter);
         }
         catch (OverBudgetException exception)
         {
@@ -93,7 +81,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         }
     }
 
-    private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
+    private Proposal CompareMergedFiles(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
         files = files.RejectLostSource(Targets.Read(target).Sources, path => mirror.HasInTree(tree, path));
         if (FindReadBlocker(files) is { } blocker)
@@ -102,31 +90,29 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         }
 
         var content = (RevisionFiles.Read)files;
-        var before = ReadState(target);
-        var after = _reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
-        var findings = content.Findings.AddRange(after.Findings);
-        var paths = FindDefiningFiles(before);
+        var targetState = ReadState(target);
+        var mergedState = _reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
+        var findings = content.Findings.AddRange(mergedState.Findings);
+        var pathsByCluster = FindDefiningFiles(targetState);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
-        truncations.AddKeptClusters(paths);
-        findings = findings.AddRange(FindLostManifests(paths, after, findings, new(content), truncations.AfterMerge, before));
+        truncations.AddKeptClusters(pathsByCluster);
+        findings = findings.AddRange(
+            FindLostManifests(pathsByCluster, mergedState, findings, new(content), truncations.AfterMerge, targetState)
+        );
         var newFindings = Targets.Read(target).Existing.FindIntroduced(findings, content.Files);
 
         // Report a removed cluster even if the target branch already has an unreadable file. Such a file only delays the moment when the
         // operator stops managing the cluster.
         var relevantFindings = findings.RemoveAll(finding => finding.Subject is null && !newFindings.Contains(finding));
-        return new(
-            target,
-            head,
-            paths.Keys.Union(after.Manifests.Select(manifest => manifest.Key)).Count(),
-            ProposedChanges.Compute(before, after with { Findings = relevantFindings }, paths),
-            newFindings,
-            findings.Except(newFindings).Count(finding => finding.Severity == FindingSeverity.Error),
-            null
-        )
+        var reviewedState = mergedState with { Findings = relevantFindings };
+        var clusterCount = pathsByCluster.Keys.Union(mergedState.Manifests.Select(manifest => manifest.Key)).Count();
+        var changes = ProposedChanges.Compute(targetState, reviewedState, pathsByCluster);
+        var existingErrorCount = findings.Except(newFindings).Count(IsError);
+        return new(target, head, clusterCount, changes, newFindings, existingErrorCount, Blocker: null)
         {
-            Approvals = after.Approvals,
-            InvalidClusters = ProposedChanges.FindInvalid(before, after with { Findings = relevantFindings }, paths),
-            Bytes = after.Bytes,
+            Approvals = mergedState.Approvals,
+            InvalidClusters = ProposedChanges.FindInvalid(targetState, reviewedState, pathsByCluster),
+            Bytes = mergedState.Bytes,
         };
     }
 
@@ -155,62 +141,79 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     /// <exception cref="IOException">A revision is missing, or the local Git mirror is damaged.</exception>
     public Proposal IncludeChangesSince(string effectiveRevision, Proposal proposal)
     {
-        var before = ReadState(effectiveRevision);
-        var target = ReadState(proposal.Target);
+        var effectiveState = ReadState(effectiveRevision);
+        var targetState = ReadState(proposal.Target);
         var changedKeys = proposal.Changes.Select(change => change.Cluster).ToHashSet();
-        var after = target with
+        var unchangedManifests = targetState.Manifests.Where(manifest => !changedKeys.Contains(manifest.Key));
+        var changedManifests = proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>();
+        var unchangedClusterFindings = targetState.Findings.Where(finding =>
+            finding.Subject is { } subject && !changedKeys.Contains(subject)
+        );
+        var mergedState = targetState with
         {
-            Manifests =
-            [
-                .. target.Manifests.Where(manifest => !changedKeys.Contains(manifest.Key)),
-                .. proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>(),
-            ],
-            Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changedKeys.Contains(subject)),
+            Manifests = [.. unchangedManifests, .. changedManifests],
+            Findings = [.. unchangedClusterFindings],
         };
-        return proposal with { Changes = ProposedChanges.Compute(before, after, FindDefiningFiles(before)) };
+        return proposal with { Changes = ProposedChanges.Compute(effectiveState, mergedState, FindDefiningFiles(effectiveState)) };
     }
 
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public ImmutableArray<Finding> FindRemainingErrors(Proposal proposal, string revision)
     {
-        var state = ReadState(revision);
-        var errors = state.Findings.Where(IsError).ToList();
+        var desiredState = ReadState(revision);
+        var currentErrors = desiredState.Findings.Where(IsError).ToList();
         var truncations = new TruncatedFiles(_reader, path => mirror.ReadFileVersions(revision, path));
-        return
-        [
-            .. proposal
-                .Findings.Where(IsError)
-                .DistinctBy(finding => finding.Subject is { } subject ? $"{subject}" : finding.Location.Path)
-                .Select(FindCurrentError)
-                .OfType<Finding>(),
-        ];
+        var proposalErrors = proposal.Findings.Where(IsError).DistinctBy(finding => finding.Subject?.ToString() ?? finding.Location.Path);
+        List<Finding> remainingErrors = [];
+        foreach (var proposalError in proposalErrors)
+        {
+            if (currentErrors.Find(error => IsOfSameManifest(error, proposalError)) is { } currentError)
+            {
+                remainingErrors.Add(currentError);
+            }
+            else if (IsManifestStillLost(proposalError, revision, desiredState, truncations))
+            {
+                remainingErrors.Add(proposalError);
+            }
+        }
 
-        Finding? FindCurrentError(Finding finding) =>
-            errors.Find(error => IsOfSameManifest(error, finding)) ?? (IsStillLost(finding) ? finding : null);
-
-        bool IsStillLost(Finding finding) =>
-            (finding.Rule == RepositoryValidationRules.NothingDefined.Id || finding.Rule == RepositoryValidationRules.FileTruncated.Id)
-            && finding is { Subject: { } cluster, Location.Path: var file }
-            && mirror.HasPath(revision, file)
-            && FindLostManifests(new() { [cluster] = file }, state, state.Findings, Targets.Read(revision).Paths, truncations).Any();
+        return [.. remainingErrors];
     }
 
-    private static bool IsOfSameManifest(Finding first, Finding other) =>
-        first.Subject == other.Subject && (first.Subject is not null || first.Location.Path == other.Location.Path);
+    private bool IsManifestStillLost(Finding error, string revision, DesiredState desiredState, TruncatedFiles truncations)
+    {
+        var isLostManifestError =
+            error.Rule == RepositoryValidationRules.NothingDefined.Id || error.Rule == RepositoryValidationRules.FileTruncated.Id;
+        if (isLostManifestError && error.Subject is { } cluster && mirror.HasPath(revision, error.Location.Path))
+        {
+            var pathsByCluster = new Dictionary<ClusterKey, string> { [cluster] = error.Location.Path };
+            return FindLostManifests(pathsByCluster, desiredState, desiredState.Findings, Targets.Read(revision).Paths, truncations).Any();
+        }
+
+        return false;
+    }
+
+    private static bool IsOfSameManifest(Finding first, Finding second)
+    {
+        if (first.Subject is null && second.Subject is null)
+        {
+            return first.Location.Path == second.Location.Path;
+        }
+
+        return first.Subject == second.Subject;
+    }
 
     /// <exception cref="IOException">The commit is missing, or the local Git mirror is damaged.</exception>
     public Proposal WithMergedManifests(Proposal proposal, string mergeCommit)
     {
-        var manifests = ReadManifests(mergeCommit);
-        return proposal with
-        {
-            Changes =
-            [
-                .. proposal.Changes.Select(change =>
-                    manifests.TryGetValue(change.Cluster, out var manifest) ? change with { Manifest = manifest } : change
-                ),
-            ],
-        };
+        var mergedManifests = ReadManifests(mergeCommit);
+        var mergedChanges = proposal.Changes.Select(change =>
+            change with
+            {
+                Manifest = mergedManifests.GetValueOrDefault(change.Cluster) ?? change.Manifest,
+            }
+        );
+        return proposal with { Changes = [.. mergedChanges] };
     }
 
     /// <summary>
@@ -218,35 +221,35 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     /// managing these clusters.
     /// </summary>
     private IEnumerable<Finding> FindLostManifests(
-        Dictionary<ClusterKey, string> paths,
-        DesiredState after,
+        Dictionary<ClusterKey, string> pathsByCluster,
+        DesiredState desiredState,
         ImmutableArray<Finding> findings,
         RevisionPaths files,
         TruncatedFiles truncations,
-        DesiredState? before = null
+        DesiredState? targetState = null
     ) =>
         LostManifests.Find(
-            paths,
-            new("", mirror.Options.Url, mirror.Options.Path, []),
+            pathsByCluster,
+            scope: new(Name: "", mirror.Options.Url, mirror.Options.Path, FormerUrls: []),
             files,
-            after.Manifests,
+            desiredState.Manifests,
             findings,
             exists: _ => false,
             isReleased: _ => false,
             truncations,
-            cluster => before?.Manifests.FirstOrDefault(manifest => manifest.Key == cluster)?.Origin
+            findOrigin: cluster => targetState?.Manifests.FirstOrDefault(manifest => manifest.Key == cluster)?.Origin
         );
 
     /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
-    private Dictionary<ClusterKey, string> FindDefiningFiles(DesiredState state)
+    private Dictionary<ClusterKey, string> FindDefiningFiles(DesiredState desiredState)
     {
-        var paths = state.Manifests.ToDictionary(manifest => manifest.Key, manifest => manifest.Location.Path);
-        foreach (var error in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
+        var pathsByCluster = desiredState.Manifests.ToDictionary(manifest => manifest.Key, manifest => manifest.Location.Path);
+        foreach (var error in desiredState.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
         {
-            paths.TryAdd(error.Subject!.Value, error.Location.Path);
+            pathsByCluster.TryAdd(error.Subject!.Value, error.Location.Path);
         }
 
-        return paths;
+        return pathsByCluster;
     }
 
     private bool IsCluster(ClusterKey key) => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain);

@@ -9,17 +9,23 @@ internal static class ProposedChanges
     {
         var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
         var newKeys = after.Manifests.Select(manifest => manifest.Key).ToHashSet();
-        var changes = after.Manifests.Select(manifest => CreateChange(oldManifests.GetValueOrDefault(manifest.Key), manifest, paths));
+        var changes = after
+            .Manifests.Select(manifest => CreateChange(oldManifests.GetValueOrDefault(manifest.Key), manifest, paths))
+            .OfType<ProposedChange>()
+            .ToList();
 
         // A manifest that becomes invalid does not count as removed. The cluster keeps its previous manifest, and the review reports the
         // validation error.
-        var removals = paths
-            .Where(entry => !newKeys.Contains(entry.Key) && after.IsRemovedFromGit(entry.Key))
-            .Select(entry => new ProposedChange(entry.Key, entry.Value, ManifestChangeKind.Removed, [], null)
+        foreach (var (cluster, path) in paths)
+        {
+            if (!newKeys.Contains(cluster) && after.IsRemovedFromGit(cluster))
             {
-                RemovedEntryPath = oldManifests.GetValueOrDefault(entry.Key)?.Entry.Path,
-            });
-        return [.. changes.OfType<ProposedChange>().Concat(removals).OrderBy(change => change.Cluster)];
+                var entryPath = oldManifests.GetValueOrDefault(cluster)?.Entry.Path;
+                changes.Add(new(cluster, path, ManifestChangeKind.Removed, Fields: [], Manifest: null) { RemovedEntryPath = entryPath });
+            }
+        }
+
+        return [.. changes.OrderBy(change => change.Cluster)];
     }
 
     /// <summary>
@@ -29,40 +35,60 @@ internal static class ProposedChanges
     {
         var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
         var newManifests = after.Manifests.ToDictionary(manifest => manifest.Key);
-        return [.. paths.Keys.Where(IsInvalid)];
+        List<ClusterKey> invalidClusters = [];
+        foreach (var cluster in paths.Keys)
+        {
+            var isInvalid = newManifests.TryGetValue(cluster, out var proposedManifest)
+                ? OnlyInvalidatesResource(oldManifests.GetValueOrDefault(cluster), proposedManifest)
+                : !after.IsRemovedFromGit(cluster);
+            if (isInvalid)
+            {
+                invalidClusters.Add(cluster);
+            }
+        }
 
-        bool IsInvalid(ClusterKey key) =>
-            newManifests.TryGetValue(key, out var proposed) ? LosesResource(proposed) : !after.IsRemovedFromGit(key);
-
-        bool LosesResource(ClusterManifest proposed) =>
-            oldManifests.TryGetValue(proposed.Key, out var previous)
-            && proposed.WithLastKnownGood(previous) is var effective
-            && !ReferenceEquals(effective, proposed)
-            && effective.Fields.SequenceEqual(previous.Fields)
-            && !proposed.Fields.SequenceEqual(previous.Fields);
+        return [.. invalidClusters];
     }
 
-    private static ProposedChange? CreateChange(ClusterManifest? previous, ClusterManifest proposed, Dictionary<ClusterKey, string> paths)
+    private static bool OnlyInvalidatesResource(ClusterManifest? previousManifest, ClusterManifest proposedManifest)
     {
-        var key = proposed.Key;
+        if (previousManifest is null)
+        {
+            return false;
+        }
+
+        var effectiveManifest = proposedManifest.WithLastKnownGood(previousManifest);
+        var hasInvalidResource = !ReferenceEquals(effectiveManifest, proposedManifest);
+        return hasInvalidResource
+            && effectiveManifest.Fields.SequenceEqual(previousManifest.Fields)
+            && !proposedManifest.Fields.SequenceEqual(previousManifest.Fields);
+    }
+
+    private static ProposedChange? CreateChange(
+        ClusterManifest? previousManifest,
+        ClusterManifest proposedManifest,
+        Dictionary<ClusterKey, string> paths
+    )
+    {
+        var key = proposedManifest.Key;
 
         // If the merge would make a selected resource such as a monitor invalid, the cluster keeps the previous version of that resource.
-        var effective = previous is null ? proposed : proposed.WithLastKnownGood(previous);
-        var fields = FieldChange.Compare(previous?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, effective.Fields);
-        if (fields.IsEmpty)
+        var effectiveManifest = previousManifest is null ? proposedManifest : proposedManifest.WithLastKnownGood(previousManifest);
+        var fieldChanges = FieldChange.Compare(
+            previousManifest?.Fields ?? ImmutableSortedDictionary<string, string>.Empty,
+            effectiveManifest.Fields
+        );
+        if (fieldChanges.IsEmpty)
         {
             return null;
         }
 
         // Fixing an invalid manifest does not count as adding a cluster.
-        var isNew = !paths.ContainsKey(key);
+        var changeKind = paths.ContainsKey(key) ? ManifestChangeKind.Changed : ManifestChangeKind.Added;
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
         // the manifest remains cached while the pull request is open.
-        var manifest = previous is null ? proposed : proposed.ShareFieldsWith(previous);
-        return new(key, proposed.Location.Path, isNew ? ManifestChangeKind.Added : ManifestChangeKind.Changed, fields, manifest)
-        {
-            PreviousManifest = previous,
-        };
+        var manifest = previousManifest is null ? proposedManifest : proposedManifest.ShareFieldsWith(previousManifest);
+        return new(key, proposedManifest.Location.Path, changeKind, fieldChanges, manifest) { PreviousManifest = previousManifest };
     }
 }

@@ -33,40 +33,28 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
         CancellationToken cancellationToken
     )
     {
-        if (cache.FetchedHead != head || !mirror.HasCommit(head))
+        if (cache.FetchedHead == head && mirror.HasCommit(head))
         {
-            var (commit, error) = await mirror.FetchProposalAsync(remoteRef, name, cancellationToken);
-            if (error is { Kind: SyncErrorKind.RefMissing })
-            {
-                return null;
-            }
-
-            if (error is { Kind: SyncErrorKind.TooLarge })
-            {
-                return Proposal.CreateUnusable(
-                    target,
-                    head,
-                    new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
-                );
-            }
-
-            if (error is { Kind: SyncErrorKind.Full })
-            {
-                return Proposal.CreateOverBudget(target, head, error.Message);
-            }
-
-            if (error is not null)
-            {
-                throw new IOException(error.Message);
-            }
-
-            cache.FetchedHead = commit;
-            if (commit != head)
-            {
-                return null;
-            }
+            return proposals.Compare(target, head);
         }
 
-        return proposals.Compare(target, head);
+        var (fetchedCommit, error) = await mirror.FetchProposalAsync(remoteRef, name, cancellationToken);
+        if (error is null)
+        {
+            cache.FetchedHead = fetchedCommit;
+            return fetchedCommit == head ? proposals.Compare(target, head) : null;
+        }
+
+        return error.Kind switch
+        {
+            SyncErrorKind.RefMissing => null,
+            SyncErrorKind.TooLarge => Proposal.CreateUnusable(
+                target,
+                head,
+                new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
+            ),
+            SyncErrorKind.Full => Proposal.CreateOverBudget(target, head, error.Message),
+            _ => throw new IOException(error.Message),
+        };
     }
 }

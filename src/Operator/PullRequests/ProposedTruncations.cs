@@ -19,10 +19,10 @@ internal sealed class ProposedTruncations(GitMirror mirror, ManifestReader reade
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public void AddKeptClusters(Dictionary<ClusterKey, string> paths)
     {
-        var before = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));
+        var truncationsBeforeMerge = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));
         foreach (var path in mirror.FindChangedFiles(target, tree, paths.Values.Distinct()))
         {
-            foreach (var cluster in before.FindLostClusters(path))
+            foreach (var cluster in truncationsBeforeMerge.FindLostClusters(path))
             {
                 paths.TryAdd(cluster, path);
             }

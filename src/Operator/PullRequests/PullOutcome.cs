@@ -7,41 +7,39 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal static class PullOutcome
 {
     /// <param name="url">The URL of the review comment.</param>
-    public static CommitStatus CreateStatus(string context, Review review, string? url) =>
-        new(
-            context,
-            review.Verdict.ToAdvice() switch
-            {
-                MergeAdvice.Merge => CommitState.Success,
-                MergeAdvice.MergeWithCare => CommitState.Notice,
-                MergeAdvice.Wait => CommitState.Pending,
-                MergeAdvice.ActFirst => CommitState.ActionRequired,
-                _ => CommitState.Failure,
-            },
-            ReviewMessages.DescribeVerdict(review),
-            url
-        );
+    public static CommitStatus CreateStatus(string context, Review review, string? url)
+    {
+        var commitState = review.Verdict.ToAdvice() switch
+        {
+            MergeAdvice.Merge => CommitState.Success,
+            MergeAdvice.MergeWithCare => CommitState.Notice,
+            MergeAdvice.Wait => CommitState.Pending,
+            MergeAdvice.ActFirst => CommitState.ActionRequired,
+            _ => CommitState.Failure,
+        };
+        return new(context, commitState, ReviewMessages.DescribeVerdict(review), url);
+    }
 
     /// <summary>
     /// Returns each changed manifest with the plan that the review comment showed for it. If a plan is unknown, the plan from an earlier
     /// review of the same manifest still applies. Otherwise, a failed review would allow a riskier change after the merge.
     /// </summary>
-    /// <param name="findEarlier">Returns the plan that was last shown for a manifest, or null if no plan was shown.</param>
+    /// <param name="findEarlierPlan">Returns the plan that was last shown for a manifest, or null if no plan was shown.</param>
     public static ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)> ListReviewedPlans(
         int number,
         Proposal proposal,
         Review review,
-        Func<ClusterManifest, ReviewedPlan?> findEarlier
+        Func<ClusterManifest, ReviewedPlan?> findEarlierPlan
     )
     {
-        var reviews = review.Clusters.ToDictionary(cluster => cluster.Cluster);
+        var reviewsByCluster = review.Clusters.ToDictionary(clusterReview => clusterReview.Cluster);
         var plans = ImmutableArray.CreateBuilder<(ClusterManifest, ReviewedPlan)>();
         foreach (var manifest in proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>())
         {
-            var cluster = reviews.GetValueOrDefault(manifest.Key);
-            var reviewedPlan = cluster switch
+            var clusterReview = reviewsByCluster.GetValueOrDefault(manifest.Key);
+            var reviewedPlan = clusterReview switch
             {
-                { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlier(manifest),
+                { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlierPlan(manifest),
                 { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
                 _ => null,
             };

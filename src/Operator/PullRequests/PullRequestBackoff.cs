@@ -7,10 +7,10 @@ internal sealed record PullRequestBackoff(string? Head, int Failures, DateTimeOf
 {
     private static readonly Backoff Delays = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
 
-    public static PullRequestBackoff CreateNext(PullRequestBackoff? before, string? head, DateTimeOffset now)
+    public static PullRequestBackoff CreateNext(PullRequestBackoff? previous, string? head, DateTimeOffset now)
     {
-        var failures = before is not null && before.Head == head ? before.Failures + 1 : 1;
-        return new(head, failures, now + Delays.GetDelay(failures));
+        var failureCount = previous is not null && previous.Head == head ? previous.Failures + 1 : 1;
+        return new(head, failureCount, now + Delays.GetDelay(failureCount));
     }
 
     public bool IsActive(string? head, DateTimeOffset now) => head == Head && now < Until;

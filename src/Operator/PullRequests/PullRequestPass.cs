@@ -49,7 +49,8 @@ internal sealed partial class PullRequestPass(
 
     private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 
-    private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
+    private MergedPulls MergedPullUpdater =>
+        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
 
     /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
     public async Task RunPassAsync(CancellationToken cancellationToken)
@@ -57,12 +58,12 @@ internal sealed partial class PullRequestPass(
         try
         {
             await PollPullRequestsAsync(cancellationToken);
-            ReportErrorChange(null);
+            LogIfErrorChanged(error: null);
         }
         catch (Exception error) when (error is ForgeException or IOException)
         {
             // A later poll publishes the remaining updates. No request is sent until the Git provider's retry delay has elapsed.
-            ReportErrorChange(error.Message);
+            LogIfErrorChanged(error.Message);
         }
 
         proposals.SetCachedBytes(_tracker.Bytes);
@@ -71,13 +72,15 @@ internal sealed partial class PullRequestPass(
     private async Task PollPullRequestsAsync(CancellationToken cancellationToken)
     {
         // After a restart, the operator knows the last accepted revision, but the local Git mirror may not contain that commit yet.
-        if (mirror.Revision is not { } target || !mirror.HasCommit(target))
+        var targetRevision = mirror.Revision;
+        if (targetRevision is null || !mirror.HasCommit(targetRevision))
         {
             return;
         }
 
         // Wait for the repository's first sync, which decides whether the folder is rendered with Kustomize.
-        if (mirror is { Renderer: not null, Mode: RenderMode.Auto or RenderMode.Kustomize })
+        var isRenderModeUndecided = mirror is { Renderer: not null, Mode: RenderMode.Auto or RenderMode.Kustomize };
+        if (isRenderModeUndecided)
         {
             return;
         }
@@ -88,28 +91,35 @@ internal sealed partial class PullRequestPass(
             throw new IOException(conflictError.Message);
         }
 
-        await _queue.ReviewQueuedMergesAsync(target, cancellationToken);
-        await _mergedSearch.RunAsync(() => Merged.ResumeTrackingAsync(target, cancellationToken));
-        var pulls = await ListOpenAsync(cancellationToken);
+        await _queue.ReviewQueuedMergesAsync(targetRevision, cancellationToken);
+        await _mergedSearch.RunAsync(() => MergedPullUpdater.ResumeTrackingAsync(targetRevision, cancellationToken));
+        var pulls = await ListOpenPullsAsync(cancellationToken);
         await Publisher.CheckOldestCommentAsync(pulls, cancellationToken);
-        await Scheduler.ReviewAllAsync(pulls, target, cancellationToken);
-        openPullRequests.Set(
-            settings.Repository,
-            [
-                .. from pull in pulls
-                let review = _tracker.Find(pull.Number)?.Review
-                where review is not null
-                select new OpenPull(settings.Repository, pull.Number, pull.Title, pull.Author, review),
-            ]
-        );
+        await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
+        openPullRequests.Set(settings.Repository, [.. ListReviewedPulls(pulls)]);
         foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
         {
             Publisher.Forget(number);
-            await _tracker.RunWithBackoffAsync(number, null, cache => Merged.UpdateClosedPullAsync(number, cache, cancellationToken));
+            await _tracker.RunWithBackoffAsync(
+                number,
+                head: null,
+                cache => MergedPullUpdater.UpdateClosedPullAsync(number, cache, cancellationToken)
+            );
         }
     }
 
-    private async Task<IReadOnlyList<PullRequest>> ListOpenAsync(CancellationToken cancellationToken)
+    private IEnumerable<OpenPull> ListReviewedPulls(IReadOnlyList<PullRequest> pulls)
+    {
+        foreach (var pull in pulls)
+        {
+            if (_tracker.Find(pull.Number)?.Review is { } review)
+            {
+                yield return new(settings.Repository, pull.Number, pull.Title, pull.Author, review);
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<PullRequest>> ListOpenPullsAsync(CancellationToken cancellationToken)
     {
         var listing = await forge.ListOpenAsync(settings.Branch, cancellationToken);
         if (listing.IsTruncated && !_isListTruncated)
@@ -130,7 +140,7 @@ internal sealed partial class PullRequestPass(
         return listing.ListByTarget(settings.Branch);
     }
 
-    private void ReportErrorChange(string? error)
+    private void LogIfErrorChanged(string? error)
     {
         if (error != _error)
         {

@@ -71,7 +71,7 @@ internal sealed class PullRequestReviewer(
         CancellationToken cancellationToken
     )
     {
-        var hasSameCommits = cache.Proposal is { } cached && cached.Target == target && cached.Head == pull.Head;
+        var hasSameCommits = cache.Proposal is { } cachedProposal && cachedProposal.Target == target && cachedProposal.Head == pull.Head;
         var needsFetch = !hasSameCommits || cache.ReadAgainAt <= time.GetUtcNow();
         if (!needsFetch)
         {
@@ -96,8 +96,16 @@ internal sealed class PullRequestReviewer(
     /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
     /// merge, both sets of changes are either applied together or blocked together.
     /// </summary>
-    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
-            ? proposals.IncludeChangesSince(revision, proposal)
+    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken)
+    {
+        if (proposal.Blocker is not null)
+        {
+            return proposal;
+        }
+
+        var heldRevision = await clusters.FindHeldRevisionAsync(cancellationToken);
+        return heldRevision is not null && mirror.HasCommit(heldRevision)
+            ? proposals.IncludeChangesSince(heldRevision, proposal)
             : proposal;
+    }
 }

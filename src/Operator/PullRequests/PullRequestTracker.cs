@@ -5,20 +5,20 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="repository">The repository's name in the configuration.</param>
 internal sealed partial class PullRequestTracker(string repository, TimeProvider time, ILogger logger)
 {
-    private readonly Dictionary<int, PullRequestCache> _pulls = [];
+    private readonly Dictionary<int, PullRequestCache> _cachesByPullNumber = [];
 
     /// <summary>The estimated size of the cached changes of all pull requests, in bytes.</summary>
-    public long Bytes => _pulls.Values.Sum(cache => cache.Proposal?.Bytes ?? 0);
+    public long Bytes => _cachesByPullNumber.Values.Sum(cache => cache.Proposal?.Bytes ?? 0);
 
-    public PullRequestCache? Find(int number) => _pulls.GetValueOrDefault(number);
+    public PullRequestCache? Find(int number) => _cachesByPullNumber.GetValueOrDefault(number);
 
-    public void Set(int number, PullRequestCache cache) => _pulls[number] = cache;
+    public void Set(int number, PullRequestCache cache) => _cachesByPullNumber[number] = cache;
 
     public bool IsPaused(PullRequest pull) => Find(pull.Number)?.Backoff?.IsActive(pull.Head, time.GetUtcNow()) == true;
 
-    public void Remove(int number) => _pulls.Remove(number);
+    public void Remove(int number) => _cachesByPullNumber.Remove(number);
 
-    public IReadOnlyList<int> ListNumbersExcept(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
+    public IReadOnlyList<int> ListNumbersExcept(IEnumerable<int> numbers) => [.. _cachesByPullNumber.Keys.Except(numbers)];
 
     /// <summary>
     /// Runs an action for a pull request. Each pull request has its own backoff, so that one failing pull request does not block the
@@ -59,7 +59,8 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
             if (error.Message != cache.Error)
             {
                 cache.Error = error.Message;
-                LogUnreadable(repository, number, error is IOException or ForgeException ? error.Message : $"{error}");
+                var errorDetails = error is IOException or ForgeException ? error.Message : $"{error}";
+                LogUnreadable(repository, number, errorDetails);
             }
         }
     }

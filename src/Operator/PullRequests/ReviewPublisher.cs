@@ -22,18 +22,22 @@ internal sealed partial class ReviewPublisher(
 
     public async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
     {
-        var duePulls = pulls.Where(pull =>
-            tracker.Find(pull.Number) is { } cache && comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull)
-        );
-        if (duePulls.MinBy(pull => tracker.Find(pull.Number)!.CommentCheckedAt) is { } oldest)
+        var mostOverduePull = pulls.Where(IsCommentCheckDue).MinBy(pull => tracker.Find(pull.Number)!.CommentCheckedAt);
+        if (mostOverduePull is null)
         {
-            await _commentAttempts.RunWithBackoffAsync(
-                oldest.Number,
-                oldest.Head,
-                _ => comments.DetectEditAsync(oldest.Number, tracker.Find(oldest.Number)!, cancellationToken)
-            );
+            return;
         }
+
+        var cache = tracker.Find(mostOverduePull.Number)!;
+        await _commentAttempts.RunWithBackoffAsync(
+            mostOverduePull.Number,
+            mostOverduePull.Head,
+            _ => comments.DetectEditAsync(mostOverduePull.Number, cache, cancellationToken)
+        );
     }
+
+    private bool IsCommentCheckDue(PullRequest pull) =>
+        tracker.Find(pull.Number) is { } cache && comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull);
 
     public async Task PublishAsync(
         PullRequest pull,
@@ -45,18 +49,18 @@ internal sealed partial class ReviewPublisher(
     {
         var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
         var comment = comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
-        var status = CreateStatus();
+        var status = CreateStatus(review, cache);
         var canSkipComment = comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull);
         if (canSkipComment && cache.Status == (pull.Head, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
-            StorePlans();
+            StoreReviewedPlans(pull, proposal, review);
             return;
         }
 
         // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
-        var latest = await forge.FindAsync(pull.Number, cancellationToken);
-        if (latest is not { State: PullRequestState.Open } || latest.Head != pull.Head)
+        var latestPull = await forge.FindAsync(pull.Number, cancellationToken);
+        if (latestPull is not { State: PullRequestState.Open } || latestPull.Head != pull.Head)
         {
             LogHeadChanged(settings.Repository, pull.Number);
             return;
@@ -64,37 +68,48 @@ internal sealed partial class ReviewPublisher(
 
         cache.Review = review;
         cache.ReviewText = comment.Text;
-        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
-        var wasMuted = cache.IsMuted;
-        if (_commentAttempts.Find(pull.Number)?.Backoff is not null)
+        var hasCommentFailed = _commentAttempts.Find(pull.Number)?.Backoff is not null;
+        if (hasCommentFailed)
         {
             // Another server error for the comment would end this poll before the status is set.
-            StorePlans();
+            StoreReviewedPlans(pull, proposal, review);
             await SetStatusAsync(pull, cache, status, cancellationToken);
         }
 
+        await PublishCommentAsync(pull, cache, review, comment, cancellationToken);
+        StoreReviewedPlans(pull, proposal, review);
+        var statusWithCommentUrl = CreateStatus(review, cache);
+        await SetStatusAsync(pull, cache, statusWithCommentUrl, cancellationToken);
+    }
+
+    private async Task PublishCommentAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        Review review,
+        PlanComment comment,
+        CancellationToken cancellationToken
+    )
+    {
+        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
+        var wasMuted = cache.IsMuted;
         await _commentAttempts.RunWithBackoffAsync(
             pull.Number,
             pull.Head,
-            _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, needsComment, cancellationToken)
+            _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, createIfMissing: needsComment, cancellationToken)
         );
-
         if (cache.IsMuted && !wasMuted)
         {
             LogLocked(settings.Repository, pull.Number);
         }
+    }
 
-        StorePlans();
-        await SetStatusAsync(pull, cache, CreateStatus(), cancellationToken);
+    private void StoreReviewedPlans(PullRequest pull, Proposal proposal, Review review) =>
+        reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
 
-        void StorePlans() =>
-            reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
-
-        CommitStatus CreateStatus() =>
-            PullOutcome.CreateStatus(settings.StatusContext, review, cache.Comment?.Url) with
-            {
-                Findings = forge.ShowsFindings ? review.Findings : [],
-            };
+    private CommitStatus CreateStatus(Review review, PullRequestCache cache)
+    {
+        var status = PullOutcome.CreateStatus(settings.StatusContext, review, cache.Comment?.Url);
+        return status with { Findings = forge.ShowsFindings ? review.Findings : [] };
     }
 
     /// <summary>Replaces the status of an earlier review, which may describe another target revision or live state.</summary>

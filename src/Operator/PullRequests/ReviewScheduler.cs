@@ -22,41 +22,48 @@ internal sealed class ReviewScheduler(
 
     public async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string target, CancellationToken cancellationToken)
     {
-        Dictionary<int, string> activities = [];
-        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
-        var idleChecks = pulls
+        var activitiesByNumber = await ReadStatusActivitiesAsync(pulls, cancellationToken);
+        var idlePullsToCheck = pulls
             .Where(pull => !tracker.IsPaused(pull))
             .OrderBy(pull => tracker.Find(pull.Number)?.StatusTargetCheckedAt)
             .Take(IdleChecksPerPoll)
             .ToHashSet();
 
+        async Task ReviewPullAsync(PullRequest pull, PullRequestCache cache)
+        {
+            var activity = activitiesByNumber.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
+            if (activity != cache.StatusActivity || idlePullsToCheck.Contains(pull))
+            {
+                var statusTarget = await forge.FindStatusTargetAsync(pull.Number, cancellationToken);
+                cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
+            }
+
+            if (!IsMergedButStillOpen(pull, cache.Proposal, target))
+            {
+                await reviewer.ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
+            }
+        }
+
         // New commits come first, because a rate limit ends the poll.
         var newCommitsFirst = pulls.OrderBy(pull => tracker.Find(pull.Number)?.Status?.Commit == pull.Head);
         foreach (var pull in newCommitsFirst)
         {
-            await tracker.RunWithBackoffAsync(
-                pull.Number,
-                pull.Head,
-                async cache =>
-                {
-                    var activity = activities.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
-                    if (activity != cache.StatusActivity || idleChecks.Contains(pull))
-                    {
-                        var statusTarget = await forge.FindStatusTargetAsync(pull.Number, cancellationToken);
-                        cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
-                    }
-
-                    if (!AwaitsMergeNotice(pull, cache.Proposal, target))
-                    {
-                        await reviewer.ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
-                    }
-                }
-            );
+            await tracker.RunWithBackoffAsync(pull.Number, pull.Head, cache => ReviewPullAsync(pull, cache));
         }
     }
 
+    private async Task<Dictionary<int, string>> ReadStatusActivitiesAsync(
+        IReadOnlyList<PullRequest> pulls,
+        CancellationToken cancellationToken
+    )
+    {
+        Dictionary<int, string> activitiesByNumber = [];
+        await _activitySearch.RunAsync(async () => activitiesByNumber = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
+        return activitiesByNumber;
+    }
+
     /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
-    private bool AwaitsMergeNotice(PullRequest pull, Proposal? proposal, string target) =>
+    private bool IsMergedButStillOpen(PullRequest pull, Proposal? proposal, string target) =>
         proposal is { Changes.IsEmpty: false }
         && proposal.Head == pull.Head
         && proposal.Target != target

@@ -24,55 +24,59 @@ internal sealed partial class Reviewer(
     /// <param name="offlineReason">The reason why live state must not be used, or null if it may be used.</param>
     public async Task<Review> ReviewAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
     {
-        var useLiveState = offlineReason is null;
-        var conflicts = useLiveState
-            ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Manifest is not null).Select(change => change.Cluster))
-            : ImmutableDictionary<ClusterKey, string>.Empty;
+        var canUseLiveState = offlineReason is null;
+        var definedClusters = proposal.Changes.Where(change => change.Manifest is not null).Select(change => change.Cluster);
+        var conflicts = canUseLiveState ? clusters.FindOwnedByOthers(definedClusters) : ImmutableDictionary<ClusterKey, string>.Empty;
         var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
         foreach (var change in proposal.Changes.Where(change => !conflicts.ContainsKey(change.Cluster)))
         {
-            reviews.Add(await ReviewClusterAsync(proposal, change, useLiveState, cancellationToken));
+            reviews.Add(await ReviewClusterAsync(proposal, change, canUseLiveState, cancellationToken));
         }
 
         var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
-        var refusal = outcome.BulkRefusal;
-        var rollout = await waves.ForecastRolloutAsync(proposal, useLiveState, cancellationToken);
+        var rolloutForecast = await waves.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
         return new()
         {
             Head = proposal.Head,
             TotalClusters = proposal.TotalClusters,
             Clusters = reviews.ToImmutable(),
-            Findings =
-            [
-                .. proposal.Findings,
-                .. outcome.ConflictErrors,
-                .. outcome.RenameWarnings,
-                .. refusal is null
-                    ? Array.Empty<Finding>()
-                    : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{refusal}", BulkChangeLimit.Rule.Id)],
-            ],
-            HoldReason = refusal?.Reason ?? rollout.BlockedReason,
-            Waves = rollout.Lines,
-            NotChecked = useLiveState ? DescribeOtherShards(proposal) : [],
+            Findings = ListFindings(proposal, outcome),
+            HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
+            Waves = rolloutForecast.Lines,
+            NotChecked = canUseLiveState ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
             WithoutLiveState = offlineReason,
         };
     }
 
+    private static ImmutableArray<Finding> ListFindings(Proposal proposal, RevisionOutcome outcome)
+    {
+        List<Finding> findings = [.. proposal.Findings, .. outcome.ConflictErrors, .. outcome.RenameWarnings];
+        if (outcome.BulkRefusal is { } refusal)
+        {
+            var location = new SourceLocation(proposal.Changes[0].Path, Line: 1, Column: 1);
+            findings.Add(new(FindingSeverity.Warning, location, Field: "", $"{refusal}", BulkChangeLimit.Rule.Id));
+        }
+
+        return [.. findings];
+    }
+
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {
         const int MaxNames = 3;
-        var keys = proposal
+        var otherShardClusters = proposal
             .Changes.Where(change => change.Manifest is not null && clusters.BelongsToAnotherShard(change.Cluster))
             .Select(change => change.Cluster)
             .ToList();
-        if (keys.Count == 0)
+        if (otherShardClusters.Count == 0)
         {
             return [];
         }
 
-        var names = string.Join(", ", keys.Take(MaxNames)) + (keys.Count > MaxNames ? $" and {keys.Count - MaxNames} more" : "");
+        var names =
+            string.Join(", ", otherShardClusters.Take(MaxNames))
+            + (otherShardClusters.Count > MaxNames ? $" and {otherShardClusters.Count - MaxNames} more" : "");
         return
         [
             $"whether this repository may manage the clusters on other shards ({names}). "
@@ -83,15 +87,20 @@ internal sealed partial class Reviewer(
     /// <summary>A proposal holds only the changed and removed clusters. The other clusters do not affect the outcome.</summary>
     private RevisionInput CreateInput(Proposal proposal)
     {
-        var existing = proposal.Changes.Where(change => change.Change != ManifestChangeKind.Added).ToDictionary(change => change.Cluster);
+        var existingClusterChanges = proposal
+            .Changes.Where(change => change.Change != ManifestChangeKind.Added)
+            .ToDictionary(change => change.Cluster);
         var previousManifests = proposal.Changes.Select(change => change.PreviousManifest).OfType<ClusterManifest>();
         return new([.. proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>()], Findings: [])
         {
             Approvals = proposal.Approvals,
             PreviousManifests = previousManifests.ToDictionary(manifest => manifest.Key),
-            ManagedPaths = existing.Values.ToDictionary(change => change.Cluster, string? (change) => change.Path),
-            EntryPaths = existing.Values.ToDictionary(change => change.Cluster, change => change.RemovedEntryPath ?? change.Path),
-            ChangesExistingCluster = manifest => existing.ContainsKey(manifest.Key),
+            ManagedPaths = existingClusterChanges.Values.ToDictionary(change => change.Cluster, string? (change) => change.Path),
+            EntryPaths = existingClusterChanges.Values.ToDictionary(
+                change => change.Cluster,
+                change => change.RemovedEntryPath ?? change.Path
+            ),
+            ChangesExistingCluster = manifest => existingClusterChanges.ContainsKey(manifest.Key),
             Limit = limit,
             UsesWaves = waves.HasWaves,
         };
@@ -100,7 +109,7 @@ internal sealed partial class Reviewer(
     private async Task<ClusterReview> ReviewClusterAsync(
         Proposal proposal,
         ProposedChange change,
-        bool useLiveState,
+        bool canUseLiveState,
         CancellationToken cancellationToken
     )
     {
@@ -111,32 +120,16 @@ internal sealed partial class Reviewer(
         }
 
         review = review with { Location = manifest.Location };
-        if (!useLiveState)
+        if (!canUseLiveState)
         {
             return review;
         }
 
         try
         {
-            var source = new ManifestRevision(repositoryUrl, proposal.Head, mode)
-            {
-                Approvals = proposal.Approvals,
-                IsProposal = true,
-                Note = windows.FindDenial(change.Cluster)?.Reason,
-            };
-            var (plan, drifts) = await clusters.PlanAsync(manifest, source, cancellationToken);
-            var reviewWithSkipped = await AddSkippedAsync(review, change, plan, source, cancellationToken);
-            return reviewWithSkipped with
-            {
-                Plan = plan,
-                Approved = plan.Stop?.Approval is { } approval
-                    ? (await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken)).Plan
-                    : null,
-                // The differences that the pull request itself introduces are not drift.
-                Drift = [.. drifts.Select(entry => entry.Fact).Where(fact => fact.IsDrift)],
-            };
+            return await AddLivePlanAsync(review, proposal, change, manifest, cancellationToken);
         }
-        catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (AffectsOnlyOneCluster(error) && !cancellationToken.IsCancellationRequested)
         {
             // A failure for one cluster must not prevent planning the other clusters. For an unexpected error, the comment shows only the
             // exception type, because the message could contain sensitive data.
@@ -150,12 +143,41 @@ internal sealed partial class Reviewer(
         }
     }
 
+    private static bool AffectsOnlyOneCluster(Exception error) => error is SecretsDeniedException or not CommandException;
+
+    private async Task<ClusterReview> AddLivePlanAsync(
+        ClusterReview review,
+        Proposal proposal,
+        ProposedChange change,
+        ClusterManifest manifest,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = new ManifestRevision(repositoryUrl, proposal.Head, mode)
+        {
+            Approvals = proposal.Approvals,
+            IsProposal = true,
+            Note = windows.FindDenial(change.Cluster)?.Reason,
+        };
+        var (plan, drifts) = await clusters.PlanAsync(manifest, source, cancellationToken);
+        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, plan, source, cancellationToken);
+        PlanForecast? planAfterApproval = null;
+        if (plan.Stop?.Approval is { } approval)
+        {
+            (planAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken);
+        }
+
+        // The differences that the pull request itself introduces are not drift.
+        var driftFacts = drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift);
+        return reviewWithSkippedResources with { Plan = plan, Approved = planAfterApproval, Drift = [.. driftFacts] };
+    }
+
     /// <summary>
     /// Adds the monitors, rules and other selected resources that the cluster would skip as a result of the change. The method compares
     /// the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be on an
     /// older commit or belong to another shard.
     /// </summary>
-    private async Task<ClusterReview> AddSkippedAsync(
+    private async Task<ClusterReview> AddSkippedResourcesAsync(
         ClusterReview review,
         ProposedChange change,
         PlanForecast plan,
@@ -163,20 +185,20 @@ internal sealed partial class Reviewer(
         CancellationToken cancellationToken
     )
     {
-        if (plan.Skipped.IsEmpty || change.PreviousManifest is not { } oldManifest)
+        if (plan.Skipped.IsEmpty || change.PreviousManifest is null)
         {
             return review with { Skipped = plan.Skipped };
         }
 
-        var baseline = (await clusters.PlanAsync(oldManifest, source, cancellationToken)).Plan;
-        if (baseline is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        var (baselinePlan, _) = await clusters.PlanAsync(change.PreviousManifest, source, cancellationToken);
+        if (baselinePlan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             return review with { Error = failure.Reason };
         }
 
         return review with
         {
-            Skipped = SkippedByChange.FindIntroduced(change.Fields, baseline.Skipped, plan.Skipped),
+            Skipped = SkippedByChange.FindIntroduced(change.Fields, baselinePlan.Skipped, plan.Skipped),
         };
     }
 

@@ -18,40 +18,52 @@ internal sealed class TargetRevisions(GitMirror mirror, ManifestReader reader, P
 {
     private const int MaxFailedCommits = 20;
 
-    private TargetRevision? _last;
+    private TargetRevision? _lastRevision;
 
     /// <summary>Reads a revision. An unreadable revision is treated as empty, so every cluster in a pull request is shown as new.</summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public TargetRevision Read(string revision)
     {
-        if (_last?.Revision == revision)
+        if (_lastRevision?.Revision == revision)
         {
-            return _last;
+            return _lastRevision;
         }
 
         using var meter = memory?.CreateTargetMeter(revision);
-        var files = ReadLastBuildable(revision, meter is null ? null : meter.TrackMemory) as RevisionFiles.Read ?? new([], [], []);
-        var state = reader.Read(files.Files, files.Refused, meter: meter);
-        state = state with { Findings = files.Findings.AddRange(state.Findings) };
-        _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
-        return _last;
+        Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
+        var noFiles = new RevisionFiles.Read([], [], []);
+        var files = ReadLastBuildableCommit(revision, trackMemory) as RevisionFiles.Read ?? noFiles;
+        var desiredState = reader.Read(files.Files, files.Refused, meter: meter);
+        desiredState = desiredState with { Findings = files.Findings.AddRange(desiredState.Findings) };
+        _lastRevision = new(
+            revision,
+            desiredState,
+            new ExistingFindings(desiredState.Findings, files.Files),
+            new RevisionPaths(files),
+            files.Sources
+        );
+        return _lastRevision;
     }
 
     /// <summary>
     /// Reads the newest commit whose Kustomize build succeeds. While later commits fail to build, the clusters keep running that commit. A
     /// pull request that fixes the build must therefore be compared with that commit.
     /// </summary>
-    private RevisionFiles ReadLastBuildable(string revision, Action<long>? chargeBytes)
+    private RevisionFiles ReadLastBuildableCommit(string revision, Action<long>? trackMemory)
     {
-        for (var skipCount = 0; ; skipCount++)
+        var files = mirror.ReadFiles(revision, trackMemory);
+        for (var skipCount = 0; files is RevisionFiles.BuildFailed && skipCount < MaxFailedCommits; skipCount++)
         {
-            var files = mirror.ReadFiles(revision, chargeBytes);
-            if (files is not RevisionFiles.BuildFailed || skipCount == MaxFailedCommits || mirror.FindParent(revision) is not { } parent)
+            var parentCommit = mirror.FindParent(revision);
+            if (parentCommit is null)
             {
-                return files;
+                break;
             }
 
-            revision = parent;
+            revision = parentCommit;
+            files = mirror.ReadFiles(revision, trackMemory);
         }
+
+        return files;
     }
 }

@@ -22,15 +22,15 @@ internal sealed class WaveReviewer(
 )
 {
     /// <summary>The name of the merge commit, which does not exist yet.</summary>
-    private const string Merge = "this change";
+    private const string MergeRevisionName = "this change";
 
-    private const string Assumption =
+    private const string IdleRolloutAssumption =
         "the rollout's state was not read. This order assumes that no other rollout is in progress and that the change is not a rollback";
 
     /// <summary>The revisions that were read for the current target. During a rollout, every review needs the same ones.</summary>
-    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _revisions = [];
+    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _manifestsByRevision = [];
 
-    private string? _target;
+    private string? _cachedTargetRevision;
 
     public bool HasWaves => !waves.IsEmpty;
 
@@ -44,64 +44,72 @@ internal sealed class WaveReviewer(
             return RolloutForecast.None;
         }
 
-        if (_target != proposal.Target)
+        if (_cachedTargetRevision != proposal.Target)
         {
-            _target = proposal.Target;
-            _revisions.Clear();
+            _cachedTargetRevision = proposal.Target;
+            _manifestsByRevision.Clear();
         }
 
         var liveRollout = usesLiveState ? live : null;
         var mergeTarget = CreateTarget(proposal, liveRollout);
-        if (
-            liveRollout is not null
-            && await liveRollout.CreateInputAsync(mergeTarget, cancellationToken) is { Rollout.Base: not null } input
-        )
+        var liveInput = liveRollout is null ? null : await liveRollout.CreateInputAsync(mergeTarget, cancellationToken);
+        if (liveInput is { Rollout.Base: not null })
         {
-            return CreateForecast(proposal, input);
+            return CreateForecast(proposal, liveInput);
         }
 
         var idleRollout = Rollout.None with { Base = proposal.Target, SeenRevision = proposal.Target };
-        var forecast = CreateForecast(proposal, new(waves, idleRollout, mergeTarget, _ => null, DateTimeOffset.UnixEpoch));
+        var assumedInput = new RolloutInput(waves, idleRollout, mergeTarget, findReport: _ => null, DateTimeOffset.UnixEpoch);
+        var forecast = CreateForecast(proposal, assumedInput);
 
         // The change could be a rollback, so an assumed hold does not affect the verdict.
-        return forecast.Lines.IsEmpty ? RolloutForecast.None : new(forecast.Lines.Add(Assumption), BlockedReason: null);
+        return forecast.Lines.IsEmpty ? RolloutForecast.None : new(forecast.Lines.Add(IdleRolloutAssumption), BlockedReason: null);
     }
 
     private RolloutForecast CreateForecast(Proposal proposal, RolloutInput input)
     {
         // An invalid manifest affects the rollout only if its cluster already exists.
         var invalidKeys = proposal.InvalidClusters.RemoveAll(cluster => input.FindRunningManifest(cluster) is null);
-        return RolloutForecast.Create(
-            input.WithTarget(input.Target with { InvalidClusters = invalidKeys }),
-            proposal.Changes.Select(change => change.Cluster).Concat(invalidKeys.Where(GetManifests(proposal.Target).ContainsKey))
-        );
+        var mergeInput = input.WithTarget(input.Target with { InvalidClusters = invalidKeys });
+        var newlyInvalidKeys = invalidKeys.Where(GetManifests(proposal.Target).ContainsKey);
+        var changedClusters = proposal.Changes.Select(change => change.Cluster).Concat(newlyInvalidKeys);
+        return RolloutForecast.Create(mergeInput, changedClusters);
     }
 
     private RolloutTarget CreateTarget(Proposal proposal, LiveRollout? liveRollout)
     {
         // While the bulk change limit holds a commit, the changes include its edits of manifests that the pull request makes invalid.
-        var changes = proposal.Changes.ExceptBy(proposal.InvalidClusters, change => change.Cluster).ToDictionary(change => change.Cluster);
-        var unchanged = GetManifests(proposal.Target)
-            .Values.ExceptBy(changes.Keys.Concat(proposal.InvalidClusters), manifest => manifest.Cluster);
-        var changed = changes.Values.Select(change => change.Manifest).OfType<ClusterManifest>();
+        var changesByCluster = proposal
+            .Changes.ExceptBy(proposal.InvalidClusters, change => change.Cluster)
+            .ToDictionary(change => change.Cluster);
+        var unchangedManifests = GetManifests(proposal.Target)
+            .Values.ExceptBy(changesByCluster.Keys.Concat(proposal.InvalidClusters), manifest => manifest.Cluster);
+        var changedManifests = changesByCluster.Values.Select(change => change.Manifest).OfType<ClusterManifest>();
+        bool IsChangedByProposal(ClusterManifest manifest) =>
+            changesByCluster.GetValueOrDefault(manifest.Key)?.Change == ManifestChangeKind.Changed;
+
         return new(
-            Merge,
-            [.. unchanged, .. changed.Select(manifest => new SourcedManifest(manifest, new("", Merge)))],
+            MergeRevisionName,
+            Manifests:
+            [
+                .. unchangedManifests,
+                .. changedManifests.Select(manifest => new SourcedManifest(manifest, new("", MergeRevisionName))),
+            ],
             InvalidClusters: [],
             IsComplete: false,
-            GetManifests,
-            liveRollout?.IsLive ?? (manifest => changes.GetValueOrDefault(manifest.Key)?.Change == ManifestChangeKind.Changed),
-            (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
+            ReadRevision: GetManifests,
+            IsLive: liveRollout?.IsLive ?? IsChangedByProposal,
+            ChangesInvalidFiles: (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
         );
     }
 
     private IReadOnlyDictionary<ClusterKey, SourcedManifest> GetManifests(string revision)
     {
-        if (!_revisions.TryGetValue(revision, out var manifests))
+        if (!_manifestsByRevision.TryGetValue(revision, out var manifests))
         {
             manifests = readManifests(revision)
                 .ToDictionary(entry => entry.Key, entry => new SourcedManifest(entry.Value, new("", revision)));
-            _revisions[revision] = manifests;
+            _manifestsByRevision[revision] = manifests;
         }
 
         return manifests;
