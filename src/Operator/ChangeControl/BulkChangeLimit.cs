@@ -64,10 +64,10 @@ internal sealed class BulkChangeLimit(int limit)
         var changes = changedManifests.OrderBy(manifest => manifest.Key).SelectMany(ListKeyAndFields);
         var removals = removedClusters.Order().SelectMany(cluster => new[] { "no longer defined", cluster.ToString() });
         return ContentDigest.Compute(changes.Concat(removals));
-
-        static IEnumerable<string> ListKeyAndFields(ClusterManifest manifest) =>
-            manifest.DesiredFields.SelectMany(field => new[] { field.Key, field.Value }).Prepend(manifest.Key.ToString());
     }
+
+    private static IEnumerable<string> ListKeyAndFields(ClusterManifest manifest) =>
+        manifest.DesiredFields.SelectMany(field => new[] { field.Key, field.Value }).Prepend(manifest.Key.ToString());
 }
 
 internal sealed record BulkRefusal(string Reason, string Remediation)

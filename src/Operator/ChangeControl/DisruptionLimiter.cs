@@ -45,29 +45,32 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             var now = time.GetTimestamp();
             RemoveExpiredEntries(now);
 
-            if (_holders.TryGetValue(cluster, out var slot))
+            var heldSlot = _holders.GetValueOrDefault(cluster);
+            var isRepairComplete = heldSlot is { Urgent: true } && !urgent;
+            if (isRepairComplete)
             {
-                if (urgent || !slot.Urgent)
-                {
-                    return null;
-                }
-
-                // The repair is complete, so the cluster must queue for a slot in the pool for planned changes.
+                // The cluster must queue for a slot in the pool for planned changes.
                 _holders.Remove(cluster);
+            }
+            else if (heldSlot is not null)
+            {
+                return null;
             }
 
             var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
             _waiters[cluster] = new(waitingSince, now, urgent);
             var holders = _holders.Where(entry => entry.Value.Urgent == urgent).Select(entry => entry.Key).Order().ToList();
-            if (GetQueuePosition(cluster, urgent) < limit - holders.Count)
+            var freeSlotCount = limit - holders.Count;
+            if (GetQueuePosition(cluster, urgent) < freeSlotCount)
             {
                 _waiters.Remove(cluster);
                 _holders[cluster] = new(now, urgent);
                 return null;
             }
 
-            return $"its turn: only {Plural.Format(limit, "cluster")} can be {(urgent ? "repaired" : "changed")} at a time"
-                + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
+            var verb = urgent ? "repaired" : "changed";
+            var holdersSuffix = holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "";
+            return $"its turn: only {Plural.Format(limit, "cluster")} can be {verb} at a time{holdersSuffix}";
         }
     }
 
@@ -84,13 +87,15 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
     public void Release(ClusterKey cluster)
     {
-        bool released;
+        bool wasHolding;
+        bool wasWaiting;
         lock (_lock)
         {
-            released = _holders.Remove(cluster) | _waiters.Remove(cluster);
+            wasHolding = _holders.Remove(cluster);
+            wasWaiting = _waiters.Remove(cluster);
         }
 
-        if (released)
+        if (wasHolding || wasWaiting)
         {
             changes.Notify();
         }
@@ -111,10 +116,10 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
     private int GetQueuePosition(ClusterKey cluster, bool urgent) =>
         _waiters
-            .Where(entry => entry.Value.Urgent == urgent)
-            .OrderBy(entry => entry.Value.Since)
-            .ThenBy(entry => entry.Key)
-            .TakeWhile(entry => entry.Key != cluster)
+            .Where(waiter => waiter.Value.Urgent == urgent)
+            .OrderBy(waiter => waiter.Value.Since)
+            .ThenBy(waiter => waiter.Key)
+            .TakeWhile(waiter => waiter.Key != cluster)
             .Count();
 
     private sealed record Slot(long RenewedAt, bool Urgent);

@@ -15,28 +15,28 @@ internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows,
     public Denied? FindDenial(ClusterKey cluster)
     {
         var now = time.GetUtcNow();
-        var windows = _windows.Where(window => window.AppliesTo(cluster)).ToArray();
-        if (windows.Length == 0 || windows.Any(window => window.IsOpen(now)))
+        var clusterWindows = _windows.Where(window => window.AppliesTo(cluster)).ToArray();
+        if (clusterWindows.Length == 0 || clusterWindows.Any(window => window.IsOpen(now)))
         {
             return null;
         }
 
-        var next = windows
-            .Select(window => (Window: window, At: window.NextOpening(now)))
-            .Where(entry => entry.At is not null)
-            .OrderBy(entry => entry.At)
-            .FirstOrDefault();
-        return next.Window is { } nextWindow
-            ? new(
-                ChangeControlBlockers.MaintenanceWindow,
-                "running members can be restarted, moved or removed only during the maintenance window, "
-                    + $"which opens at {nextWindow.FormatLocalTime(next.At!.Value)}",
-                "The operator resumes automatically when the window opens"
-            )
-            : new(
+        var openings = clusterWindows.Select(window => (Window: window, At: window.NextOpening(now)));
+        var (nextWindow, opensAt) = openings.Where(opening => opening.At is not null).OrderBy(opening => opening.At).FirstOrDefault();
+        if (opensAt is null)
+        {
+            return new(
                 ChangeControlBlockers.MaintenanceWindow,
                 "this cluster has no upcoming maintenance window",
                 "Add a future maintenance window to repositories.maintenanceWindows in the operator's configuration"
             );
+        }
+
+        return new(
+            ChangeControlBlockers.MaintenanceWindow,
+            "running members can be restarted, moved or removed only during the maintenance window, "
+                + $"which opens at {nextWindow.FormatLocalTime(opensAt.Value)}",
+            "The operator resumes automatically when the window opens"
+        );
     }
 }

@@ -39,7 +39,8 @@ internal sealed class OperatorChangeControl(
             return denial;
         }
 
-        return limiter.TryAcquire(step.Cluster, step.Urgent) is { } reason ? new(ChangeControlBlockers.TooManyAtOnce, reason, null) : null;
+        var waitReason = limiter.TryAcquire(step.Cluster, step.Urgent);
+        return waitReason is null ? null : new(ChangeControlBlockers.TooManyAtOnce, waitReason, Remediation: null);
     }
 
     public void RenewSlot(ClusterKey cluster) => limiter.Renew(cluster);

@@ -28,8 +28,6 @@ internal sealed class StopSwitch
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
         var stateLock = new Lock();
-        _configMaps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
-
         void PublishState()
         {
             lock (stateLock)
@@ -39,6 +37,8 @@ internal sealed class StopSwitch
 
             changes.Notify();
         }
+
+        _configMaps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
     }
 
     /// <summary>The operator's own ConfigMap. It also carries other annotations, such as restart and reconcile requests.</summary>
@@ -70,7 +70,8 @@ internal sealed class StopSwitch
     public static string FormatMessage(string reason)
     {
         var sanitizedReason = string.Concat(reason.Where(character => !char.IsControl(character)).Take(MaxReasonLength));
-        return $"the operator is stopped by hand{(sanitizedReason.Length > 0 ? $": {sanitizedReason}" : "")}";
+        var reasonSuffix = sanitizedReason.Length > 0 ? $": {sanitizedReason}" : "";
+        return $"the operator is stopped by hand{reasonSuffix}";
     }
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) =>

@@ -29,24 +29,32 @@ internal sealed class ClusterOwners(
             return null;
         }
 
-        if (scopes.Find(origin, cluster) is not { } owner)
+        if (scopes.Find(origin, cluster) is not { } ownerScope)
         {
             return new OwnershipConflict(ConflictCause.UnknownOrigin, origin.Repository);
         }
 
-        var mayOwn = owner.Name == repository || reports.IsFullyListed(owner.Name);
-        return mayOwn ? null : new OwnershipConflict(ConflictCause.Owned, owner.Name);
+        var mayOwn = ownerScope.Name == repository || reports.IsFullyListed(ownerScope.Name);
+        return mayOwn ? null : new OwnershipConflict(ConflictCause.Owned, ownerScope.Name);
     }
 
     /// <summary>Returns true if the cluster has no objects in Kubernetes and no repository manages it.</summary>
     public bool IsNew(ClusterKey cluster) => !repositoryByCluster.ContainsKey(cluster) && !origins.ContainsKey(cluster);
 
     /// <summary>Returns the clusters that the repository is not allowed to define, each with the reason and the fix.</summary>
-    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository) =>
-        clusters
-            .Select(cluster => (Cluster: cluster, Reason: FindOwnershipConflict(cluster, repository)))
-            .Where(conflict => conflict.Reason is not null)
-            .ToDictionary(conflict => conflict.Cluster, conflict => conflict.Reason!.Describe(conflict.Cluster, repository));
+    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository)
+    {
+        Dictionary<ClusterKey, string> reasonsByCluster = [];
+        foreach (var cluster in clusters)
+        {
+            if (FindOwnershipConflict(cluster, repository) is { } conflict)
+            {
+                reasonsByCluster.Add(cluster, conflict.Describe(cluster, repository));
+            }
+        }
+
+        return reasonsByCluster;
+    }
 
     /// <summary>
     /// Returns true if the annotations that record the cluster's repository and manifest file are out of date. The annotations must name

@@ -49,24 +49,26 @@ internal sealed class ClusterSupervisor(
                 return true;
             }
 
-            if (GetOrStartLoop(manifest.Key, repository) is not { } managed)
+            var managedCluster = GetOrStartLoop(manifest.Key, repository);
+            if (managedCluster is null)
             {
                 return false;
             }
 
-            if (origin is not null && origin != managed.Origin)
+            if (origin is not null && origin != managedCluster.Origin)
             {
-                managed.Origin = origin;
-                managed.Start(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
+                managedCluster.Origin = origin;
+                managedCluster.Start(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
             }
 
-            if (managed.Control.SetDesired(manifest, source))
+            var hasChanged = managedCluster.Control.SetDesired(manifest, source);
+            if (hasChanged)
             {
                 reports.MarkReportPending(manifest.Key);
             }
 
-            managed.LastManifest = manifest;
-            managed.HasDesiredState = true;
+            managedCluster.LastManifest = manifest;
+            managedCluster.HasDesiredState = true;
             return true;
         }
     }
@@ -102,12 +104,12 @@ internal sealed class ClusterSupervisor(
     /// have been removed.
     /// </summary>
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunning(string repository) =>
-        ListRunningInAllShards(repository).Where(entry => shard.Contains(entry.Key));
+        ListRunningInAllShards(repository).Where(runningCluster => shard.Contains(runningCluster.Key));
 
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunningInAllShards(string repository) =>
         _domains
             .Values.SelectMany(domain => domain.ManagedClusters)
-            .Where(entry => scopes.Find(entry.Value, entry.Key)?.Name == repository);
+            .Where(runningCluster => scopes.Find(runningCluster.Value, runningCluster.Key)?.Name == repository);
 
     /// <summary>Returns true if this process has found that the repository no longer defines the running cluster.</summary>
     public bool IsOrphaned(string repository, ClusterKey cluster) => reports.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
@@ -127,7 +129,7 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            if (_clusters.TryGetValue(manifest.Key, out var managed) && managed.LastManifest is { } lastManifest)
+            if (_clusters.TryGetValue(manifest.Key, out var managedCluster) && managedCluster.LastManifest is { } lastManifest)
             {
                 return manifest.DiffersFrom(lastManifest);
             }
@@ -146,14 +148,17 @@ internal sealed class ClusterSupervisor(
         lock (_lock)
         {
             var canManage = !_isDisposed && shard.Contains(cluster) && _domains.ContainsKey(cluster.Domain);
-            if (canManage && GetOrStartLoop(cluster, repository) is { } managed)
+            var managedCluster = canManage ? GetOrStartLoop(cluster, repository) : null;
+            if (managedCluster is null)
             {
-                managed.HasDesiredState = managed.Control.KeepAccepted(source);
-                if (managed is { HasDesiredState: true, Control.IsCurrent: false })
-                {
-                    // The cluster's current report does not mention the unusable manifest yet.
-                    reports.MarkReportPending(cluster);
-                }
+                return;
+            }
+
+            managedCluster.HasDesiredState = managedCluster.Control.KeepAccepted(source);
+            if (managedCluster.HasDesiredState && !managedCluster.Control.IsCurrent)
+            {
+                // The cluster's current report does not mention the unusable manifest yet.
+                reports.MarkReportPending(cluster);
             }
         }
     }
@@ -186,9 +191,10 @@ internal sealed class ClusterSupervisor(
             reason,
             "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
         );
-        foreach (var cluster in ListRunning(repository).Select(entry => entry.Key).ToList())
+        foreach (var cluster in ListRunning(repository).Select(runningCluster => runningCluster.Key).ToList())
         {
-            if (inactiveClusters?.Contains(cluster) == false)
+            var isKnownToBeActive = inactiveClusters is not null && !inactiveClusters.Contains(cluster);
+            if (isKnownToBeActive)
             {
                 KeepAccepted(cluster, repository, source with { HoldReason = acceptedBlocker });
             }
@@ -219,20 +225,20 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            return [.. ListRunning(repository).Select(entry => entry.Key).Where(IsInactive).Order()];
+            return [.. ListRunning(repository).Select(runningCluster => runningCluster.Key).Where(IsInactive).Order()];
         }
     }
 
     private bool IsInactive(ClusterKey cluster)
     {
-        if (!_clusters.TryGetValue(cluster, out var managed))
+        if (!_clusters.TryGetValue(cluster, out var managedCluster))
         {
             return true;
         }
 
-        return managed.LastManifest is { } lastManifest
+        return managedCluster.LastManifest is { } lastManifest
             ? lastManifest.IsSuspended
-            : managed.Control.Report is null or { Phase: ClusterPhase.Suspended };
+            : managedCluster.Control.Report is null or { Phase: ClusterPhase.Suspended };
     }
 
     /// <summary>
@@ -263,7 +269,7 @@ internal sealed class ClusterSupervisor(
 
     private void NotifyOrphaned(string repository, List<ManagedCluster> releasedClusters)
     {
-        var runningClusters = ListRunning(repository).Select(entry => entry.Key).ToHashSet();
+        var runningClusters = ListRunning(repository).Select(runningCluster => runningCluster.Key).ToHashSet();
         foreach (var orphan in releasedClusters.Select(cluster => cluster.Key).Where(runningClusters.Contains))
         {
             notify(
@@ -288,7 +294,7 @@ internal sealed class ClusterSupervisor(
         {
             if (!_isDisposed && reports.IsFullyListed(repository))
             {
-                UpdateOrphans(repository, []);
+                UpdateOrphans(repository, releasedClusters: []);
             }
         }
     }
@@ -301,8 +307,8 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault(cluster) is { HasDesiredState: true } managed
-                ? managed.Control.ReconcileNowAsync()
+            return _clusters.GetValueOrDefault(cluster) is { HasDesiredState: true } managedCluster
+                ? managedCluster.Control.ReconcileNowAsync()
                 : Task.CompletedTask;
         }
     }
@@ -342,40 +348,46 @@ internal sealed class ClusterSupervisor(
         await ManagedCluster.StopAsync(clusters);
     }
 
-    private void UpdateOrphans(string repository, IEnumerable<ManagedCluster> releasedClusters) =>
-        reports.MarkFullyListed(
-            repository,
-            [.. releasedClusters.Select(cluster => cluster.Key)],
-            [.. ListRunning(repository).Select(entry => entry.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
-        );
+    private void UpdateOrphans(string repository, IEnumerable<ManagedCluster> releasedClusters)
+    {
+        var releasedKeys = releasedClusters.Select(cluster => cluster.Key);
+        var orphanKeys = ListRunning(repository)
+            .Select(runningCluster => runningCluster.Key)
+            .Where(cluster => !_clusters.ContainsKey(cluster));
+        reports.MarkFullyListed(repository, [.. releasedKeys], [.. orphanKeys]);
+    }
 
     private ManagedCluster? GetOrStartLoop(ClusterKey key, string repository)
     {
-        if (_clusters.TryGetValue(key, out var existing))
+        if (_clusters.TryGetValue(key, out var existingCluster))
         {
-            return existing.Repository == repository ? existing : null;
+            return existingCluster.Repository == repository ? existingCluster : null;
         }
 
-        ManagedCluster? managed = null;
-        var control = _domains[key.Domain].CreateControl(key, () => StoreReportIfManaged(key, managed));
-        managed = new(key, repository, control, scopes.FindServiceAccount(repository), new());
-        _clusters[key] = managed;
+        ManagedCluster? managedCluster = null;
+        var control = _domains[key.Domain].CreateControl(key, () => StoreReportIfManaged(key, managedCluster));
+        managedCluster = new(key, repository, control, scopes.FindServiceAccount(repository), new());
+        _clusters[key] = managedCluster;
         reports.MarkManaged(repository, key);
-        managed.Start(control.RunAsync);
-        return managed;
+        managedCluster.Start(control.RunAsync);
+        return managedCluster;
     }
 
     /// <summary>
     /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
     /// store a report after the operator has stopped managing the cluster.
     /// </summary>
-    private void StoreReportIfManaged(ClusterKey key, ManagedCluster? managed)
+    private void StoreReportIfManaged(ClusterKey key, ManagedCluster? managedCluster)
     {
         lock (_lock)
         {
-            if (managed is not null && _clusters.GetValueOrDefault(key) == managed && managed.Control.Report is { } report)
+            if (
+                managedCluster is not null
+                && _clusters.GetValueOrDefault(key) == managedCluster
+                && managedCluster.Control.Report is { } report
+            )
             {
-                reports.StoreReport(managed.Repository, report, managed.Control.IsCurrent);
+                reports.StoreReport(managedCluster.Repository, report, managedCluster.Control.IsCurrent);
             }
         }
     }

@@ -30,21 +30,21 @@ internal sealed partial class OrphanRenewal(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var lastChecks = new Dictionary<Orphan, long>();
+        var lastCheckByOrphan = new Dictionary<Orphan, long>();
         while (true)
         {
             var orphans = reports.Orphans;
-            foreach (var formerOrphan in lastChecks.Keys.Except(orphans).ToList())
+            foreach (var formerOrphan in lastCheckByOrphan.Keys.Except(orphans).ToList())
             {
-                lastChecks.Remove(formerOrphan);
+                lastCheckByOrphan.Remove(formerOrphan);
             }
 
             foreach (var orphan in orphans)
             {
-                var isDue = !lastChecks.TryGetValue(orphan, out var checkedAt) || time.GetElapsedTime(checkedAt) >= CheckInterval;
+                var isDue = !lastCheckByOrphan.TryGetValue(orphan, out var checkedAt) || time.GetElapsedTime(checkedAt) >= CheckInterval;
                 if (isDue)
                 {
-                    lastChecks[orphan] = time.GetTimestamp();
+                    lastCheckByOrphan[orphan] = time.GetTimestamp();
                     await RenewCertificatesAsync(orphan, cancellationToken);
                 }
             }

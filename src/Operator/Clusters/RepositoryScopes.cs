@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Clusters;
 internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scopes)
 {
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];
-    private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _byUrl = [];
+    private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _scopesByUrl = [];
 
     /// <summary>Returns the service account that manages a repository's clusters. Null means the operator's own account.</summary>
     public string? FindServiceAccount(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
@@ -23,16 +23,19 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     /// </param>
     public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {
-        var candidates = _byUrl.GetOrAdd(origin.Repository, ListByUrl);
-        return candidates.Where(scope => scope.Contains(origin.Path)).MaxBy(scope => (scope.Path.Length, AllowsCluster(scope)))
-            ?? candidates.FirstOrDefault();
-
-        bool AllowsCluster(RepositoryScope scope) => cluster is { } key && scope.Policy.AllowsNamespace(key.Namespace);
+        var scopesWithUrl = _scopesByUrl.GetOrAdd(origin.Repository, ListByUrl);
+        var containingScopes = scopesWithUrl.Where(scope => scope.Contains(origin.Path));
+        var innermostScope = containingScopes.MaxBy(scope => (scope.Path.Length, AllowsCluster(scope, cluster)));
+        return innermostScope ?? scopesWithUrl.FirstOrDefault();
     }
+
+    private static bool AllowsCluster(RepositoryScope scope, ClusterKey? cluster) =>
+        cluster is { } key && scope.Policy.AllowsNamespace(key.Namespace);
 
     private ImmutableArray<RepositoryScope> ListByUrl(string url)
     {
         var identity = RepositoryUrl.GetIdentity(url);
-        return [.. _scopes.Where(scope => scope.FormerUrls.Prepend(scope.Url).Any(alias => RepositoryUrl.GetIdentity(alias) == identity))];
+        bool IsSameRepository(string otherUrl) => RepositoryUrl.GetIdentity(otherUrl) == identity;
+        return [.. _scopes.Where(scope => IsSameRepository(scope.Url) || scope.FormerUrls.Any(IsSameRepository))];
     }
 }

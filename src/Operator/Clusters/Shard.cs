@@ -37,10 +37,13 @@ public readonly record struct Shard(int Index, int Of)
     /// </summary>
     public static IEnumerable<Shard> ListFromHolder(string? holder)
     {
-        var countText = holder?.EndsWith(HolderSuffix, StringComparison.Ordinal) == true ? holder[..^HolderSuffix.Length] : null;
-        return int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            ? Enumerable.Range(0, count).Select(index => new Shard(index, count))
-            : [Unsharded];
+        if (holder is null || !holder.EndsWith(HolderSuffix, StringComparison.Ordinal))
+        {
+            return [Unsharded];
+        }
+
+        var countText = holder[..^HolderSuffix.Length];
+        return TryParseNumber(countText, out var count) ? Enumerable.Range(0, count).Select(index => new Shard(index, count)) : [Unsharded];
     }
 
     /// <summary>Returns this shard's ID, such as <c>default-shard-1</c>. Without sharding, returns the operator ID.</summary>
@@ -55,35 +58,38 @@ public readonly record struct Shard(int Index, int Of)
         }
 
         var maxHash = 0UL;
-        var owner = 0;
+        var ownerIndex = 0;
         for (var index = 0; index < Of; index++)
         {
-            var text = string.Create(CultureInfo.InvariantCulture, $"{index} {cluster}");
-            var hash = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+            var hashInput = string.Create(CultureInfo.InvariantCulture, $"{index} {cluster}");
+            var hash = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(hashInput)));
             if (hash > maxHash)
             {
                 maxHash = hash;
-                owner = index;
+                ownerIndex = index;
             }
         }
 
-        return owner == Index;
+        return ownerIndex == Index;
     }
 
     /// <summary>Parses the <c>INDEX/OF</c> format of the <c>GITOPS_OPERATOR_SHARD</c> environment variable.</summary>
     public static bool TryParse(string? text, out Shard shard)
     {
-        shard = default;
         if (
-            text?.Split('/') is not [var index, var countText]
-            || !int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var shardIndex)
-            || !int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            text?.Split('/') is [var indexText, var countText]
+            && TryParseNumber(indexText, out var index)
+            && TryParseNumber(countText, out var count)
         )
         {
-            return false;
+            shard = new(index, count);
+            return true;
         }
 
-        shard = new(shardIndex, count);
-        return true;
+        shard = default;
+        return false;
     }
+
+    private static bool TryParseNumber(string text, out int number) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }
