@@ -18,8 +18,10 @@ public static class ToolPods
     /// server's requirements.
     /// </summary>
     /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
-    public static V1Container RenderOperatorTool(string name, string image, ObjectStore? store, string[] arguments, V1VolumeMount mount) =>
-        new()
+    public static V1Container RenderOperatorTool(string name, string image, ObjectStore? store, string[] arguments, V1VolumeMount mount)
+    {
+        string[] storeArguments = store is null ? [] : ["--store", JsonSerializer.Serialize(store)];
+        return new()
         {
             Resources = new V1ResourceRequirements
             {
@@ -28,11 +30,14 @@ public static class ToolPods
             },
             Name = name,
             Image = image,
-            Args = [.. arguments, .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store)]],
+            Args = [.. arguments, .. storeArguments],
             Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
-            EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,
+            EnvFrom = store?.Secret is { } secretName
+                ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secretName } }]
+                : null,
             VolumeMounts = [mount],
         };
+    }
 
     /// <summary>
     /// Renders a pod that runs once, with a member's identity and node constraints. Pod affinity and anti-affinity are not inherited.
@@ -72,15 +77,15 @@ public static class ToolPods
     )
     {
         var key = ObjectKey.From(claim);
-        if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
+        if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existingClaim))
         {
             await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
         }
-        else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
+        else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existingClaim) < desiredSize)
         {
             try
             {
-                await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
+                await objects.ExpandClaimAsync(key, existingClaim.Metadata.Uid, desiredSize, cancellationToken);
             }
             catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
             {

@@ -48,15 +48,15 @@ public static class CertificateAuthority
     }
 
     public static bool ContainsGeneratedCa(string? trustBundle, string product, string name) =>
-        TrustBundle
-            .Read(trustBundle)
-            .Any(entry =>
-            {
-                using var authority = X509Certificate2.CreateFromPem(entry.Pem);
-                var subject = authority.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
-                return subject.StartsWith($"{product} CA ", StringComparison.Ordinal)
-                    && subject.EndsWith($" {name}", StringComparison.Ordinal);
-            });
+        TrustBundle.Read(trustBundle).Any(authority => HasGeneratedSubject(authority.Pem, product, name));
+
+    private static bool HasGeneratedSubject(string authorityPem, string product, string clusterName)
+    {
+        using var authority = X509Certificate2.CreateFromPem(authorityPem);
+        var subject = authority.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+        return subject.StartsWith($"{product} CA ", StringComparison.Ordinal)
+            && subject.EndsWith($" {clusterName}", StringComparison.Ordinal);
+    }
 
     /// <summary>
     /// Issues a certificate. A server certificate also allows client authentication, because each member acts as a client of its peers. A
@@ -81,15 +81,11 @@ public static class CertificateAuthority
         }
 
         // The certificate's validity period must be within the CA's validity period.
-        var notBefore = now - ClockSkew;
-        var notAfter = now + lifetime;
-        using var certificate = request.Create(
-            issuer.SubjectName,
-            CreateSigner(issuer),
-            notBefore > issuer.NotBefore ? notBefore : issuer.NotBefore,
-            notAfter < issuer.NotAfter ? notAfter : issuer.NotAfter,
-            GenerateSerial()
-        );
+        var requestedStart = now - ClockSkew;
+        var requestedEnd = now + lifetime;
+        var notBefore = requestedStart > issuer.NotBefore ? requestedStart : issuer.NotBefore;
+        var notAfter = requestedEnd < issuer.NotAfter ? requestedEnd : issuer.NotAfter;
+        using var certificate = request.Create(issuer.SubjectName, CreateSigner(issuer), notBefore, notAfter, GenerateSerial());
         return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
@@ -182,8 +178,11 @@ public static class CertificateAuthority
     /// <summary>Returns a random serial number. It must be positive and at most 20 octets long (RFC 5280, 4.1.2.2).</summary>
     private static byte[] GenerateSerial()
     {
+        const byte SignBit = 0x80;
+        const byte HighestValueBit = 0x40;
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);
-        serial[0] = (byte)((serial[0] & 0x7F) | 0x40);
+        var positiveLeadingByte = serial[0] & ~SignBit;
+        serial[0] = (byte)(positiveLeadingByte | HighestValueBit);
         return serial;
     }
 }

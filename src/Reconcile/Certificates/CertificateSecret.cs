@@ -22,12 +22,12 @@ public static class CertificateSecret
     private const string FormerCertificateKey = "former.crt";
     private const string FormerPrivateKey = "former.key";
 
-    public static Dictionary<string, byte[]> CreateData(KeyPair pair, string trustBundle, KeyPair? previousCa = null)
+    public static Dictionary<string, byte[]> CreateData(KeyPair keyPair, string trustBundle, KeyPair? previousCa = null)
     {
         var data = new Dictionary<string, byte[]>
         {
-            [CertificateKey] = Encoding.UTF8.GetBytes(pair.Certificate),
-            [PrivateKey] = Encoding.UTF8.GetBytes(pair.Key),
+            [CertificateKey] = Encoding.UTF8.GetBytes(keyPair.Certificate),
+            [PrivateKey] = Encoding.UTF8.GetBytes(keyPair.Key),
             [TrustKey] = Encoding.UTF8.GetBytes(trustBundle),
         };
         if (previousCa is not null)
@@ -43,11 +43,25 @@ public static class CertificateSecret
 
     public static KeyPair? ReadPreviousCa(V1Secret secret) => ReadPair(secret, FormerCertificateKey, FormerPrivateKey);
 
-    private static KeyPair? ReadPair(V1Secret secret, string certificateKey, string privateKey) =>
-        ReadText(secret, certificateKey) is { } certificate && ReadText(secret, privateKey) is { } key ? new(certificate, key) : null;
+    private static KeyPair? ReadPair(V1Secret secret, string certificateEntryName, string privateKeyEntryName)
+    {
+        if (ReadText(secret, certificateEntryName) is not { } certificate)
+        {
+            return null;
+        }
 
-    public static string? ReadText(V1Secret secret, string key) =>
-        secret.Data?.TryGetValue(key, out var bytes) == true && bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
+        return ReadText(secret, privateKeyEntryName) is { } privateKey ? new(certificate, privateKey) : null;
+    }
+
+    public static string? ReadText(V1Secret secret, string key)
+    {
+        if (secret.Data is null || !secret.Data.TryGetValue(key, out var bytes))
+        {
+            return null;
+        }
+
+        return bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
+    }
 
     public static (X509Certificate2? Certificate, string? Error) LoadCertificate(V1Secret secret)
     {
@@ -61,8 +75,8 @@ public static class CertificateSecret
 
         try
         {
-            var pair = ReadKeyPair(secret)!;
-            return (X509Certificate2.CreateFromPem(pair.Certificate, pair.Key), null);
+            var keyPair = ReadKeyPair(secret)!;
+            return (X509Certificate2.CreateFromPem(keyPair.Certificate, keyPair.Key), null);
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {

@@ -8,13 +8,13 @@ public sealed class ChainVerifier : IDisposable
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
-    private readonly X509Certificate2Collection _loaded = [];
+    private readonly X509Certificate2Collection _certificatesToDispose = [];
 
     public ChainVerifier(string? trustBundle)
     {
-        _loaded.AddRange(Load(trustBundle));
-        Policy.CustomTrustStore.AddRange(_loaded);
-        Policy.ExtraStore.AddRange(_loaded);
+        _certificatesToDispose.AddRange(LoadCertificates(trustBundle));
+        Policy.CustomTrustStore.AddRange(_certificatesToDispose);
+        Policy.ExtraStore.AddRange(_certificatesToDispose);
     }
 
     public X509ChainPolicy Policy { get; } =
@@ -31,28 +31,29 @@ public sealed class ChainVerifier : IDisposable
     /// <param name="certificates">A certificate in PEM format, followed by any intermediate CAs.</param>
     public string[]? FindIssuers(string? certificates)
     {
-        var presented = Load(certificates);
-        _loaded.AddRange(presented);
+        var presentedCertificates = LoadCertificates(certificates);
+        _certificatesToDispose.AddRange(presentedCertificates);
         using var chain = new X509Chain { ChainPolicy = Policy.Clone() };
-        chain.ChainPolicy.ExtraStore.AddRange(presented);
-        return presented.Length > 0 && chain.Build(presented[0])
-            ?
-            [
-                .. chain
-                    .ChainElements.Skip(chain.ChainElements.Count > 1 ? 1 : 0)
-                    .Select(element => element.Certificate.ExportCertificatePem()),
-            ]
-            : null;
+        chain.ChainPolicy.ExtraStore.AddRange(presentedCertificates);
+        var isTrusted = presentedCertificates.Length > 0 && chain.Build(presentedCertificates[0]);
+        if (!isTrusted)
+        {
+            return null;
+        }
+
+        var isOwnIssuer = chain.ChainElements.Count <= 1;
+        var issuers = isOwnIssuer ? chain.ChainElements : chain.ChainElements.Skip(1);
+        return [.. issuers.Select(issuer => issuer.Certificate.ExportCertificatePem())];
     }
 
     public void Dispose()
     {
-        foreach (var certificate in _loaded)
+        foreach (var certificate in _certificatesToDispose)
         {
             certificate.Dispose();
         }
     }
 
-    private static X509Certificate2[] Load(string? text) =>
-        [.. TrustBundle.Read(text).Select(entry => X509Certificate2.CreateFromPem(entry.Pem))];
+    private static X509Certificate2[] LoadCertificates(string? pem) =>
+        [.. TrustBundle.Read(pem).Select(certificate => X509Certificate2.CreateFromPem(certificate.Pem))];
 }

@@ -21,7 +21,9 @@ public sealed record LeafRequest(string CommonName, ImmutableArray<string> Names
     public bool IsMetBy(string names)
     {
         var actualNames = names.Split(',', StringSplitOptions.RemoveEmptyEntries);
-        return Names.All(actualNames.Contains) && actualNames.All(name => Names.Contains(name) || OptionalNames.Contains(name));
+        var hasAllRequiredNames = Names.All(actualNames.Contains);
+        var hasOnlyRequestedNames = actualNames.All(name => Names.Contains(name) || OptionalNames.Contains(name));
+        return hasAllRequiredNames && hasOnlyRequestedNames;
     }
 
     public static string JoinNames(IEnumerable<string> names) => string.Join(',', names.Distinct().Order(StringComparer.Ordinal));

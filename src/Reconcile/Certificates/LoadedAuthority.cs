@@ -38,14 +38,15 @@ public sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset No
         {
             if (certificate is null)
             {
-                return new("", "", default, default, loadError);
+                return CreateUnusableAuthority(loadError);
             }
 
             if (CertificateAuthority.FindError(certificate) is { } caError)
             {
-                return new("", "", default, default, $"the certificate in Secret {secret.Metadata.Name} {caError}");
+                return CreateUnusableAuthority($"the certificate in Secret {secret.Metadata.Name} {caError}");
             }
 
+            var secretWrittenAt = secret.Metadata.ManagedFields?.Max(managedFields => managedFields.Time);
             return new(
                 TrustBundle.GetKeyId(certificate),
                 certificate.ExportCertificatePem(),
@@ -54,8 +55,11 @@ public sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset No
                 Error: null
             )
             {
-                WasValidWhenStored = secret.Metadata.ManagedFields?.Max(entry => entry.Time) >= certificate.NotBefore.ToUniversalTime(),
+                WasValidWhenStored = secretWrittenAt >= certificate.NotBefore.ToUniversalTime(),
             };
         }
     }
+
+    private static LoadedAuthority CreateUnusableAuthority(string? error) =>
+        new(KeyId: "", Pem: "", NotBefore: default, NotAfter: default, error);
 }

@@ -12,8 +12,8 @@ public static class ServerCertificateValidator
     /// <summary>Returns null if the certificate is usable. The message has no trailing period.</summary>
     public static string? FindError(V1Secret secret, DateTimeOffset now)
     {
-        var (loaded, error) = CertificateSecret.LoadCertificate(secret);
-        using var certificate = loaded;
+        var (loadedCertificate, error) = CertificateSecret.LoadCertificate(secret);
+        using var certificate = loadedCertificate;
         if (certificate is null)
         {
             return error;

@@ -29,10 +29,18 @@ public sealed record StoredCertificate(
     public static StoredCertificate? Read(V1Secret secret) => Cache.GetValue(secret, uncached => new(Parse(uncached))).Value;
 
     /// <summary>Returns the subject alternative names in the format of <see cref="LeafRequest.AllNames"/>.</summary>
-    public static string GetAlternativeNames(X509Certificate2 certificate) =>
-        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names
-            ? LeafRequest.JoinNames(names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))
-            : "";
+    public static string GetAlternativeNames(X509Certificate2 certificate)
+    {
+        var extension = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
+        if (extension is null)
+        {
+            return "";
+        }
+
+        var dnsNames = extension.EnumerateDnsNames();
+        var ipAddresses = extension.EnumerateIPAddresses().Select(address => address.ToString());
+        return LeafRequest.JoinNames(dnsNames.Concat(ipAddresses));
+    }
 
     private static StoredCertificate? Parse(V1Secret secret)
     {

@@ -12,21 +12,21 @@ public static class SubjectAltNamesReader
         var names = tls["subjectAltNames"].Texts.ToList();
         foreach (var name in names)
         {
-            CheckName(tls, name, rule);
+            ValidateAltName(tls, name, rule);
         }
 
         return names.Count == 0 ? null : string.Join(',', names);
     }
 
-    private static void CheckName(SpecSection tls, string name, Rule rule)
+    private static void ValidateAltName(SpecSection tls, string name, Rule rule)
     {
-        var normalized = HostName.Normalize(name);
-        if (normalized is null)
+        var normalizedName = HostName.Normalize(name);
+        if (normalizedName is null)
         {
             var advice = tls.GetAdvice("subjectAltNames");
             tls.AddError("subjectAltNames", $"{DisplayText.Quote(name)} is neither a DNS name nor an IP address: {advice}", rule);
         }
-        else if (HostName.HasLongLabel(normalized))
+        else if (HostName.HasLongLabel(normalizedName))
         {
             tls.Warn(
                 "subjectAltNames",
@@ -34,12 +34,12 @@ public static class SubjectAltNamesReader
                 rule
             );
         }
-        else if (!name.Contains(':', StringComparison.Ordinal) && !normalized.Equals(name, StringComparison.OrdinalIgnoreCase))
+        else if (!name.Contains(':', StringComparison.Ordinal) && !normalizedName.Equals(name, StringComparison.OrdinalIgnoreCase))
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. "
-                    + $"If you meant this address, write it as {normalized}",
+                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalizedName}. "
+                    + $"If you meant this address, write it as {normalizedName}",
                 rule
             );
         }

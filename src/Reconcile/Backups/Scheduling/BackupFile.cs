@@ -24,37 +24,41 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
     public async Task<StoredBackup> StoreAsync(ObjectStore? store, CancellationToken cancellationToken)
     {
         // The retries of a failing upload share this name. Otherwise, they would displace all older backups within hours.
-        var pending = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"not-uploaded{Extension}");
-        File.Move(PartialPath, pending, overwrite: true);
-        var key = store is null
-            ? null
-            : await StoreCommands.UploadAsync(
+        var pendingPath = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"not-uploaded{Extension}");
+        File.Move(PartialPath, pendingPath, overwrite: true);
+        string? objectKey = null;
+        if (store is not null)
+        {
+            objectKey = await StoreCommands.UploadAsync(
                 store,
-                pending,
-                $"{Cluster}/{ClusterUid}",
-                $"scheduled{Extension}",
+                pendingPath,
+                folder: $"{Cluster}/{ClusterUid}",
+                purpose: $"scheduled{Extension}",
                 Keep,
                 Retain,
                 cancellationToken
             );
-
-        var name = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
-        File.Move(pending, Path.Combine(Folder, name), overwrite: true);
-        var older = ListOtherFiles(name);
-        foreach (var expired in older.Skip(Keep - 1))
-        {
-            File.Delete(Path.Combine(Folder, expired));
         }
 
-        return new($"{ClusterUid}/{name}", key) { OlderFiles = [.. older.Take(Keep - 1)] };
+        var fileName = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
+        File.Move(pendingPath, Path.Combine(Folder, fileName), overwrite: true);
+
+        var olderFileNames = ListOtherBackupsNewestFirst(fileName);
+        var olderFilesToKeep = Keep - 1;
+        foreach (var expiredFileName in olderFileNames.Skip(olderFilesToKeep))
+        {
+            File.Delete(Path.Combine(Folder, expiredFileName));
+        }
+
+        return new($"{ClusterUid}/{fileName}", objectKey) { OlderFiles = [.. olderFileNames.Take(olderFilesToKeep)] };
     }
 
-    private List<string> ListOtherFiles(string newest) =>
+    private List<string> ListOtherBackupsNewestFirst(string excludedFileName) =>
         [
             .. new DirectoryInfo(Folder)
                 .GetFiles($"*{Extension}")
                 .Select(file => file.Name)
-                .Where(name => name != newest && HasTimestamp(name))
+                .Where(name => name != excludedFileName && HasTimestamp(name))
                 .OrderDescending(StringComparer.Ordinal),
         ];
 

@@ -20,15 +20,29 @@ public sealed record BackupLive(DateTimeOffset Now)
 
     public static BackupLive Read(V1Pod? pod, V1PersistentVolumeClaim? claim, DateTimeOffset now, BackupLimits limits)
     {
-        var deleted = pod?.DeletionTimestamp() is null ? claim?.Metadata : pod.Metadata;
-        var isStuck = deleted?.DeletionTimestamp < now.UtcDateTime - limits.Grace;
+        var terminatingObject = FindTerminatingObject(pod, claim);
+        var isDeletionStuck = terminatingObject?.DeletionTimestamp < now.UtcDateTime - limits.Grace;
+        var backupPod = pod is { Metadata.DeletionTimestamp: null } ? BackupPod.Read(pod, now, limits) : null;
+        var usableClaimUid = claim is { Metadata.DeletionTimestamp: null, Status: not { Phase: "Lost" } } ? claim.Uid() : null;
         return new(now)
         {
-            Pod = pod is { Metadata.DeletionTimestamp: null } ? BackupPod.Read(pod, now, limits) : null,
-            ClaimUid = claim is { Metadata.DeletionTimestamp: null, Status: not { Phase: "Lost" } } ? claim.Uid() : null,
-            AwaitsDeletion = deleted?.DeletionTimestamp is not null,
-            StartError = isStuck ? $"the deletion of {deleted!.Name} does not finish. Check its finalizers and its node" : null,
+            Pod = backupPod,
+            ClaimUid = usableClaimUid,
+            AwaitsDeletion = terminatingObject is not null,
+            StartError = isDeletionStuck
+                ? $"the deletion of {terminatingObject!.Name} does not finish. Check its finalizers and its node"
+                : null,
         };
+    }
+
+    private static V1ObjectMeta? FindTerminatingObject(V1Pod? pod, V1PersistentVolumeClaim? claim)
+    {
+        if (pod?.DeletionTimestamp() is not null)
+        {
+            return pod.Metadata;
+        }
+
+        return claim?.Metadata?.DeletionTimestamp is null ? null : claim.Metadata;
     }
 }
 
@@ -39,6 +53,8 @@ public sealed record BackupLimits(TimeSpan Grace, long DataBytes)
     /// <summary>How long a pod may wait for a node, a volume or an image. An autoscaler needs several minutes to add a node.</summary>
     public static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(15);
 
+    private const long AssumedBytesPerSecond = 1024 * 1024;
+
     /// <summary>The limit for a whole attempt, which assumes 1 MiB per second.</summary>
-    public TimeSpan Total => Provisioning + TimeSpan.FromSeconds(DataBytes >> 20);
+    public TimeSpan Total => Provisioning + TimeSpan.FromSeconds(DataBytes / AssumedBytesPerSecond);
 }

@@ -29,60 +29,65 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
         }
 
         // The pod's phase proves nothing, because the proxy of a service mesh never exits.
-        var store = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == StoreContainer);
+        var storeStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == StoreContainer);
         var attempt = new BackupPod(pod.Uid(), startedAt, pod.GetAnnotation(SettingsAnnotation));
-        if (store?.State?.Terminated is not { ExitCode: 0 } exit)
+        if (storeStatus?.State?.Terminated is not { ExitCode: 0 } successfulExit)
         {
-            return attempt with { Error = FindFailure(pod, store) ?? FindTimeout(pod, store, now - startedAt, limits) };
+            var error = FindFailureMessage(pod, storeStatus) ?? FindTimeoutMessage(pod, storeStatus, now - startedAt, limits);
+            return attempt with { Error = error };
         }
 
-        return StoredJson.TryDeserialize<StoredBackup>(exit.Message) is { File: not null } result
-            ? attempt with
-            {
-                Result = result,
-            }
-            : attempt with
-            {
-                Error = $"container {StoreContainer} has reported no result",
-            };
+        var storedBackup = StoredJson.TryDeserialize<StoredBackup>(successfulExit.Message);
+        if (storedBackup?.File is null)
+        {
+            return attempt with { Error = $"container {StoreContainer} has reported no result" };
+        }
+
+        return attempt with
+        {
+            Result = storedBackup,
+        };
     }
 
-    private static string? FindFailure(V1Pod pod, V1ContainerStatus? store)
+    private static string? FindFailureMessage(V1Pod pod, V1ContainerStatus? storeStatus)
     {
-        var failed = ListRequired(pod, store).FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
+        var failedContainer = ListRequiredContainers(pod, storeStatus)
+            .FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
         if (pod.Status is { Phase: "Failed", Message.Length: > 0 })
         {
             return pod.Status.Message.Trim().TrimEnd('.');
         }
 
-        if (failed?.State.Terminated is { } exit)
+        if (failedContainer?.State.Terminated is { } exit)
         {
-            return $"container {failed.Name}: {DescribeExit(exit)}";
+            return $"container {failedContainer.Name}: {DescribeExit(exit)}";
         }
 
         return pod.Status?.Phase == "Failed" ? "the pod has failed" : null;
     }
 
-    private static string? FindTimeout(V1Pod pod, V1ContainerStatus? store, TimeSpan age, BackupLimits limits)
+    private static string? FindTimeoutMessage(V1Pod pod, V1ContainerStatus? storeStatus, TimeSpan age, BackupLimits limits)
     {
-        var containers = ListRequired(pod, store).ToList();
+        var containers = ListRequiredContainers(pod, storeStatus).ToList();
         var hasStartError = containers.Exists(status =>
             status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating")
         );
         var hasStarted = containers.Exists(status => status.State is { Running: not null } or { Terminated: not null });
-        if ((hasStartError && age > limits.Grace) || (!hasStarted && age > BackupLimits.Provisioning))
+        var hasPersistentStartError = hasStartError && age > limits.Grace;
+        var hasWaitedTooLong = !hasStarted && age > BackupLimits.Provisioning;
+        if (hasPersistentStartError || hasWaitedTooLong)
         {
-            return $"the pod cannot start: {PodMessages.FindNotReadyReason(pod, store) ?? "check its events"}".TrimEnd('.');
+            return $"the pod cannot start: {PodMessages.FindNotReadyReason(pod, storeStatus) ?? "check its events"}".TrimEnd('.');
         }
 
         return age > limits.Total ? $"the pod has not finished within {Duration.Format(limits.Total)}" : null;
     }
 
     /// <summary>An injected init container counts, because the later containers wait for it. An injected sidecar does not.</summary>
-    private static IEnumerable<V1ContainerStatus> ListRequired(V1Pod pod, V1ContainerStatus? store) =>
+    private static IEnumerable<V1ContainerStatus> ListRequiredContainers(V1Pod pod, V1ContainerStatus? storeStatus) =>
         (pod.Status?.InitContainerStatuses ?? [])
             .Where(status => !PodContainers.IsNativeSidecar(pod, status))
-            .Append(store)
+            .Append(storeStatus)
             .OfType<V1ContainerStatus>();
 
     private static string DescribeExit(V1ContainerStateTerminated exit)

@@ -19,11 +19,11 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
     /// <summary>The same delay as in the alert for late backups.</summary>
     private static readonly TimeSpan OverdueDelay = TimeSpan.FromHours(1);
 
-    private string Digest => field ??= ContentDigest.Compute([clusterUid, JsonSerializer.Serialize(settings)]);
+    private string SettingsDigest => field ??= ContentDigest.Compute([clusterUid, JsonSerializer.Serialize(settings)]);
 
-    private bool IsOnClaim => live.ClaimUid is not null && history?.LastSuccess?.ClaimUid == live.ClaimUid;
+    private bool IsLastBackupOnClaim => live.ClaimUid is not null && history?.LastSuccess?.ClaimUid == live.ClaimUid;
 
-    private StoredBackup? Available => IsOnClaim || history?.LastSuccess?.Object is not null ? history!.LastSuccess : null;
+    private StoredBackup? AvailableBackup => IsLastBackupOnClaim || history?.LastSuccess?.Object is not null ? history!.LastSuccess : null;
 
     /// <summary>Returns null if there is nothing to do.</summary>
     public BackupAction? Decide()
@@ -33,7 +33,8 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return DecideForPod(pod);
         }
 
-        if (settings is null || !(FindNextStart() <= live.Now))
+        var isBackupDue = settings is not null && FindNextStart() <= live.Now;
+        if (!isBackupDue)
         {
             return null;
         }
@@ -43,7 +44,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return RecordFailure(error);
         }
 
-        return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, Digest);
+        return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, SettingsDigest);
     }
 
     /// <summary>Ends the attempt that is due without starting it.</summary>
@@ -56,15 +57,22 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return null;
         }
 
-        var dueAt = history?.LastSuccess is { } last
-            ? settings.GetNextStart(last.TakenAt, clusterUid)
-            : history?.FirstAttempt ?? live.Pod?.StartedAt;
-        var isLost = history?.LastSuccess is not null && Available is null;
-        return new(Available?.TakenAt, isLost ? history!.LastSuccess!.TakenAt : dueAt);
+        if (history?.LastSuccess is not { } lastBackup)
+        {
+            return new(Kept: null, Due: history?.FirstAttempt ?? live.Pod?.StartedAt);
+        }
+
+        var isLost = AvailableBackup is null;
+        if (isLost)
+        {
+            return new(Kept: null, Due: lastBackup.TakenAt);
+        }
+
+        return new(Kept: lastBackup.TakenAt, Due: settings.GetNextStart(lastBackup.TakenAt, clusterUid));
     }
 
-    /// <param name="claim">The name of the PVC.</param>
-    public ImmutableArray<Condition> ReportConditions(string claim)
+    /// <param name="claimName">The name of the PVC that stores the backups.</param>
+    public ImmutableArray<Condition> ReportConditions(string claimName)
     {
         if (settings is null)
         {
@@ -73,86 +81,113 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
 
         if (history is null)
         {
-            var state = live.Pod is null ? "starts when the cluster is stable" : "is in progress";
-            return [new(ConditionType, null, "NotYet", $"The first backup {state}")];
+            var progress = live.Pod is null ? "starts when the cluster is stable" : "is in progress";
+            return [new(ConditionType, null, "NotYet", $"The first backup {progress}")];
         }
 
-        var summary = DescribeLastSuccess(claim);
-        if (history.Error is { } error)
+        return [CreateBackedUpCondition(settings, history, claimName)];
+    }
+
+    private Condition CreateBackedUpCondition(BackupSettings backupSettings, BackupHistory backupHistory, string claimName)
+    {
+        var summary = DescribeLastSuccess(claimName);
+        if (backupHistory.Error is { } error)
         {
-            return [new(ConditionType, false, "Failed", $"{summary}. The backup attempt at {Format(history.AttemptedAt)} failed: {error}")];
+            return new(
+                ConditionType,
+                false,
+                "Failed",
+                $"{summary}. The backup attempt at {FormatTime(backupHistory.AttemptedAt)} failed: {error}"
+            );
         }
 
-        if (Available is null)
+        if (AvailableBackup is null)
         {
-            return [new(ConditionType, false, "Lost", summary)];
+            return new(ConditionType, false, "Lost", summary);
         }
 
-        var nextStart = settings.GetNextStart(history.AttemptedAt, clusterUid);
-        if (live.Pod is null && nextStart + OverdueDelay < live.Now)
+        var nextStart = backupSettings.GetNextStart(backupHistory.AttemptedAt, clusterUid);
+        var isOverdue = live.Pod is null && nextStart + OverdueDelay < live.Now;
+        if (isOverdue)
         {
-            return
-            [
-                new(ConditionType, false, "Overdue", $"{summary}. The backup due at {Format(nextStart!.Value)} waits for a stable cluster"),
-            ];
+            return new(
+                ConditionType,
+                false,
+                "Overdue",
+                $"{summary}. The backup due at {FormatTime(nextStart!.Value)} waits for a stable cluster"
+            );
         }
 
-        var outlook = nextStart is { } dueAt ? $"The next backup is due at {Format(dueAt)}" : "No backup is scheduled";
-        return [new(ConditionType, true, "Verified", $"{summary}. {outlook}")];
+        var outlook = nextStart is { } dueAt ? $"The next backup is due at {FormatTime(dueAt)}" : "No backup is scheduled";
+        return new(ConditionType, true, "Verified", $"{summary}. {outlook}");
     }
 
     private BackupAction? DecideForPod(BackupPod pod)
     {
-        if (settings is null || pod.Settings != Digest || pod.StartedAt == history?.AttemptedAt)
+        var hasOutdatedSettings = settings is null || pod.Settings != SettingsDigest;
+        var isOutcomeRecorded = pod.StartedAt == history?.AttemptedAt;
+        if (hasOutdatedSettings || isOutcomeRecorded)
         {
             return new BackupAction.DeletePod(pod.Uid);
         }
 
-        var attempt = CreateHistory(pod.StartedAt);
-        if (pod.Result is { } result)
+        var updatedHistory = CreateHistory(pod.StartedAt);
+        if (pod.Result is { } reportedBackup)
         {
-            return new BackupAction.Record(
-                attempt with
-                {
-                    LastSuccess = result with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid },
-                }
-            );
+            var backup = reportedBackup with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid };
+            return new BackupAction.Record(updatedHistory with { LastSuccess = backup });
         }
 
-        return pod.Error is null ? null : new BackupAction.Record(attempt with { Error = pod.Error });
+        return pod.Error is null ? null : new BackupAction.Record(updatedHistory with { Error = pod.Error });
     }
 
     /// <summary>Missed times lead to a single backup. An attempt in the future means that the clock was ahead.</summary>
     private DateTimeOffset? FindNextStart()
     {
-        if (history is null || history.Settings != Digest || history.AttemptedAt > live.Now)
+        if (history is null || history.Settings != SettingsDigest || history.AttemptedAt > live.Now)
         {
             return live.Now;
         }
 
-        var scheduled = settings!.GetNextStart(history.AttemptedAt, clusterUid);
+        var scheduledStart = settings!.GetNextStart(history.AttemptedAt, clusterUid);
         if (history.Error is not null)
         {
-            return new[] { scheduled, history.AttemptedAt + RetryDelay }.Min();
+            return new[] { scheduledStart, history.AttemptedAt + RetryDelay }.Min();
         }
 
-        return IsOnClaim ? scheduled : live.Now;
+        return IsLastBackupOnClaim ? scheduledStart : live.Now;
     }
 
     private BackupHistory CreateHistory(DateTimeOffset attemptedAt) =>
-        new(attemptedAt, Digest, history?.FirstAttempt ?? attemptedAt) { LastSuccess = history?.LastSuccess };
+        new(attemptedAt, SettingsDigest, history?.FirstAttempt ?? attemptedAt) { LastSuccess = history?.LastSuccess };
 
-    private string DescribeLastSuccess(string claim)
+    private string DescribeLastSuccess(string claimName)
     {
-        if (Available is not { } backup)
+        if (AvailableBackup is not { } backup)
         {
-            return history?.LastSuccess is null ? "There is no backup yet" : $"No backup is available, because PVC {claim} is gone";
+            return history?.LastSuccess is null ? "There is no backup yet" : $"No backup is available, because PVC {claimName} is gone";
         }
 
-        string?[] locations = [IsOnClaim ? $"file {backup.File} on PVC {claim}" : null, backup.Object is { } key ? $"object {key}" : null];
-        var older = IsOnClaim && backup.OlderFiles is { Count: > 0 } names ? $". That folder also has {string.Join(", ", names)}" : "";
-        return $"The latest backup was taken at {Format(backup.TakenAt)} ({string.Join(", ", locations.OfType<string>())}){older}";
+        var locations = new List<string>();
+        if (IsLastBackupOnClaim)
+        {
+            locations.Add($"file {backup.File} on PVC {claimName}");
+        }
+
+        if (backup.Object is { } objectKey)
+        {
+            locations.Add($"object {objectKey}");
+        }
+
+        var description = $"The latest backup was taken at {FormatTime(backup.TakenAt)} ({string.Join(", ", locations)})";
+        if (IsLastBackupOnClaim && backup.OlderFiles is { Count: > 0 } olderFileNames)
+        {
+            return $"{description}. That folder also has {string.Join(", ", olderFileNames)}";
+        }
+
+        return description;
     }
 
-    private static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 }

@@ -11,29 +11,27 @@ public static class StoreBackupCommand
 
     public static OperatorCommand Create()
     {
-        var request = new Argument<string>("request");
-        var store = new Option<string?>("--store");
+        var requestArgument = new Argument<string>("request");
+        var storeOption = new Option<string?>("--store");
         var command = new OperatorCommand(
             Name,
             "Store a verified backup on its volume and in an object store.",
             OperatorCommand.DescribeExit(ExitCode.Success, "the backup was stored")
         )
         {
-            request,
-            store,
+            requestArgument,
+            storeOption,
         };
         command.Hidden = true;
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parseResult, cancellationToken) =>
             {
                 var file =
-                    JsonSerializer.Deserialize<BackupFile>(parsed.GetRequiredValue(request))
+                    JsonSerializer.Deserialize<BackupFile>(parseResult.GetRequiredValue(requestArgument))
                     ?? throw new CommandException("missing request");
-                var objectStore = parsed.GetValue(store) is { } json ? StoreCommands.ParseStore(json) : null;
-                await ToolPods.WriteResultAsync(
-                    JsonSerializer.Serialize(await file.StoreAsync(objectStore, cancellationToken)),
-                    cancellationToken
-                );
+                var objectStore = parseResult.GetValue(storeOption) is { } json ? StoreCommands.ParseStore(json) : null;
+                var storedBackup = await file.StoreAsync(objectStore, cancellationToken);
+                await ToolPods.WriteResultAsync(JsonSerializer.Serialize(storedBackup), cancellationToken);
                 return ExitCode.Success;
             }
         );

@@ -30,11 +30,16 @@ public static partial class BackupFields
     public static FieldTable Table =>
         field ??= FieldTable.LoadEmbedded(typeof(BackupFields), "backup-fields.txt", FieldTable.Kubernetes, [.. Formats]);
 
-    public static bool IsServerUrl(string text) =>
-        text.Length <= MaxStorePartLength
-        && Uri.TryCreate(text, UriKind.Absolute, out var url)
-        && (url.Scheme == Uri.UriSchemeHttps || url.Scheme == Uri.UriSchemeHttp)
-        && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
+    public static bool IsServerUrl(string text)
+    {
+        if (text.Length > MaxStorePartLength || !Uri.TryCreate(text, UriKind.Absolute, out var url))
+        {
+            return false;
+        }
+
+        var hasHttpScheme = url.Scheme == Uri.UriSchemeHttps || url.Scheme == Uri.UriSchemeHttp;
+        return hasHttpScheme && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
+    }
 
     public static bool IsSchedule(string text) => text.Length <= MaxScheduleLength && CronTimes.IsValid(text);
 

@@ -5,8 +5,8 @@ namespace GitOpsOperator.Reconcile.Backups;
 /// <summary>Reads <c>spec.backup</c>.</summary>
 public static class BackupReader
 {
-    /// <param name="obstacle">The error to report if the manifest has the field, or null if the cluster supports backups.</param>
-    public static BackupSettings? Read(SpecSection spec, Rule rule, string? obstacle = null)
+    /// <param name="unsupportedError">The error to report if the manifest has the field, or null if the cluster supports backups.</param>
+    public static BackupSettings? Read(SpecSection spec, Rule rule, string? unsupportedError = null)
     {
         if (spec.GetSection("backup") is not { } backup)
         {
@@ -14,15 +14,15 @@ public static class BackupReader
         }
 
         var schedule = CronSchedule.Read(backup, rule);
-        var keep = backup.GetInteger("keep");
-        if (obstacle is not null)
+        var keepCount = backup.GetInteger("keep");
+        if (unsupportedError is not null)
         {
-            spec.AddError("backup", obstacle, rule);
+            spec.AddError("backup", unsupportedError, rule);
         }
 
         var store = ObjectStore.Read(backup);
-        var retain = ReadRetention(backup);
-        if (retain is not null && store is null)
+        var retention = ReadRetention(backup);
+        if (retention is not null && store is null)
         {
             backup.AddError(
                 "retain",
@@ -31,7 +31,7 @@ public static class BackupReader
             );
         }
 
-        return schedule is null ? null : new(schedule, keep ?? BackupSettings.MinKept) { Store = store, Retain = retain };
+        return schedule is null ? null : new(schedule, keepCount ?? BackupSettings.MinKept) { Store = store, Retain = retention };
     }
 
     private static SnapshotRetention? ReadRetention(SpecSection backup)

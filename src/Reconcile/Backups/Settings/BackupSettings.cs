@@ -26,32 +26,47 @@ public sealed record BackupSettings(
     /// <summary>The minimum number of snapshots to keep, so that the previous snapshot is available while a new one is written.</summary>
     public const int MinKept = 2;
 
+    private const int MinIntervalToJitterRatio = 10;
+
     /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
     private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns true if these settings delete snapshots that the previous ones kept.</summary>
     public bool KeepsLessThan(BackupSettings previous)
     {
-        var (before, after) = (previous.Retain ?? SnapshotRetention.None, Retain ?? SnapshotRetention.None);
-        var retainsLess = after.Daily < before.Daily || after.Weekly < before.Weekly || after.Monthly < before.Monthly;
-        return Keep < previous.Keep || (Store is not null && retainsLess);
+        var oldRetention = previous.Retain ?? SnapshotRetention.None;
+        var newRetention = Retain ?? SnapshotRetention.None;
+        var hasShorterRetention =
+            newRetention.Daily < oldRetention.Daily
+            || newRetention.Weekly < oldRetention.Weekly
+            || newRetention.Monthly < oldRetention.Monthly;
+        var keepsFewerInStore = Store is not null && hasShorterRetention;
+        return Keep < previous.Keep || keepsFewerInStore;
     }
 
     /// <summary>Summarizes the settings for a plan.</summary>
     public string Describe()
     {
-        string?[] parts =
-        [
-            $"{Schedule.Cron} {Schedule.TimeZone ?? "UTC"}",
-            $"keep {Keep}",
-            Retain is null ? null : $"retain {Retain.Daily} daily, {Retain.Weekly} weekly and {Retain.Monthly} monthly",
-            Store is null ? null : $"s3://{Store.Bucket}/{Store.Prefix}",
-            Store?.Region,
-            Store?.Endpoint,
-            Store?.Secret is null ? null : $"Secret {Store.Secret}",
-            Store?.Authorities is null ? null : $"caBundle {ContentDigest.Compute([Store.Authorities])}",
-        ];
-        return $"({string.Join(", ", parts.OfType<string>())})";
+        List<string> parts = [$"{Schedule.Cron} {Schedule.TimeZone ?? "UTC"}", $"keep {Keep}"];
+        if (Retain is not null)
+        {
+            parts.Add($"retain {Retain.Daily} daily, {Retain.Weekly} weekly and {Retain.Monthly} monthly");
+        }
+
+        if (Store is not null)
+        {
+            parts.AddRange(DescribeStore(Store));
+        }
+
+        return $"({string.Join(", ", parts)})";
+    }
+
+    private static IEnumerable<string> DescribeStore(ObjectStore store)
+    {
+        var secret = store.Secret is null ? null : $"Secret {store.Secret}";
+        var caBundle = store.Authorities is null ? null : $"caBundle {ContentDigest.Compute([store.Authorities])}";
+        string?[] parts = [$"s3://{store.Bucket}/{store.Prefix}", store.Region, store.Endpoint, secret, caBundle];
+        return parts.OfType<string>();
     }
 
     /// <summary>
@@ -61,15 +76,21 @@ public sealed record BackupSettings(
     /// <param name="incarnation">The cluster's unique ID, from which the delay is derived.</param>
     public DateTimeOffset? GetNextStart(DateTimeOffset after, string incarnation)
     {
-        var occurrence = Schedule.GetNextOccurrence(after);
-        if (occurrence is not { } next || Schedule.GetNextOccurrence(next) is not { } second)
+        if (Schedule.GetNextOccurrence(after) is not { } scheduledAt)
         {
-            return occurrence;
+            return null;
         }
 
-        var minutes = (uint)Math.Min(MaxJitter.TotalMinutes, (second - next).TotalMinutes / 10);
-        var clusterHash = incarnation.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter));
-        var jitter = minutes == 0 ? 0 : clusterHash % minutes;
-        return next.AddMinutes(jitter);
+        if (Schedule.GetNextOccurrence(scheduledAt) is not { } followingOccurrence)
+        {
+            return scheduledAt;
+        }
+
+        var interval = followingOccurrence - scheduledAt;
+        var maxJitterMinutes = (uint)Math.Min(MaxJitter.TotalMinutes, interval.TotalMinutes / MinIntervalToJitterRatio);
+        var jitterMinutes = maxJitterMinutes == 0 ? 0 : ComputeStableHash(incarnation) % maxJitterMinutes;
+        return scheduledAt.AddMinutes(jitterMinutes);
     }
+
+    private static uint ComputeStableHash(string text) => text.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter));
 }

@@ -42,20 +42,22 @@ public sealed record CronSchedule
     /// <summary>Reads <c>schedule</c> and <c>timeZone</c>. Returns null if the schedule is missing or either value is malformed.</summary>
     public static CronSchedule? Read(SpecSection fields, Rule rule)
     {
-        if (fields["schedule"].Text is not { } schedule || !BackupFields.IsSchedule(schedule))
+        var cron = fields["schedule"].Text;
+        if (cron is null || !BackupFields.IsSchedule(cron))
         {
             return null;
         }
 
-        var zone = fields["timeZone"].Text;
-        var isZoneValid = zone is null || BackupFields.IsTimeZone(zone);
-        var result = new CronSchedule(schedule, isZoneValid ? zone : null);
-        if (result.GetNextOccurrence(DateTimeOffset.UnixEpoch) is null)
+        var zoneName = fields["timeZone"].Text;
+        var isZoneValid = zoneName is null || BackupFields.IsTimeZone(zoneName);
+        var schedule = new CronSchedule(cron, isZoneValid ? zoneName : null);
+        var neverRuns = schedule.GetNextOccurrence(DateTimeOffset.UnixEpoch) is null;
+        if (neverRuns)
         {
-            fields.AddError("schedule", $"schedule {DisplayText.Quote(schedule)} never runs: {CronTimes.Advice}", rule);
+            fields.AddError("schedule", $"schedule {DisplayText.Quote(cron)} never runs: {CronTimes.Advice}", rule);
         }
 
-        return isZoneValid ? result : null;
+        return isZoneValid ? schedule : null;
     }
 }
 
@@ -66,13 +68,12 @@ internal sealed class CronScheduleJsonConverter : JsonConverter<CronSchedule>
     {
         var fields = CronTimes.SplitFields(reader.GetString() ?? "");
         var isMacro = fields is [['@', ..], ..];
-        var cronLength = isMacro ? 1 : CronTimes.FieldCount;
+        var cronFieldCount = isMacro ? 1 : CronTimes.FieldCount;
+        var cron = string.Join(' ', fields.Take(cronFieldCount));
+        var timeZone = fields.Length > cronFieldCount ? string.Join(' ', fields.Skip(cronFieldCount)) : null;
         try
         {
-            return new(
-                string.Join(' ', fields.Take(cronLength)),
-                fields.Length > cronLength ? string.Join(' ', fields.Skip(cronLength)) : null
-            );
+            return new(cron, timeZone);
         }
         catch (CronFormatException exception)
         {

@@ -36,7 +36,12 @@ public sealed record ObjectStore([property: JsonPropertyName("Bucket")] string B
     /// <summary>Reads the <c>s3</c> field of a manifest section. Returns null if no bucket is specified.</summary>
     public static ObjectStore? Read(SpecSection parent)
     {
-        if (parent.GetSection("s3") is not { } store || store["bucket"].Text is not { } bucket)
+        if (parent.GetSection("s3") is not { } store)
+        {
+            return null;
+        }
+
+        if (store["bucket"].Text is not { } bucket)
         {
             return null;
         }

@@ -26,6 +26,9 @@ public sealed record SnapshotRetention(
             .ToHashSet();
     }
 
-    private static IEnumerable<DateTime> TakeNewestPerPeriod<T>(IEnumerable<DateTime> newestFirst, Func<DateTime, T> period, int count) =>
-        newestFirst.GroupBy(period).Take(count).Select(group => group.First());
+    private static IEnumerable<DateTime> TakeNewestPerPeriod<T>(
+        IEnumerable<DateTime> newestFirst,
+        Func<DateTime, T> getPeriod,
+        int periodCount
+    ) => newestFirst.GroupBy(getPeriod).Take(periodCount).Select(group => group.First());
 }

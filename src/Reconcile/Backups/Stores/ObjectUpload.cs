@@ -17,7 +17,7 @@ internal static class ObjectUpload
 
     private const int BufferSize = 1024 * 1024;
 
-    public static async Task SendAsync(
+    public static Task SendAsync(
         AmazonS3Client client,
         string path,
         StoredObject target,
@@ -25,39 +25,55 @@ internal static class ObjectUpload
         CancellationToken cancellationToken
     )
     {
-        var length = new FileInfo(path).Length;
-        if (length <= MinPartBytes)
-        {
-            var putRequest = new PutObjectRequest
-            {
-                BucketName = target.Bucket,
-                Key = target.Name,
-                FilePath = path,
-                MD5Digest = await ComputeMd5Async(path, 0, length, cancellationToken),
-                UseChunkEncoding = false,
-            };
-            putRequest.Metadata[target.HashKey] = target.Hash;
-            await client.PutObjectAsync(putRequest, cancellationToken);
-            return;
-        }
+        var fileLength = new FileInfo(path).Length;
+        return fileLength <= MinPartBytes
+            ? UploadInOneRequestAsync(client, path, fileLength, target, cancellationToken)
+            : UploadMultipartAsync(client, path, fileLength, target, cleanupLimit, cancellationToken);
+    }
 
+    private static async Task UploadInOneRequestAsync(
+        AmazonS3Client client,
+        string path,
+        long fileLength,
+        StoredObject target,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new PutObjectRequest
+        {
+            BucketName = target.Bucket,
+            Key = target.Name,
+            FilePath = path,
+            MD5Digest = await ComputeMd5Async(path, position: 0, fileLength, cancellationToken),
+            UseChunkEncoding = false,
+        };
+        request.Metadata[target.HashKey] = target.Hash;
+        await client.PutObjectAsync(request, cancellationToken);
+    }
+
+    private static async Task UploadMultipartAsync(
+        AmazonS3Client client,
+        string path,
+        long fileLength,
+        StoredObject target,
+        TimeSpan cleanupLimit,
+        CancellationToken cancellationToken
+    )
+    {
         var initiateRequest = new InitiateMultipartUploadRequest { BucketName = target.Bucket, Key = target.Name };
         initiateRequest.Metadata[target.HashKey] = target.Hash;
         var uploadId = (await client.InitiateMultipartUploadAsync(initiateRequest, cancellationToken)).UploadId;
         try
         {
-            var parts = await UploadPartsAsync();
-
-            await client.CompleteMultipartUploadAsync(
-                new()
-                {
-                    BucketName = target.Bucket,
-                    Key = target.Name,
-                    UploadId = uploadId,
-                    PartETags = parts,
-                },
-                cancellationToken
-            );
+            var partTags = await UploadPartsAsync(client, path, fileLength, target, uploadId, cancellationToken);
+            var completeRequest = new CompleteMultipartUploadRequest
+            {
+                BucketName = target.Bucket,
+                Key = target.Name,
+                UploadId = uploadId,
+                PartETags = partTags,
+            };
+            await client.CompleteMultipartUploadAsync(completeRequest, cancellationToken);
         }
         catch
         {
@@ -66,32 +82,40 @@ internal static class ObjectUpload
             await client.AbortMultipartUploadAsync(target.Bucket, target.Name, uploadId, cleanup.Token);
             throw;
         }
+    }
 
-        async Task<List<PartETag>> UploadPartsAsync()
+    private static async Task<List<PartETag>> UploadPartsAsync(
+        AmazonS3Client client,
+        string path,
+        long fileLength,
+        StoredObject target,
+        string uploadId,
+        CancellationToken cancellationToken
+    )
+    {
+        var maxPartSize = Math.Max(MinPartBytes, (fileLength / MaxParts) + 1);
+        var partTags = new List<PartETag>();
+        for (long position = 0; position < fileLength; position += maxPartSize)
         {
-            var maxPartSize = Math.Max(MinPartBytes, (length / MaxParts) + 1);
-            var tags = new List<PartETag>();
-            for (long position = 0; position < length; position += maxPartSize)
+            var partNumber = partTags.Count + 1;
+            var partSize = Math.Min(maxPartSize, fileLength - position);
+            var request = new UploadPartRequest
             {
-                var partSize = Math.Min(maxPartSize, length - position);
-                var request = new UploadPartRequest
-                {
-                    BucketName = target.Bucket,
-                    Key = target.Name,
-                    UploadId = uploadId,
-                    PartNumber = tags.Count + 1,
-                    FilePath = path,
-                    FilePosition = position,
-                    PartSize = partSize,
-                    MD5Digest = await ComputeMd5Async(path, position, partSize, cancellationToken),
-                    UseChunkEncoding = false,
-                };
-                var part = await client.UploadPartAsync(request, cancellationToken);
-                tags.Add(new(tags.Count + 1, part.ETag));
-            }
-
-            return tags;
+                BucketName = target.Bucket,
+                Key = target.Name,
+                UploadId = uploadId,
+                PartNumber = partNumber,
+                FilePath = path,
+                FilePosition = position,
+                PartSize = partSize,
+                MD5Digest = await ComputeMd5Async(path, position, partSize, cancellationToken),
+                UseChunkEncoding = false,
+            };
+            var response = await client.UploadPartAsync(request, cancellationToken);
+            partTags.Add(new(partNumber, response.ETag));
         }
+
+        return partTags;
     }
 
     /// <summary>Returns the MD5 hash of a range of the file, formatted for the Content-MD5 header.</summary>

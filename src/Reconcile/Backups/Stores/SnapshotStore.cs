@@ -30,7 +30,7 @@ public sealed partial class SnapshotStore : IDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _stallLimit;
     private readonly TaskCompletionSource _tooManyStalls = new();
-    private int _stalls;
+    private int _stallCount;
 
     /// <param name="credentials">The credentials, or null to use the environment variables or the pod's workload identity.</param>
     /// <param name="stallLimit">How long a transfer may make no progress before it is retried. The default is one minute.</param>
@@ -83,15 +83,15 @@ public sealed partial class SnapshotStore : IDisposable
         RunWithLocationInErrorsAsync(
             async cancellationToken =>
             {
-                var hash = await HashAsync(File.OpenRead(path), cancellationToken);
-                var time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-                var name = $"{_store.Prefix}{folder}/{time}-{purpose}";
+                var hash = await HashAndDisposeAsync(File.OpenRead(path), cancellationToken);
+                var timestamp = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+                var name = $"{_store.Prefix}{folder}/{timestamp}-{purpose}";
                 await ObjectUpload.SendAsync(_client, path, new(_store.Bucket, name, HashKey, hash), _stallLimit, cancellationToken);
                 await VerifyOrDeleteObjectAsync(name, hash, cancellationToken);
 
                 try
                 {
-                    await DeleteExpiredAsync($"{_store.Prefix}{folder}/", name, keep, retention, cancellationToken);
+                    await DeleteExpiredSnapshotsAsync($"{_store.Prefix}{folder}/", name, keep, retention, cancellationToken);
                 }
                 catch (Exception exception)
                     when (exception is AmazonServiceException or HttpRequestException || _tooManyStalls.Task.IsCompleted)
@@ -109,22 +109,8 @@ public sealed partial class SnapshotStore : IDisposable
         RunWithLocationInErrorsAsync(
             async cancellationToken =>
             {
-                string? expectedHash;
-                await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
-                {
-                    expectedHash = await ReadAsync(
-                        name,
-                        async response =>
-                        {
-                            file.SetLength(0);
-                            await response.ResponseStream.CopyToAsync(file, cancellationToken);
-                            return response.Metadata[HashKey];
-                        },
-                        cancellationToken
-                    );
-                }
-
-                if (expectedHash is not null && expectedHash != await HashAsync(File.OpenRead(path), cancellationToken))
+                var expectedHash = await DownloadAndGetStoredHashAsync(name, path, cancellationToken);
+                if (expectedHash is not null && expectedHash != await HashAndDisposeAsync(File.OpenRead(path), cancellationToken))
                 {
                     throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
                 }
@@ -133,6 +119,21 @@ public sealed partial class SnapshotStore : IDisposable
             },
             cancellationToken
         );
+
+    private async Task<string?> DownloadAndGetStoredHashAsync(string objectName, string path, CancellationToken cancellationToken)
+    {
+        await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+        return await ReadObjectWithRetryAsync(
+            objectName,
+            async response =>
+            {
+                file.SetLength(0);
+                await response.ResponseStream.CopyToAsync(file, cancellationToken);
+                return response.Metadata[HashKey];
+            },
+            cancellationToken
+        );
+    }
 
     private async Task VerifyOrDeleteObjectAsync(string name, string hash, CancellationToken cancellationToken)
     {
@@ -153,19 +154,27 @@ public sealed partial class SnapshotStore : IDisposable
     }
 
     private Task<string?> HashObjectAsync(string name, CancellationToken cancellationToken) =>
-        ReadAsync(name, async response => (string?)await HashAsync(response.ResponseStream, cancellationToken), cancellationToken);
+        ReadObjectWithRetryAsync(
+            name,
+            async response => (string?)await HashAndDisposeAsync(response.ResponseStream, cancellationToken),
+            cancellationToken
+        );
 
     /// <summary>
     /// Reads an object and retries if the response body is truncated. The AWS SDK retries failed requests but not truncated responses.
     /// </summary>
-    private async Task<string?> ReadAsync(string name, Func<GetObjectResponse, Task<string?>> read, CancellationToken cancellationToken)
+    private async Task<string?> ReadObjectWithRetryAsync(
+        string name,
+        Func<GetObjectResponse, Task<string?>> readResponse,
+        CancellationToken cancellationToken
+    )
     {
         for (var retriesLeft = MaxReadAttempts - 1; ; retriesLeft--)
         {
             try
             {
                 using var response = await _client.GetObjectAsync(_store.Bucket, name, cancellationToken);
-                return await read(response);
+                return await readResponse(response);
             }
             catch (IOException) when (retriesLeft > 0)
             {
@@ -182,47 +191,63 @@ public sealed partial class SnapshotStore : IDisposable
     /// Deletes expired snapshots. Objects whose names do not follow the snapshot naming scheme are ignored. The snapshot that was just
     /// uploaded is kept regardless of its timestamp.
     /// </summary>
-    private async Task DeleteExpiredAsync(
+    private async Task DeleteExpiredSnapshotsAsync(
         string folder,
-        string newest,
-        int keep,
+        string newestKey,
+        int keepCount,
         SnapshotRetention retention,
         CancellationToken cancellationToken
     )
     {
-        var timestamps = new Dictionary<string, DateTime>(StringComparer.Ordinal);
+        var timesByKey = await ListSnapshotTimesAsync(folder, cancellationToken);
+
+        // Delete objects individually. Older stores require a checksum for bulk deletes, and this client does not send that checksum.
+        var retainedTimes = retention.SelectRetained(timesByKey.Values, keepCount);
+        foreach (var (key, takenAt) in timesByKey)
+        {
+            if (key != newestKey && !retainedTimes.Contains(takenAt))
+            {
+                await _client.DeleteObjectAsync(_store.Bucket, key, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<Dictionary<string, DateTime>> ListSnapshotTimesAsync(string folder, CancellationToken cancellationToken)
+    {
+        var timesByKey = new Dictionary<string, DateTime>(StringComparer.Ordinal);
         var request = new ListObjectsV2Request { BucketName = _store.Bucket, Prefix = folder };
         do
         {
             var page = await _client.ListObjectsV2Async(request, cancellationToken);
-            foreach (var item in page.S3Objects ?? [])
+            foreach (var s3Object in page.S3Objects ?? [])
             {
-                if (ParseTimestamp(item.Key[folder.Length..]) is { } time)
+                if (ParseTimestamp(s3Object.Key[folder.Length..]) is { } timeInName)
                 {
                     // Use the object's modification time if it is earlier than the timestamp in the name. Otherwise, a snapshot with a
                     // future timestamp in its name would be kept in place of newer snapshots.
-                    timestamps[item.Key] = item.LastModified?.ToUniversalTime() is { } modifiedAt && modifiedAt < time ? modifiedAt : time;
+                    var modifiedAt = s3Object.LastModified?.ToUniversalTime() ?? timeInName;
+                    timesByKey[s3Object.Key] = modifiedAt < timeInName ? modifiedAt : timeInName;
                 }
             }
 
             request.ContinuationToken = page.NextContinuationToken;
         } while (request.ContinuationToken is not null);
 
-        // Delete objects individually. Older stores require a checksum for bulk deletes, and this client does not send that checksum.
-        var retainedTimes = retention.SelectRetained(timestamps.Values, keep);
-        foreach (var (key, _) in timestamps.Where(entry => entry.Key != newest && !retainedTimes.Contains(entry.Value)))
-        {
-            await _client.DeleteObjectAsync(_store.Bucket, key, cancellationToken);
-        }
+        return timesByKey;
     }
 
-    private static DateTime? ParseTimestamp(string name) =>
-        SnapshotNameRegex().IsMatch(name)
-        && DateTime.TryParseExact(name[..TimeFormat.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
-            ? time
-            : null;
+    private static DateTime? ParseTimestamp(string snapshotName)
+    {
+        if (!SnapshotNameRegex().IsMatch(snapshotName))
+        {
+            return null;
+        }
 
-    private static async Task<string> HashAsync(Stream content, CancellationToken cancellationToken)
+        var timestamp = snapshotName[..TimeFormat.Length];
+        return DateTime.TryParseExact(timestamp, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
+    }
+
+    private static async Task<string> HashAndDisposeAsync(Stream content, CancellationToken cancellationToken)
     {
         await using (content)
         {
@@ -232,19 +257,22 @@ public sealed partial class SnapshotStore : IDisposable
 
     private void CountStall()
     {
-        if (Interlocked.Increment(ref _stalls) == MaxStalls)
+        if (Interlocked.Increment(ref _stallCount) == MaxStalls)
         {
             _tooManyStalls.SetResult();
         }
     }
 
-    private async Task<string> RunWithLocationInErrorsAsync(Func<CancellationToken, Task<string>> call, CancellationToken cancellationToken)
+    private async Task<string> RunWithLocationInErrorsAsync(
+        Func<CancellationToken, Task<string>> startTransfer,
+        CancellationToken cancellationToken
+    )
     {
-        var location = $"bucket {_store.Bucket}{(_store.Endpoint is { } endpoint ? $" at {endpoint}" : "")}";
+        var location = _store.Endpoint is { } endpoint ? $"bucket {_store.Bucket} at {endpoint}" : $"bucket {_store.Bucket}";
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var transfer = call(abort.Token);
+            var transfer = startTransfer(abort.Token);
             await Task.WhenAny(transfer, _tooManyStalls.Task);
             await abort.CancelAsync();
             return await transfer;

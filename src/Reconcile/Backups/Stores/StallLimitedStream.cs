@@ -26,28 +26,28 @@ public sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var count = await connection.ReadAsync(buffer, cancellationToken);
-        NoteProgress();
-        return count;
+        var bytesRead = await connection.ReadAsync(buffer, cancellationToken);
+        RestartStallTimer();
+        return bytesRead;
     }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await connection.WriteAsync(buffer, cancellationToken);
-        NoteProgress();
+        RestartStallTimer();
     }
 
     public override int Read(byte[] buffer, int offset, int count)
     {
-        var length = connection.Read(buffer, offset, count);
-        NoteProgress();
-        return length;
+        var bytesRead = connection.Read(buffer, offset, count);
+        RestartStallTimer();
+        return bytesRead;
     }
 
     public override void Write(byte[] buffer, int offset, int count)
     {
         connection.Write(buffer, offset, count);
-        NoteProgress();
+        RestartStallTimer();
     }
 
     public override void Flush() => connection.Flush();
@@ -63,5 +63,5 @@ public sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action
         base.Dispose(disposing);
     }
 
-    private void NoteProgress() => _timer.Change(limit, Timeout.InfiniteTimeSpan);
+    private void RestartStallTimer() => _timer.Change(limit, Timeout.InfiniteTimeSpan);
 }

@@ -11,33 +11,37 @@ public static class StoreCommands
 {
     public static OperatorCommand CreateFetch()
     {
-        var name = new Argument<string>("name");
-        var path = new Argument<string>("file");
-        var store = new Option<string>("--store") { Required = true };
-        var overwrite = new Option<bool>("--overwrite");
+        var nameArgument = new Argument<string>("name");
+        var pathArgument = new Argument<string>("file");
+        var storeOption = new Option<string>("--store") { Required = true };
+        var overwriteOption = new Option<bool>("--overwrite");
         var command = new OperatorCommand(
             "fetch-snapshot",
             "Download a snapshot from an object store.",
             OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was downloaded")
         )
         {
-            name,
-            path,
-            store,
-            overwrite,
+            nameArgument,
+            pathArgument,
+            storeOption,
+            overwriteOption,
         };
         command.Hidden = true;
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parseResult, cancellationToken) =>
             {
-                if (parsed.GetValue(overwrite))
+                if (parseResult.GetValue(overwriteOption))
                 {
-                    File.Delete(parsed.GetRequiredValue(path));
+                    File.Delete(parseResult.GetRequiredValue(pathArgument));
                 }
 
-                using var snapshots = new SnapshotStore(ParseStore(parsed.GetRequiredValue(store)), TimeProvider.System);
+                using var snapshotStore = new SnapshotStore(ParseStore(parseResult.GetRequiredValue(storeOption)), TimeProvider.System);
                 await TranslateStoreErrorsAsync(() =>
-                    snapshots.GetAsync(parsed.GetRequiredValue(name), parsed.GetRequiredValue(path), cancellationToken)
+                    snapshotStore.GetAsync(
+                        parseResult.GetRequiredValue(nameArgument),
+                        parseResult.GetRequiredValue(pathArgument),
+                        cancellationToken
+                    )
                 );
                 return ExitCode.Success;
             }
@@ -59,9 +63,17 @@ public static class StoreCommands
         CancellationToken cancellationToken
     )
     {
-        using var snapshots = new SnapshotStore(store, TimeProvider.System);
+        using var snapshotStore = new SnapshotStore(store, TimeProvider.System);
         return await TranslateStoreErrorsAsync(() =>
-            snapshots.PutAsync(path, folder, purpose, keep, retention ?? SnapshotRetention.None, Console.Error.WriteLine, cancellationToken)
+            snapshotStore.PutAsync(
+                path,
+                folder,
+                purpose,
+                keep,
+                retention ?? SnapshotRetention.None,
+                Console.Error.WriteLine,
+                cancellationToken
+            )
         );
     }
 
