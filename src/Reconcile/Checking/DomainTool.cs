@@ -7,11 +7,16 @@ public sealed record DomainTool(string Program, string Folder)
     /// <summary>The installed versions. Empty if the folder does not exist.</summary>
     public IReadOnlyList<string> Versions => [.. ListVersionFolders(Folder, Program).Order(StringComparer.Ordinal)];
 
-    public static IEnumerable<string> ListVersionFolders(string folder, string program) =>
-        Directory.Exists(folder)
-            ? Directory
-                .GetDirectories(folder)
-                .Where(path => File.Exists(Path.Combine(path, program)))
-                .Select(path => Path.GetFileName(path))
-            : [];
+    public static IEnumerable<string> ListVersionFolders(string folder, string program)
+    {
+        if (!Directory.Exists(folder))
+        {
+            return [];
+        }
+
+        return Directory
+            .GetDirectories(folder)
+            .Where(path => File.Exists(Path.Combine(path, program)))
+            .Select(path => Path.GetFileName(path));
+    }
 }

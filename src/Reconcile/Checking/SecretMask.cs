@@ -38,9 +38,8 @@ public static partial class SecretMask
             message = message.Replace(form, Placeholder, StringComparison.Ordinal);
         }
 
-        message = QuotedTextRegex()
-            .Replace(message, match => IsSecretFragment(match.Groups["text"].Value, longSecrets) ? Placeholder : match.Value);
-        return message.EndsWith(Ellipsis) ? RedactEnd(message[..^1], longSecrets, encodedSecrets) + Ellipsis : message;
+        message = RedactQuotedFragments(message, longSecrets);
+        return message.EndsWith(Ellipsis) ? RedactTruncatedEnd(message[..^1], longSecrets, encodedSecrets) + Ellipsis : message;
     }
 
     /// <summary>
@@ -55,11 +54,15 @@ public static partial class SecretMask
         }
 
         var spaceIndex = message.LastIndexOf(' ', length);
-        return message[..(spaceIndex > length / 2 ? spaceIndex : length)] + Ellipsis;
+        var cutIndex = spaceIndex > length / 2 ? spaceIndex : length;
+        return message[..cutIndex] + Ellipsis;
     }
 
+    private static string RedactQuotedFragments(string message, List<string> secrets) =>
+        QuotedTextRegex().Replace(message, match => IsSecretFragment(match.Groups["text"].Value, secrets) ? Placeholder : match.Value);
+
     /// <summary>Redacts the end of a truncated message. The message may end in the middle of a secret or of a quoted value.</summary>
-    private static string RedactEnd(string message, List<string> secrets, List<string> encodedSecrets)
+    private static string RedactTruncatedEnd(string message, List<string> secrets, List<string> encodedSecrets)
     {
         var quoteStart = message.LastIndexOfAny(['"', '\'', '`']) + 1;
         if (quoteStart > 0 && IsSecretFragment(message[quoteStart..], secrets))
@@ -67,46 +70,52 @@ public static partial class SecretMask
             return message[..quoteStart] + Placeholder;
         }
 
-        var start = encodedSecrets.Select(form => FindTruncatedSecret(message, form)).DefaultIfEmpty(message.Length).Min();
-        return start < message.Length ? message[..start] + Placeholder : message;
+        var secretStart = encodedSecrets.Select(form => FindTruncatedSecretStart(message, form)).DefaultIfEmpty(message.Length).Min();
+        return secretStart < message.Length ? message[..secretStart] + Placeholder : message;
     }
 
     /// <summary>
     /// If the message ends with the first characters of the secret, returns the index where those characters start. Otherwise, returns the
     /// length of the message.
     /// </summary>
-    private static int FindTruncatedSecret(string message, string secret)
+    private static int FindTruncatedSecretStart(string message, string secret)
     {
-        var prefix = secret[..MinLength];
-        var start = message.IndexOf(prefix, StringComparison.Ordinal);
-        while (start >= 0 && !secret.AsSpan().StartsWith(message.AsSpan(start), StringComparison.Ordinal))
+        var secretPrefix = secret[..MinLength];
+        var candidateIndex = message.IndexOf(secretPrefix, StringComparison.Ordinal);
+        while (candidateIndex >= 0)
         {
-            start = message.IndexOf(prefix, start + 1, StringComparison.Ordinal);
+            var messageTail = message.AsSpan(candidateIndex);
+            if (secret.AsSpan().StartsWith(messageTail, StringComparison.Ordinal))
+            {
+                return candidateIndex;
+            }
+
+            candidateIndex = message.IndexOf(secretPrefix, candidateIndex + 1, StringComparison.Ordinal);
         }
 
-        return start < 0 ? message.Length : start;
+        return message.Length;
     }
 
     private static IEnumerable<string> ListEncodedForms(string secret)
     {
-        foreach (var plain in new[] { secret, secret.Trim() })
+        foreach (var plainSecret in new[] { secret, secret.Trim() })
         {
-            var escaped = EscapeText(plain);
-            yield return plain;
+            var escaped = EscapeText(plainSecret);
+            yield return plainSecret;
             yield return escaped;
             yield return EscapeText(escaped);
-            yield return JsonEncodedText.Encode(plain).ToString();
-            yield return Uri.EscapeDataString(plain);
+            yield return JsonEncodedText.Encode(plainSecret).ToString();
+            yield return Uri.EscapeDataString(plainSecret);
         }
     }
 
     /// <summary>
     /// Returns whether quoted text is a fragment of a secret. Ignores trailing dots, which programs add when they truncate a value.
     /// </summary>
-    private static bool IsSecretFragment(string quoted, List<string> secrets)
+    private static bool IsSecretFragment(string quotedText, List<string> secrets)
     {
-        var text = UnescapeText(UnescapeText(quoted.TrimEnd('.', Ellipsis)));
-        return text.Length >= MinLength && secrets.Exists(secret => secret.Contains(text, StringComparison.Ordinal));
+        var fragment = UnescapeText(UnescapeText(quotedText.TrimEnd('.', Ellipsis)));
+        return fragment.Length >= MinLength && secrets.Exists(secret => secret.Contains(fragment, StringComparison.Ordinal));
     }
 
     /// <summary>Escapes text like Go's <c>%q</c> format.</summary>

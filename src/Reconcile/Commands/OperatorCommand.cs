@@ -36,7 +36,7 @@ public sealed class OperatorCommand : Command
             async (parseResult, cancellationToken) =>
             {
                 var terminal = OpenTerminal(parseResult);
-                var code = await RunAsync(() => run(parseResult, terminal, cancellationToken), terminal, cancellationToken);
+                var code = await RunAndReportErrorsAsync(() => run(parseResult, terminal, cancellationToken), terminal, cancellationToken);
                 Debug.Assert(Exits.ContainsKey(code), $"{Name} exited with {code}, which is not listed in its help text");
                 return (int)code;
             }
@@ -46,7 +46,11 @@ public sealed class OperatorCommand : Command
     /// Runs the command. If the command fails with an error that the user can fix, prints only the error message. For any other error,
     /// prints the stack trace.
     /// </summary>
-    private static async Task<ExitCode> RunAsync(Func<Task<ExitCode>> run, Terminal terminal, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAndReportErrorsAsync(
+        Func<Task<ExitCode>> run,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -35,8 +35,17 @@ public sealed partial class Terminal(InvocationConfiguration streams)
     }
 
     /// <param name="index">The position in the split line. The parts at odd positions matched <see cref="AllowedControlRegex"/>.</param>
-    private string SanitizePart(string part, int index) =>
-        index % 2 == 1 && (Colors.IsEnabled || part[0] != '\e') ? part : MarkdownText.ToPrintable(part);
+    private string SanitizePart(string part, int index)
+    {
+        var isAllowedControl = index % 2 == 1;
+        if (!isAllowedControl)
+        {
+            return MarkdownText.ToPrintable(part);
+        }
+
+        var isColorCode = part[0] == '\e';
+        return isColorCode && !Colors.IsEnabled ? MarkdownText.ToPrintable(part) : part;
+    }
 
     /// <summary>Matches the codes of <see cref="TerminalColors"/>, a tab, and the zero-width space that disables a marker.</summary>
     [GeneratedRegex(@"(\e\[(?:0|3[123])m|[\t\u200b])")]

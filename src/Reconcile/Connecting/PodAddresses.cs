@@ -11,14 +11,14 @@ internal readonly record struct PodPort(ObjectKey Pod, int Port);
 
 internal sealed class PodAddresses(IKubernetes client)
 {
-    private readonly ConcurrentDictionary<string, ObjectKey> _byHost = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ObjectKey> _podsByHost = new(StringComparer.Ordinal);
 
-    public void Add(string host, ObjectKey pod) => _byHost[host] = pod;
+    public void Add(string host, ObjectKey pod) => _podsByHost[host] = pod;
 
     /// <returns>The pod and its port. Null if the address belongs to no known pod or Service.</returns>
     public async Task<PodPort?> FindAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
-        if (_byHost.TryGetValue(address.Host, out var mappedPod))
+        if (_podsByHost.TryGetValue(address.Host, out var mappedPod))
         {
             return new PodPort(mappedPod, address.Port);
         }
@@ -51,16 +51,16 @@ internal sealed class PodAddresses(IKubernetes client)
             return null;
         }
 
-        if (pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } address })
+        if (pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } podIp })
         {
             return null;
         }
 
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync($"{host}.{service}.{key.Namespace}.svc", cancellationToken)
+            var resolvedAddresses = await Dns.GetHostAddressesAsync($"{host}.{service}.{key.Namespace}.svc", cancellationToken)
                 .WaitAsync(timeout, time, cancellationToken);
-            return addresses.Contains(IPAddress.Parse(address));
+            return resolvedAddresses.Contains(IPAddress.Parse(podIp));
         }
         catch (Exception exception) when (exception is System.Net.Sockets.SocketException or TimeoutException)
         {
@@ -69,24 +69,34 @@ internal sealed class PodAddresses(IKubernetes client)
         }
     }
 
-    private async Task<PodPort?> FindReadyPodAsync(ObjectKey key, int port, CancellationToken cancellationToken)
+    private async Task<PodPort?> FindReadyPodAsync(ObjectKey serviceKey, int port, CancellationToken cancellationToken)
     {
         try
         {
-            var service = await client.CoreV1.ReadNamespacedServiceAsync(key.Name, key.Namespace, cancellationToken: cancellationToken);
+            var service = await client.CoreV1.ReadNamespacedServiceAsync(
+                serviceKey.Name,
+                serviceKey.Namespace,
+                cancellationToken: cancellationToken
+            );
             if (service.Spec.Selector is not { Count: > 0 } selector)
             {
                 return null;
             }
 
             var pods = await client.CoreV1.ListNamespacedPodAsync(
-                key.Namespace,
+                serviceKey.Namespace,
                 labelSelector: string.Join(',', selector.Select(label => $"{label.Key}={label.Value}")),
                 cancellationToken: cancellationToken
             );
             var readyPod = pods.Items.FirstOrDefault(IsReady);
-            var servicePort = service.Spec.Ports?.FirstOrDefault(entry => entry.Port == port);
-            return readyPod is null ? null : new PodPort(ObjectKey.From(readyPod), FindTargetPort(readyPod, servicePort) ?? port);
+            var servicePort = service.Spec.Ports?.FirstOrDefault(candidatePort => candidatePort.Port == port);
+            if (readyPod is null)
+            {
+                return null;
+            }
+
+            var targetPort = FindTargetPort(readyPod, servicePort) ?? port;
+            return new PodPort(ObjectKey.From(readyPod), targetPort);
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
@@ -97,21 +107,21 @@ internal sealed class PodAddresses(IKubernetes client)
     private static bool IsReady(V1Pod pod) =>
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
-    private static int? FindTargetPort(V1Pod pod, V1ServicePort? port)
+    private static int? FindTargetPort(V1Pod pod, V1ServicePort? servicePort)
     {
-        if (port?.TargetPort?.Value is not { } target)
+        if (servicePort?.TargetPort?.Value is not { } portNumberOrName)
         {
             return null;
         }
 
-        if (int.TryParse(target, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (int.TryParse(portNumberOrName, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
             return number;
         }
 
         return pod
             .Spec.Containers.SelectMany(container => container.Ports ?? [])
-            .FirstOrDefault(entry => entry.Name == target)
+            .FirstOrDefault(candidatePort => candidatePort.Name == portNumberOrName)
             ?.ContainerPort;
     }
 }

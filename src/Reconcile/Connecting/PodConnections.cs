@@ -36,14 +36,14 @@ public sealed class PodConnections
     private readonly TimeProvider _time;
 
     /// <summary>The port forwarding error for each address. The value is null if port forwarding to the address has succeeded.</summary>
-    private readonly ConcurrentDictionary<string, PortForwardException?> _forwardErrors = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PortForwardException?> _forwardErrorsByAddress = new(StringComparer.Ordinal);
 
     /// <summary>The namespaces in which the latest attempt was denied. Connections that were opened earlier keep working.</summary>
-    private readonly ConcurrentDictionary<string, (PortForwardException Error, long At)> _denials = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (PortForwardException Error, long At)> _denialsByNamespace = new(StringComparer.Ordinal);
 
     private volatile Route _route;
     private volatile bool _hasReachedDirectly;
-    private long _forwardedAt;
+    private long _lastForwardAttemptAt;
 
     /// <param name="serverName">
     /// The name in the API server's certificate, or null if that name matches the host in the server's URL.
@@ -70,7 +70,7 @@ public sealed class PodConnections
     }
 
     /// <summary>Attempts at port forwarding no longer matter once the direct route is known.</summary>
-    private bool IsForwarding => _route != Route.Direct && !_forwardErrors.IsEmpty;
+    private bool IsForwarding => _route != Route.Direct && !_forwardErrorsByAddress.IsEmpty;
 
     /// <summary>Maps a host name to a pod. Use this method if the host name does not contain the pod's name.</summary>
     public void AddHost(string host, ObjectKey pod) => _addresses.Add(host, pod);
@@ -86,7 +86,7 @@ public sealed class PodConnections
             return await ConnectDirectlyAsync(address, cancellationToken);
         }
 
-        var route = await ChooseRouteAsync(target.Pod, cancellationToken);
+        var route = await GetOrDetectRouteAsync(target.Pod, cancellationToken);
         var mustGuessRoute = route == Route.Unknown && !_isLongRunning;
         if (route == Route.Forwarded || mustGuessRoute)
         {
@@ -100,6 +100,16 @@ public sealed class PodConnections
             throw new IOException($"pod {target.Pod} does not exist yet or is not ready");
         }
 
+        return await ConnectDirectlyOrFallBackAsync(address, target, route, cancellationToken);
+    }
+
+    private async Task<Stream> ConnectDirectlyOrFallBackAsync(
+        DnsEndPoint address,
+        PodPort target,
+        Route route,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
             using var timeout = new CancellationTokenSource(DirectDeadline, _time);
@@ -123,13 +133,13 @@ public sealed class PodConnections
     /// <exception cref="CommandException">The cause is not specific to one pod.</exception>
     public void EnsurePortForwardingWorks(string @namespace)
     {
-        if (IsForwarding && _denials.TryGetValue(@namespace, out var denial) && _time.GetElapsedTime(denial.At) < ErrorLifetime)
+        if (IsForwarding && _denialsByNamespace.TryGetValue(@namespace, out var denial) && _time.GetElapsedTime(denial.At) < ErrorLifetime)
         {
             throw new CommandException($"cannot reach the pods: {denial.Error.Message}. {denial.Error.Remedy}");
         }
 
-        var isRecent = _time.GetElapsedTime(Volatile.Read(ref _forwardedAt)) < ErrorLifetime;
-        if (isRecent && _forwardErrors.Values.All(failure => failure is { IsPodSpecific: false }))
+        var hasForwardedRecently = _time.GetElapsedTime(Volatile.Read(ref _lastForwardAttemptAt)) < ErrorLifetime;
+        if (hasForwardedRecently && _forwardErrorsByAddress.Values.All(failure => failure is { IsPodSpecific: false }))
         {
             EnsureReached();
         }
@@ -142,17 +152,26 @@ public sealed class PodConnections
     /// <exception cref="CommandException">Some members could not be reached.</exception>
     public void EnsureReached()
     {
-        var isAnyReached = _forwardErrors.Values.Any(failure => failure is null);
-        bool IsRouteFailure(PortForwardException failure) => !isAnyReached || !failure.IsPodSpecific;
-        var failures = _forwardErrors
-            .Where(entry => entry.Value is { } failure && IsRouteFailure(failure))
-            .OrderBy(entry => entry.Key, StringComparer.Ordinal)
-            .ToList();
-        if (IsForwarding && failures is [{ Key: var address, Value: { } firstError }, ..])
+        var isAnyPodReached = _forwardErrorsByAddress.Values.Any(error => error is null);
+        var routeErrorsByAddress = new SortedDictionary<string, PortForwardException>(StringComparer.Ordinal);
+        foreach (var (address, error) in _forwardErrorsByAddress)
         {
-            var addresses = failures.Count == 1 ? address : $"{address} and {failures.Count - 1} more";
-            throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
+            var affectsOnlyOnePod = isAnyPodReached && error is { IsPodSpecific: true };
+            if (error is not null && !affectsOnlyOnePod)
+            {
+                routeErrorsByAddress[address] = error;
+            }
         }
+
+        if (!IsForwarding || routeErrorsByAddress.Count == 0)
+        {
+            return;
+        }
+
+        var (firstAddress, firstError) = routeErrorsByAddress.First();
+        var otherCount = routeErrorsByAddress.Count - 1;
+        var addresses = otherCount == 0 ? firstAddress : $"{firstAddress} and {otherCount} more";
+        throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
     }
 
     /// <summary>
@@ -173,50 +192,62 @@ public sealed class PodConnections
     /// <summary>
     /// Each connection checks its own pod until the route is known. An inconclusive check therefore affects no other pod.
     /// </summary>
-    private async Task<Route> ChooseRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
+    private async Task<Route> GetOrDetectRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
     {
-        var isInside =
-            _route == Route.Unknown ? await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken) : null;
-        if (isInside.HasValue)
+        if (_route != Route.Unknown)
         {
-            var route = isInside.Value ? Route.Direct : Route.Forwarded;
-            _route = route;
-            return route;
+            return _route;
         }
 
-        return _route;
+        var isInsideCluster = await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken);
+        if (isInsideCluster is null)
+        {
+            return _route;
+        }
+
+        var detectedRoute = isInsideCluster.Value ? Route.Direct : Route.Forwarded;
+        _route = detectedRoute;
+        return detectedRoute;
     }
 
     private async Task<Stream> ForwardAsync(DnsEndPoint address, PodPort target, CancellationToken cancellationToken)
     {
-        var key = $"{address.Host}:{address.Port}";
-        Volatile.Write(ref _forwardedAt, _time.GetTimestamp());
+        var hostAndPort = $"{address.Host}:{address.Port}";
+        Volatile.Write(ref _lastForwardAttemptAt, _time.GetTimestamp());
 
         // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
-        _forwardErrors.TryAdd(key, PortForwardException.CreateTimeout(target.Pod));
+        _forwardErrorsByAddress.TryAdd(hostAndPort, PortForwardException.CreateTimeout(target.Pod));
         try
         {
             var connection = await _forwarding.OpenAsync(target.Pod, target.Port, cancellationToken);
-            _forwardErrors[key] = null;
-            _denials.TryRemove(target.Pod.Namespace, out _);
+            _forwardErrorsByAddress[hostAndPort] = null;
+            _denialsByNamespace.TryRemove(target.Pod.Namespace, out _);
             return connection;
         }
         catch (PortForwardException exception)
         {
-            _forwardErrors.AddOrUpdate(key, exception, (_, previous) => previous is null && !exception.IsDenied ? null : exception);
-            if (exception.IsDenied)
-            {
-                _denials[target.Pod.Namespace] = (exception, _time.GetTimestamp());
-            }
-
+            RecordForwardError(hostAndPort, target.Pod.Namespace, exception);
             if (_isLongRunning)
             {
                 // The route was chosen from a pod's DNS record, which may have been outdated.
-                Interlocked.CompareExchange(ref _route, Route.Unknown, Route.Forwarded);
+                Interlocked.CompareExchange(ref _route, Route.Unknown, comparand: Route.Forwarded);
             }
 
             throw;
         }
+    }
+
+    private void RecordForwardError(string hostAndPort, string namespaceName, PortForwardException error)
+    {
+        if (error.IsDenied)
+        {
+            _forwardErrorsByAddress[hostAndPort] = error;
+            _denialsByNamespace[namespaceName] = (error, _time.GetTimestamp());
+            return;
+        }
+
+        PortForwardException? KeepEarlierSuccess(string _, PortForwardException? previousError) => previousError is null ? null : error;
+        _forwardErrorsByAddress.AddOrUpdate(hostAndPort, error, KeepEarlierSuccess);
     }
 
     public static async Task<Stream> ConnectDirectlyAsync(DnsEndPoint address, CancellationToken cancellationToken)

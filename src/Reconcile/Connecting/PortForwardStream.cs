@@ -22,7 +22,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     /// </summary>
     private readonly int[] _portBytesToSkip = [PortLength, PortLength];
 
-    private ReadOnlyMemory<byte> _unread;
+    private ReadOnlyMemory<byte> _unreadPayload;
     private bool _isInMessage;
     private byte _channel;
 
@@ -43,24 +43,24 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     /// <exception cref="IOException">The kubelet could not connect to the pod, or the connection broke.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        while (_unread.IsEmpty)
+        while (_unreadPayload.IsEmpty)
         {
-            var result = await ReceiveAsync(cancellationToken);
-            if (result.MessageType == WebSocketMessageType.Close)
+            var received = await ReceiveAsync(cancellationToken);
+            if (received.MessageType == WebSocketMessageType.Close)
             {
                 return 0;
             }
 
-            _unread = ExtractPayload(_buffer.AsMemory(0, result.Count), result.EndOfMessage);
-            if (_channel == ErrorChannel && !_unread.IsEmpty)
+            _unreadPayload = ConsumeHeaderAndGetPayload(_buffer.AsMemory(0, received.Count), received.EndOfMessage);
+            if (_channel == ErrorChannel && !_unreadPayload.IsEmpty)
             {
-                throw new IOException(Encoding.UTF8.GetString(_unread.Span));
+                throw new IOException(Encoding.UTF8.GetString(_unreadPayload.Span));
             }
         }
 
-        var length = Math.Min(buffer.Length, _unread.Length);
-        _unread[..length].CopyTo(buffer);
-        _unread = _unread[length..];
+        var length = Math.Min(buffer.Length, _unreadPayload.Length);
+        _unreadPayload[..length].CopyTo(buffer);
+        _unreadPayload = _unreadPayload[length..];
         return length;
     }
 
@@ -129,7 +129,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     }
 
     /// <summary>Returns the payload of a message fragment, without the channel number and the port prefix.</summary>
-    private ReadOnlyMemory<byte> ExtractPayload(ReadOnlyMemory<byte> fragment, bool isLast)
+    private ReadOnlyMemory<byte> ConsumeHeaderAndGetPayload(ReadOnlyMemory<byte> fragment, bool isLastFragment)
     {
         if (!_isInMessage && !fragment.IsEmpty)
         {
@@ -141,7 +141,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
             }
         }
 
-        _isInMessage = !isLast;
+        _isInMessage = !isLastFragment;
         var prefixLength = Math.Min(_portBytesToSkip[_channel], fragment.Length);
         _portBytesToSkip[_channel] -= prefixLength;
         return fragment[prefixLength..];

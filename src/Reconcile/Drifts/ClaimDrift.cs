@@ -15,13 +15,13 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
         {
             yield return new(
                 expected.Target,
-                "spec.resources.requests.storage",
+                Path: "spec.resources.requests.storage",
                 DriftClass.Immutable,
-                $"{expected.Size}",
-                $"{liveSize}",
-                null,
+                Git: $"{expected.Size}",
+                Live: $"{liveSize}",
+                Actor: null,
                 Reverts: false,
-                "not reverted, because Kubernetes cannot shrink a volume. Update spec.storage.size in Git so that new members match"
+                Action: "not reverted, because Kubernetes cannot shrink a volume. Update spec.storage.size in Git so that new members match"
             );
         }
     }
@@ -31,32 +31,59 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
         var pod = view.Pods.Find(cluster.Namespace, expected.Name);
         if (!expected.ReportsDeletedClaims || pod is null || pod.DeletionTimestamp() is not null)
         {
-            return [];
+            yield break;
         }
 
         var action = $"cannot be reverted. The data is lost when pod {pod.Name()} is deleted";
-        return from volume in pod.Spec?.Volumes ?? []
-            let name = volume.PersistentVolumeClaim?.ClaimName
-            where name is not null && view.Claims.Find(cluster.Namespace, name)?.DeletionTimestamp() is not null
-            select ObjectDrift.DescribeMissing($"PersistentVolumeClaim/{name}", action) with
+        var claimNames = (pod.Spec?.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>();
+        foreach (var claimName in claimNames)
+        {
+            var claim = view.Claims.Find(cluster.Namespace, claimName);
+            if (claim?.DeletionTimestamp() is not null)
             {
-                Live = "being deleted",
-            };
+                var missingClaimFact = ObjectDrift.DescribeMissing($"PersistentVolumeClaim/{claimName}", action);
+                yield return missingClaimFact with
+                {
+                    Live = "being deleted",
+                };
+            }
+        }
     }
 
-    public IEnumerable<DriftFact> FindSurplus(MemberClaims expected) =>
-        from claim in view.Claims.Objects.ListByPrefix(cluster.Namespace, expected.Name).Select(entry => entry.Value)
-        where !claim.Name().EndsWith("-0", StringComparison.Ordinal) && claim.GetLabel(ObjectLabels.Member) is not null
-        where claim.GetLabel(ObjectLabels.Cluster) == cluster.Name && Ownership.IsOwned(claim.Metadata, expected.Owner)
-        select DescribeUnused(claim.Name()) with
+    public IEnumerable<DriftFact> FindSurplus(MemberClaims expected)
+    {
+        foreach (var (_, claim) in view.Claims.Objects.ListByPrefix(cluster.Namespace, expected.Name))
         {
-            Class = DriftClass.Drift,
-            IsAddition = true,
-        };
+            var isFirstReplica = claim.Name().EndsWith("-0", StringComparison.Ordinal);
+            if (!isFirstReplica && IsMemberClaim(claim, expected.Owner))
+            {
+                var unusedClaimFact = DescribeUnused(claim.Name());
+                yield return unusedClaimFact with
+                {
+                    Class = DriftClass.Drift,
+                    IsAddition = true,
+                };
+            }
+        }
+    }
+
+    private bool IsMemberClaim(V1PersistentVolumeClaim claim, OwnerId owner) =>
+        claim.GetLabel(ObjectLabels.Member) is not null
+        && claim.GetLabel(ObjectLabels.Cluster) == cluster.Name
+        && Ownership.IsOwned(claim.Metadata, owner);
 
     public DriftFact DescribeUnused(string name)
     {
         var action = $"kept, although no member uses it. To delete it and its data, run: kubectl -n {cluster.Namespace} delete pvc {name}";
-        return new($"PersistentVolumeClaim/{name}", "", DriftClass.Foreign, null, "present", null, Reverts: false, action);
+        return new(
+            $"PersistentVolumeClaim/{name}",
+            Path: "",
+            DriftClass.Foreign,
+            Git: null,
+            Live: "present",
+            Actor: null,
+            Reverts: false,
+            action
+        );
     }
 }

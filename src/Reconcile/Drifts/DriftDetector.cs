@@ -15,8 +15,8 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
 
     public async Task<ImmutableArray<DriftFact>> DetectAsync(ExpectedObjects expected, CancellationToken cancellationToken)
     {
-        var claims = new ClaimDrift(view, expected.Cluster);
-        var results = new Dictionary<string, ComparedObject>();
+        var claimDrift = new ClaimDrift(view, expected.Cluster);
+        var comparisonsByTarget = new Dictionary<string, ComparedObject>();
         var facts = ImmutableArray.CreateBuilder<DriftFact>();
         foreach (var expectation in expected.Items)
         {
@@ -24,73 +24,93 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
             {
                 { Kind: V1NetworkPolicy.KubeKind } when view.NetworkPolicies is null => [],
                 { SkipReason: { } reason } => [DriftFact.CreateNotChecked(expectation.Target, "", reason)],
-                ExpectedObject item => CompareOnce(item).Facts,
-                ExpectedPod pod => (await ComparePodAsync(pod, CompareOnce(pod.Workload), cancellationToken)).Concat(
-                    claims.FindDeleted(pod)
-                ),
-                ExpectedClaim claim => claims.CompareSize(claim),
-                UnusedClaim claim => [claims.DescribeUnused(claim.Name)],
-                MemberClaims members => claims.FindSurplus(members),
+                ExpectedObject expectedObject => GetOrAddComparison(comparisonsByTarget, expected, expectedObject).Facts,
+                ExpectedPod pod =>
+                [
+                    .. await ComparePodAsync(pod, GetOrAddComparison(comparisonsByTarget, expected, pod.Workload), cancellationToken),
+                    .. claimDrift.FindDeleted(pod),
+                ],
+                ExpectedClaim claim => claimDrift.CompareSize(claim),
+                UnusedClaim claim => [claimDrift.DescribeUnused(claim.Name)],
+                MemberClaims memberClaims => claimDrift.FindSurplus(memberClaims),
                 _ => throw new NotSupportedException($"Cannot compare {expectation.Target}"),
             };
             facts.AddRange(differences.Select(expectation.Interpret).OfType<DriftFact>());
         }
 
         return facts.ToImmutable();
-
-        // The watch cache changes concurrently, and a workload's pods must be compared with the same version as the workload itself.
-        ComparedObject CompareOnce(ExpectedObject item)
-        {
-            if (!results.TryGetValue(item.Target, out var result))
-            {
-                var live = expected.FindLive(view, item);
-                results[item.Target] = result = new(live, CompareObject(item, live));
-            }
-
-            return result;
-        }
     }
 
-    private static ImmutableArray<DriftFact> CompareObject(ExpectedObject item, IKubernetesObject<V1ObjectMeta>? live)
+    /// <summary>
+    /// The watch cache changes concurrently, and a workload's pods must be compared with the same version as the workload itself.
+    /// </summary>
+    private ComparedObject GetOrAddComparison(
+        Dictionary<string, ComparedObject> comparisonsByTarget,
+        ExpectedObjects clusterObjects,
+        ExpectedObject expected
+    )
     {
-        if (live is null || item.IsIncomplete)
+        if (comparisonsByTarget.TryGetValue(expected.Target, out var earlierComparison))
         {
-            return item.WhenMissing is { } action ? [ObjectDrift.DescribeMissing(item.Target, action)] : [];
+            return earlierComparison;
         }
 
-        if (item.Inputs is null)
+        var live = clusterObjects.FindLive(view, expected);
+        var comparison = new ComparedObject(live, CompareObject(expected, live));
+        comparisonsByTarget[expected.Target] = comparison;
+        return comparison;
+    }
+
+    private static ImmutableArray<DriftFact> CompareObject(ExpectedObject expected, IKubernetesObject<V1ObjectMeta>? live)
+    {
+        if (live is null || expected.IsIncomplete)
         {
-            return CompareContent(item, live);
+            return expected.WhenMissing is { } action ? [ObjectDrift.DescribeMissing(expected.Target, action)] : [];
+        }
+
+        if (expected.Inputs is null)
+        {
+            return CompareContent(expected, live);
         }
 
         var cache = ResultCache.For(live);
-        if (item.HoldsFiles)
+        if (expected.HoldsFiles)
         {
             // Only a match is reused. A difference can come from files that are newer than the observation.
-            return cache.GetOrCompute(item.Target, item.Inputs, () => CompareContent(item, live).IsEmpty) ? [] : CompareContent(item, live);
+            var filesMatch = cache.GetOrCompute(expected.Target, expected.Inputs, () => CompareContent(expected, live).IsEmpty);
+            return filesMatch ? [] : CompareContent(expected, live);
         }
 
-        return cache.GetOrCompute(item.Target, item.Inputs, () => CompareContent(item, live));
+        return cache.GetOrCompute(expected.Target, expected.Inputs, () => CompareContent(expected, live));
     }
 
-    private static ImmutableArray<DriftFact> CompareContent(ExpectedObject item, IKubernetesObject<V1ObjectMeta> live)
+    private static ImmutableArray<DriftFact> CompareContent(ExpectedObject expected, IKubernetesObject<V1ObjectMeta> live)
     {
-        if (item.Render(live) is not { } rendered)
+        if (expected.Render(live) is not { } rendered)
         {
-            return [DriftFact.CreateNotChecked(item.Target, "", "the operator no longer has the content that it wrote")];
+            return [DriftFact.CreateNotChecked(expected.Target, "", "the operator no longer has the content that it wrote")];
         }
 
-        if (item.HasInitialForm && ObjectDrift.IsHashOwned(live) && !HasSameHash(ObjectLabels.SpecHashAnnotation))
+        var isInInitialForm =
+            expected.HasInitialForm
+            && ObjectDrift.IsHashOwned(live)
+            && !HaveSameAnnotation(rendered, live, ObjectLabels.SpecHashAnnotation);
+        if (isInInitialForm)
         {
             return [];
         }
 
-        return item.HoldsFiles
-            ? FileDrift.Compare(rendered, live)
-            : ObjectDrift.Compare(rendered, live, item.IsSameManifest ?? HasSameHash(ObjectLabels.DesiredHashAnnotation));
+        if (expected.HoldsFiles)
+        {
+            return FileDrift.Compare(rendered, live);
+        }
 
-        bool HasSameHash(string annotation) => live.GetAnnotation(annotation) is { } hash && hash == rendered.GetAnnotation(annotation);
+        var isSameManifest = expected.IsSameManifest ?? HaveSameAnnotation(rendered, live, ObjectLabels.DesiredHashAnnotation);
+        return ObjectDrift.Compare(rendered, live, isSameManifest);
     }
+
+    private static bool HaveSameAnnotation(IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live, string key) =>
+        live.GetAnnotation(key) is { } liveValue && liveValue == rendered.GetAnnotation(key);
 
     private async Task<ImmutableArray<DriftFact>> ComparePodAsync(
         ExpectedPod expected,
@@ -115,22 +135,38 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
             return [DriftFact.CreateNotChecked(expected.Target, "", Reason) with { Workload = expected.Workload.Target }];
         }
 
-        var facts = CompareWith(_templates.Find(revision));
-        var needsTemplate = facts.Any(fact => fact is { IsNotChecked: true, Path: "spec" });
-        return needsTemplate ? CompareWith(await _templates.ReadAsync(revision, cancellationToken)) : facts;
-
-        ImmutableArray<DriftFact> CompareWith(SourceTemplate source)
+        var facts = ComparePodWithTemplate(expected, workload, revision, _templates.Find(revision));
+        var needsStoredTemplate = facts.Any(fact => fact is { IsNotChecked: true, Path: "spec" });
+        if (needsStoredTemplate)
         {
-            var inputs = (expected.Workload.Inputs, expected.MayRestart, expected.IsBeingReplaced, workload, source, startedAt);
-            return expected.Workload.Inputs is null ? Compare() : ResultCache.For(pod).GetOrCompute(expected.Target, inputs, Compare);
-
-            ImmutableArray<DriftFact> Compare()
-            {
-                var rendered = expected.Workload.Render(revision.Workload)!;
-                var spec = new PodDrift(PodRevision.FindTemplate(rendered)!.Spec, revision, source, workload.Facts);
-                return [.. CompareLabels(expected, rendered, revision), .. spec.Compare(startedAt, expected.MayRestart)];
-            }
+            var storedTemplate = await _templates.ReadAsync(revision, cancellationToken);
+            facts = ComparePodWithTemplate(expected, workload, revision, storedTemplate);
         }
+
+        return facts;
+    }
+
+    private ImmutableArray<DriftFact> ComparePodWithTemplate(
+        ExpectedPod expected,
+        ComparedObject workload,
+        PodRevision revision,
+        SourceTemplate sourceTemplate
+    )
+    {
+        ImmutableArray<DriftFact> CompareLabelsAndSpec()
+        {
+            var renderedWorkload = expected.Workload.Render(revision.Workload)!;
+            var specDrift = new PodDrift(PodRevision.FindTemplate(renderedWorkload)!.Spec, revision, sourceTemplate, workload.Facts);
+            return [.. CompareLabels(expected, renderedWorkload, revision), .. specDrift.Compare(startedAt, expected.MayRestart)];
+        }
+
+        if (expected.Workload.Inputs is null)
+        {
+            return CompareLabelsAndSpec();
+        }
+
+        var cacheInputs = (expected.Workload.Inputs, expected.MayRestart, expected.IsBeingReplaced, workload, sourceTemplate, startedAt);
+        return ResultCache.For(revision.Pod).GetOrCompute(expected.Target, cacheInputs, CompareLabelsAndSpec);
     }
 
     private static IEnumerable<DriftFact> CompareLabels(

@@ -10,13 +10,21 @@ public sealed record ExpectedObjects(ClusterKey Cluster, ImmutableArray<Expectat
 {
     /// <summary>Renders the state to which an object is reverted. Returns null if the object is missing or no longer expected.</summary>
     /// <param name="target">The kind and name, as in <see cref="DriftFact.Target"/>.</param>
-    public IKubernetesObject<V1ObjectMeta>? Render(KubernetesView view, string target) =>
-        Items.FirstOrDefault(item => item.Target == target && item.SkipReason is null) switch
+    public IKubernetesObject<V1ObjectMeta>? Render(KubernetesView view, string target)
+    {
+        var expectation = Items.FirstOrDefault(candidate => candidate.Target == target && candidate.SkipReason is null);
+        if (expectation is ExpectedObject expectedObject && FindLive(view, expectedObject) is { } liveObject)
         {
-            ExpectedObject item when FindLive(view, item) is { } live => item.Render(live),
-            ExpectedPod pod when FindLive(view, pod.Workload) is { } live => RenderLabels(pod.Name, pod.Workload.Render(live)!, live),
-            _ => null,
-        };
+            return expectedObject.Render(liveObject);
+        }
+
+        if (expectation is ExpectedPod pod && FindLive(view, pod.Workload) is { } liveWorkload)
+        {
+            return RenderLabels(pod.Name, pod.Workload.Render(liveWorkload)!, liveWorkload);
+        }
+
+        return null;
+    }
 
     internal IKubernetesObject<V1ObjectMeta>? FindLive(KubernetesView view, ExpectedObject item) =>
         item.Kind switch
@@ -35,12 +43,12 @@ public sealed record ExpectedObjects(ClusterKey Cluster, ImmutableArray<Expectat
     /// Returns a pod with only the labels on which Git and the live template agree. Any other label is reported for the workload, as either
     /// drift or a pending change.
     /// </summary>
-    internal static V1Pod RenderLabels(string name, IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live)
+    internal static V1Pod RenderLabels(string name, IKubernetesObject<V1ObjectMeta> renderedWorkload, IKubernetesObject<V1ObjectMeta> live)
     {
         var liveLabels = PodRevision.FindTemplate(live)?.Metadata.Labels;
-        var labels = PodRevision.FindTemplate(rendered)!.Metadata.Labels.Where(label => liveLabels?.Contains(label) == true);
-        var pod = ObjectDrift.CreateExpectedPod(rendered, name);
-        pod.Metadata.Labels = labels.ToDictionary();
+        var agreedLabels = PodRevision.FindTemplate(renderedWorkload)!.Metadata.Labels.Where(label => liveLabels?.Contains(label) == true);
+        var pod = ObjectDrift.CreateExpectedPod(renderedWorkload, name);
+        pod.Metadata.Labels = agreedLabels.ToDictionary();
         return pod;
     }
 }

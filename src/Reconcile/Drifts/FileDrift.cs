@@ -27,22 +27,29 @@ internal static class FileDrift
     }
 
     /// <summary>Compares the bytes of a Secret, because decoding megabytes of scrape jobs is needed only to report a difference.</summary>
-    private static bool HasSameData(IKubernetesObject<V1ObjectMeta> written, IKubernetesObject<V1ObjectMeta> live) =>
-        (written, live) is (V1Secret { Data: { } expected }, V1Secret { Data: { } actual })
-            ? expected.Count == actual.Count
-                && expected.All(file => actual.TryGetValue(file.Key, out var content) && file.Value.AsSpan().SequenceEqual(content))
-            : ListNamesAndContents(written).SequenceEqual(ListNamesAndContents(live));
-
-    private static List<string> ListNamesAndContents(IKubernetesObject<V1ObjectMeta> item)
+    private static bool HasSameData(IKubernetesObject<V1ObjectMeta> written, IKubernetesObject<V1ObjectMeta> live)
     {
-        var files = item is V1Secret secret
+        if (written is V1Secret { Data: { } writtenFiles } && live is V1Secret { Data: { } liveFiles })
+        {
+            return writtenFiles.Count == liveFiles.Count && writtenFiles.All(file => ContainsFile(liveFiles, file.Key, file.Value));
+        }
+
+        return ListNamesAndContents(written).SequenceEqual(ListNamesAndContents(live));
+    }
+
+    private static bool ContainsFile(IDictionary<string, byte[]> contentsByName, string name, byte[] expectedContent) =>
+        contentsByName.TryGetValue(name, out var content) && expectedContent.AsSpan().SequenceEqual(content);
+
+    private static List<string> ListNamesAndContents(IKubernetesObject<V1ObjectMeta> secretOrConfigMap)
+    {
+        var files = secretOrConfigMap is V1Secret secret
             ? secret.Data?.Select(file => KeyValuePair.Create(file.Key, Encoding.UTF8.GetString(file.Value)))
-            : ((V1ConfigMap)item).Data;
+            : ((V1ConfigMap)secretOrConfigMap).Data;
         return [.. (files ?? []).OrderBy(file => file.Key, StringComparer.Ordinal).SelectMany(file => new[] { file.Key, file.Value })];
     }
 
-    private static IKubernetesObject<V1ObjectMeta> WithoutData(IKubernetesObject<V1ObjectMeta> item) =>
-        item is V1Secret secret
+    private static IKubernetesObject<V1ObjectMeta> WithoutData(IKubernetesObject<V1ObjectMeta> secretOrConfigMap) =>
+        secretOrConfigMap is V1Secret secret
             ? new V1Secret { Metadata = secret.Metadata, Type = secret.Type }.Initialize()
-            : new V1ConfigMap { Metadata = item.Metadata }.Initialize();
+            : new V1ConfigMap { Metadata = secretOrConfigMap.Metadata }.Initialize();
 }

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Members;
 public sealed class ConditionTimer<TKey>
     where TKey : notnull
 {
-    private readonly Dictionary<TKey, (object Condition, long Since)> _observed = [];
+    private readonly Dictionary<TKey, (object Condition, long Since)> _observationsByKey = [];
 
     /// <summary>Records an observation, and returns the time since the condition was first observed.</summary>
     /// <param name="condition">A value that identifies the condition, such as a pod's UID. A different value restarts the timer.</param>
@@ -13,21 +13,21 @@ public sealed class ConditionTimer<TKey>
     {
         if (condition is null)
         {
-            _observed.Remove(key);
+            _observationsByKey.Remove(key);
             return null;
         }
 
         var now = time.GetTimestamp();
-        if (!_observed.TryGetValue(key, out var entry) || !entry.Condition.Equals(condition))
+        if (!_observationsByKey.TryGetValue(key, out var observation) || !observation.Condition.Equals(condition))
         {
-            entry = (condition, now);
-            _observed[key] = entry;
+            observation = (condition, now);
+            _observationsByKey[key] = observation;
         }
 
-        return time.GetElapsedTime(entry.Since, now);
+        return time.GetElapsedTime(observation.Since, now);
     }
 
-    public void ForgetAllBut(IReadOnlySet<TKey> keys) => _observed.KeepOnly(keys);
+    public void ForgetAllBut(IReadOnlySet<TKey> keys) => _observationsByKey.KeepOnly(keys);
 }
 
 /// <summary>Measures how long a single condition has been observed without interruption.</summary>

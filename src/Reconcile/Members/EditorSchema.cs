@@ -17,39 +17,40 @@ public static class EditorSchema
                 ["apiVersion"] = new JsonObject { ["const"] = kind.ApiVersion },
                 ["kind"] = new JsonObject { ["const"] = kind.Name },
                 ["metadata"] = new JsonObject { ["type"] = "object" },
-                ["spec"] = DescribeStructure(table, specType),
+                ["spec"] = BuildObjectSchema(table, specType),
             },
         } + "\n";
 
-    private static JsonObject DescribeStructure(FieldTable table, string type)
+    private static JsonObject BuildObjectSchema(FieldTable table, string type)
     {
         var properties = new JsonObject();
         foreach (var field in table.GetFields(type))
         {
-            var schema = properties[field.Name] = DescribeType(table, field.Type);
-            schema["description"] = field.Details.Description;
+            var fieldSchema = BuildTypeSchema(table, field.Type);
+            fieldSchema["description"] = field.Details.Description;
+            properties[field.Name] = fieldSchema;
         }
 
         return new()
         {
             ["type"] = "object",
-            ["required"] = ToArray(table.GetFields(type).Where(field => field.IsRequired).Select(field => field.Name)),
+            ["required"] = ToJsonArray(table.GetFields(type).Where(field => field.IsRequired).Select(field => field.Name)),
             ["properties"] = properties,
             ["additionalProperties"] = false,
         };
     }
 
-    private static JsonObject DescribeType(FieldTable table, FieldType type) =>
+    private static JsonObject BuildTypeSchema(FieldTable table, FieldType type) =>
         type switch
         {
-            FieldType.Structure { Name: var name } when !FieldTable.Kubernetes.HasType(name) => DescribeStructure(table, name),
+            FieldType.Structure { Name: var name } when !FieldTable.Kubernetes.HasType(name) => BuildObjectSchema(table, name),
             FieldType.Structure or FieldType.MapType => new() { ["type"] = "object" },
             FieldType.ListType => new() { ["type"] = "array" },
-            FieldType.Text { Allowed: [_, ..] allowed } => new() { ["enum"] = ToArray(allowed) },
+            FieldType.Text { Allowed: [_, ..] allowedValues } => new() { ["enum"] = ToJsonArray(allowedValues) },
             FieldType.Simple { Type: SimpleType.Integer } => new() { ["type"] = "integer" },
             FieldType.Simple { Type: SimpleType.Boolean } => new() { ["type"] = "boolean" },
-            _ => new() { ["type"] = ToArray(["string", "number"]) },
+            _ => new() { ["type"] = ToJsonArray(["string", "number"]) },
         };
 
-    private static JsonArray ToArray(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
+    private static JsonArray ToJsonArray(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
 }

@@ -15,20 +15,21 @@ public static partial class ImageFormats
         Advice: ""
     )
     {
-        Explain = ExplainRepository,
+        Explain = DescribeRepositoryError,
     };
     public static readonly TextFormat Tag = new("tag", text => ImageTagRegex().IsMatch(text), Advice: "") { AllowsNumbers = true };
     public static readonly TextFormat Digest = new("digest", text => ImageDigestRegex().IsMatch(text), Advice: "") { AllowsNumbers = true };
 
-    private static string ExplainRepository(string text, string advice)
+    private static string DescribeRepositoryError(string repository, string advice)
     {
-        var error = $"invalid image repository {DisplayText.Quote(text)}";
-        if (text.Contains('@', StringComparison.Ordinal))
+        var error = $"invalid image repository {DisplayText.Quote(repository)}";
+        if (repository.Contains('@', StringComparison.Ordinal))
         {
             return $"{error}: {advice}. Set the digest in spec.image.digest";
         }
 
-        return text.LastIndexOf(':') > text.LastIndexOf('/')
+        var hasTag = repository.LastIndexOf(':') > repository.LastIndexOf('/');
+        return hasTag
             ? $"{error}: {advice}. The tag is derived from spec.version. To override the tag, set spec.image.tag"
             : $"{error}: {advice}";
     }

@@ -23,10 +23,11 @@ internal static class KubernetesValue
         // Deserialize each field separately, because some errors do not identify the field.
         foreach (var (name, value) in JsonNode.Parse(json)!.AsObject())
         {
-            var field = new JsonObject { [name] = value?.DeepClone() }.ToJsonString();
-            if (KubernetesFieldError.Find(() => KubernetesJson.Deserialize<T>(field)) is { } error)
+            var fieldJson = new JsonObject { [name] = value?.DeepClone() }.ToJsonString();
+            if (KubernetesFieldError.Find(() => KubernetesJson.Deserialize<T>(fieldJson)) is { } error)
             {
-                var subPath = error.Path.StartsWith($".{name}", StringComparison.Ordinal) ? error.Path[(name.Length + 1)..] : "";
+                var fieldPrefix = $".{name}";
+                var subPath = error.Path.StartsWith(fieldPrefix, StringComparison.Ordinal) ? error.Path[fieldPrefix.Length..] : "";
                 fields.Findings.AddError(fields.GetLocation(name), fields.GetPath(name) + subPath, error.Message, ManifestRules.FieldValue);
             }
         }

@@ -19,7 +19,8 @@ public static class LifecycleReader
     public static bool ReadMayBeDeleted(SpecSection spec, Metadata? metadata)
     {
         var policy = spec["deletionPolicy"].Text;
-        if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterManifest.TombstoneAnnotation) == true)
+        var hasTombstone = metadata is not null && metadata.Annotations.ContainsKey(ClusterManifest.TombstoneAnnotation);
+        if (hasTombstone && policy != DeletePolicy)
         {
             spec.Warn(
                 "deletionPolicy",

@@ -41,27 +41,32 @@ public static class PodPlacement
     /// </summary>
     public static void SpreadAcrossZones(Dictionary<string, string> selector, V1PodSpec pod)
     {
-        var antiAffinityTerms = ListAntiAffinityTerms(pod).ToArray();
-        var affinity = pod.Affinity?.PodAffinity;
-        var topologyKeys = ListTerms(
-                affinity?.RequiredDuringSchedulingIgnoredDuringExecution,
-                affinity?.PreferredDuringSchedulingIgnoredDuringExecution
-            )
-            .Concat(antiAffinityTerms)
-            .Select(term => term.TopologyKey)
-            .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey));
-        var hasZoneRule = topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true);
-        if (antiAffinityTerms.Length == 0 || hasZoneRule)
+        var hasAntiAffinity = ListAntiAffinityTerms(pod).Any();
+        if (!hasAntiAffinity || HasZoneRule(pod))
         {
             return;
         }
 
-        var rules = pod.Affinity!.PodAntiAffinity;
-        rules.PreferredDuringSchedulingIgnoredDuringExecution =
+        var antiAffinity = pod.Affinity!.PodAntiAffinity;
+        antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution =
         [
-            .. rules.PreferredDuringSchedulingIgnoredDuringExecution ?? [],
+            .. antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution ?? [],
             RenderSpreadTerm(selector, NodeStates.ZoneLabel, ZoneWeight),
         ];
+    }
+
+    private static bool HasZoneRule(V1PodSpec pod)
+    {
+        var affinity = pod.Affinity?.PodAffinity;
+        var affinityTerms = ListTerms(
+            affinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+            affinity?.PreferredDuringSchedulingIgnoredDuringExecution
+        );
+        var termKeys = affinityTerms.Concat(ListAntiAffinityTerms(pod)).Select(term => term.TopologyKey);
+        var spreadKeys = (pod.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey);
+        return termKeys
+            .Concat(spreadKeys)
+            .Any(topologyKey => topologyKey is not null && topologyKey.EndsWith("/zone", StringComparison.Ordinal));
     }
 
     public static IEnumerable<V1PodAffinityTerm> ListAntiAffinityTerms(V1PodSpec pod) =>

@@ -34,10 +34,11 @@ public sealed record PodSettings(
     public IEnumerable<(V1PodSpec Pod, bool IsTemplate)> ListPartialPods()
     {
         // The first use of the Kubernetes serializer would take half the time of a typical `validate`.
-        yield return (Spec == EmptyJson ? new() : KubernetesJson.Deserialize<V1PodSpec>(Spec), false);
+        var podFromSpecFields = Spec == EmptyJson ? new V1PodSpec() : KubernetesJson.Deserialize<V1PodSpec>(Spec);
+        yield return (podFromSpecFields, IsTemplate: false);
         if (Template is not null)
         {
-            yield return (KubernetesJson.Deserialize<V1PodSpec>(Template), true);
+            yield return (KubernetesJson.Deserialize<V1PodSpec>(Template), IsTemplate: true);
         }
     }
 

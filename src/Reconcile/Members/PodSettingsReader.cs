@@ -22,11 +22,11 @@ public static class PodSettingsReader
     public static PodSettings Read(SpecSection spec, FieldTable table, PodTemplateReader templateReader)
     {
         var (template, images) = templateReader.Read(spec);
-        var settings = ReadPodFields(spec, table);
-        KubernetesValue.Check<V1PodSpec>(spec, settings);
+        var podFieldsJson = ReadPodFields(spec, table);
+        KubernetesValue.Check<V1PodSpec>(spec, podFieldsJson);
         var labels = ReadMetadata(spec, Labels, isLabel: true);
         var annotations = ReadMetadata(spec, Annotations, isLabel: false);
-        return new(settings, labels, annotations) { Template = template, AdditionalImages = images };
+        return new(podFieldsJson, labels, annotations) { Template = template, AdditionalImages = images };
     }
 
     /// <summary>Validates labels or annotations by the Kubernetes rules and returns them as a JSON object.</summary>
@@ -34,7 +34,7 @@ public static class PodSettingsReader
     {
         if (spec.Mapping[name] is YamlMapping mapping)
         {
-            CheckMetadata(spec, name, mapping, isLabel);
+            ValidateMetadataEntries(spec, name, mapping, isLabel);
         }
 
         return spec[name] is { IsMapping: true } metadata ? metadata.ToString() : PodSettings.EmptyJson;
@@ -43,14 +43,14 @@ public static class PodSettingsReader
     /// <summary>Returns a JSON object with the <c>spec</c> fields that are copied unchanged to each member's pod.</summary>
     private static string ReadPodFields(SpecSection spec, FieldTable table)
     {
-        var fields = table
+        var jsonProperties = table
             .GetFields(spec.Type)
             .Where(field => field is { Details.IsKubernetes: true, Name: not (Labels or Annotations) } && spec[field.Name].Exists)
             .Select(field => $"\"{field.Name}\":{spec[field.Name]}");
-        return $"{{{string.Join(',', fields)}}}";
+        return $"{{{string.Join(',', jsonProperties)}}}";
     }
 
-    private static void CheckMetadata(Fields spec, string name, YamlMapping mapping, bool isLabel)
+    private static void ValidateMetadataEntries(Fields spec, string name, YamlMapping mapping, bool isLabel)
     {
         var fields = new Fields(mapping, spec.GetPath(name), spec.Findings);
         foreach (var (key, value) in mapping.Entries)

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Reconcile.Members;
 /// Reads <c>spec.podTemplate</c>, a partial pod that is merged into the rendered pod. Rejects settings that the operator must control and
 /// settings that have a dedicated manifest field.
 /// </summary>
-/// <param name="reservedFields">
+/// <param name="adviceByReservedField">
 /// The fields of the main container that the operator sets, each with the advice for a user who sets it.
 /// </param>
 public sealed class PodTemplateReader(
-    string mainContainer,
+    string mainContainerName,
     string dataPath,
-    IReadOnlyDictionary<string, string> reservedFields,
+    IReadOnlyDictionary<string, string> adviceByReservedField,
     (string Prefix, string Advice) reservedVariables
 )
 {
@@ -28,115 +28,150 @@ public sealed class PodTemplateReader(
     /// </returns>
     public (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(SpecSection spec)
     {
-        if (spec.GetSection("podTemplate") is not { } template || template.GetSection("spec") is not { } pod)
+        if (spec.GetSection("podTemplate") is not { } template)
         {
-            return (null, []);
+            return (Template: null, Images: []);
+        }
+
+        if (template.GetSection("spec") is not { } pod)
+        {
+            return (Template: null, Images: []);
         }
 
         var json = template["spec"].ToString();
-        CheckReservedFields(pod);
-        CheckAddedContainers(pod);
+        RejectReservedFields(pod);
+        ValidateAddedContainers(pod);
         KubernetesValue.Check<V1PodSpec>(pod, json);
         return (json, [.. ListImages(pod, "containers"), .. ListImages(pod, "initContainers")]);
     }
 
-    private void CheckReservedFields(Fields pod)
+    private void RejectReservedFields(Fields pod)
     {
-        foreach (var (container, path) in ListItems(pod, "containers").Where(item => GetName(item.Item) == mainContainer))
+        foreach (var (container, path) in ListMappings(pod, "containers"))
         {
-            foreach (var (key, _) in container.Entries)
+            if (GetName(container) == mainContainerName)
             {
-                if (reservedFields.TryGetValue(key.Text, out var advice))
-                {
-                    RejectOverride(key.Location, FindingList.JoinPath(path, key.Text), advice);
-                }
-            }
-
-            var fields = new Fields(container, path, pod.Findings);
-            foreach (var (variable, itemPath) in ListItems(fields, "env"))
-            {
-                if (GetName(variable)?.StartsWith(reservedVariables.Prefix, StringComparison.Ordinal) == true)
-                {
-                    RejectOverride(variable.Location, itemPath, reservedVariables.Advice);
-                }
-            }
-
-            foreach (var (mount, itemPath) in ListItems(fields, "volumeMounts"))
-            {
-                if (GetText(mount, "mountPath")?.StartsWith(dataPath, StringComparison.Ordinal) == true)
-                {
-                    RejectOverride(mount.Location, itemPath, $"The path {dataPath} is reserved for the member's data");
-                }
+                RejectMainContainerOverrides(new Fields(container, path, pod.Findings), path);
             }
         }
 
-        foreach (var (volume, path) in ListItems(pod, "volumes").Where(volume => GetName(volume.Item) == "data"))
+        foreach (var (volume, path) in ListMappings(pod, "volumes"))
         {
-            RejectOverride(
-                volume.Location,
-                path,
-                "The volume name \"data\" is reserved. Use spec.storage to configure the member's volume"
-            );
+            if (GetName(volume) == "data")
+            {
+                const string Advice = "The volume name \"data\" is reserved. Use spec.storage to configure the member's volume";
+                RejectOverride(pod.Findings, volume.Location, path, Advice);
+            }
         }
-
-        void RejectOverride(SourceLocation location, string path, string advice) =>
-            pod.Findings.AddError(
-                location,
-                path,
-                $"cannot override a setting that the operator manages. {advice}",
-                MemberRules.OwnedPodField
-            );
     }
+
+    private void RejectMainContainerOverrides(Fields container, string containerPath)
+    {
+        foreach (var (key, _) in container.Mapping.Entries)
+        {
+            if (adviceByReservedField.TryGetValue(key.Text, out var advice))
+            {
+                RejectOverride(container.Findings, key.Location, FindingList.JoinPath(containerPath, key.Text), advice);
+            }
+        }
+
+        foreach (var (variable, path) in ListMappings(container, "env"))
+        {
+            if (GetName(variable) is { } variableName && variableName.StartsWith(reservedVariables.Prefix, StringComparison.Ordinal))
+            {
+                RejectOverride(container.Findings, variable.Location, path, reservedVariables.Advice);
+            }
+        }
+
+        foreach (var (mount, path) in ListMappings(container, "volumeMounts"))
+        {
+            if (GetText(mount, "mountPath") is { } mountPath && mountPath.StartsWith(dataPath, StringComparison.Ordinal))
+            {
+                RejectOverride(container.Findings, mount.Location, path, $"The path {dataPath} is reserved for the member's data");
+            }
+        }
+    }
+
+    private static void RejectOverride(FindingList findings, SourceLocation location, string path, string advice) =>
+        findings.AddError(location, path, $"cannot override a setting that the operator manages. {advice}", MemberRules.OwnedPodField);
 
     /// <summary>Checks that each added container is complete. Entries with the same name are merged into one container.</summary>
-    private void CheckAddedContainers(Fields pod)
+    private void ValidateAddedContainers(Fields pod)
     {
-        var containersByName = ListItems(pod, "containers").GroupBy(item => GetName(item.Item));
-        foreach (var sameName in containersByName.Where(entry => entry.Key is not null && entry.Key != mainContainer))
+        var entriesByName = ListMappings(pod, "containers").GroupBy(container => GetName(container.Mapping));
+        foreach (var sameNameEntries in entriesByName.Where(group => group.Key is not null && group.Key != mainContainerName))
         {
-            var entries = sameName.Select(item => new Fields(item.Item, item.Path, pod.Findings)).ToList();
-            var container = FindLastWith("image");
-            if (container.Mapping["image"] is null or YamlScalar { Type: ScalarType.Null } or YamlScalar { Text: "" })
+            var containerEntries = sameNameEntries
+                .Select(container => new Fields(container.Mapping, container.Path, pod.Findings))
+                .ToList();
+            RequireImage(containerEntries);
+            foreach (var probeName in Probes)
             {
-                container.ReportMissing(
-                    "image",
-                    "specify an image, because this entry adds a new container. "
-                        + $"To patch the {mainContainer} container, set name: {mainContainer}"
-                );
+                RequireProbeHandler(containerEntries, probeName);
             }
-
-            foreach (var probe in Probes.Where(probe => FindLastWith(probe).Mapping[probe] is YamlMapping))
-            {
-                var definitions = entries.Select(entry => entry.Mapping[probe]).OfType<YamlMapping>();
-                var hasHandler = definitions.Any(settings => ProbeHandlers.Any(name => settings[name] is YamlMapping));
-                if (!hasHandler)
-                {
-                    var message = $"the probe has no handler. Set one of {string.Join(", ", ProbeHandlers)}";
-                    FindLastWith(probe).AddError(probe, message, ManifestRules.FieldValue);
-                }
-            }
-
-            Fields FindLastWith(string field) => entries.LastOrDefault(entry => entry.Mapping[field] is not null, entries[0]);
         }
     }
 
-    private static IEnumerable<(string Field, string Image)> ListImages(Fields pod, string list) =>
-        ListItems(pod, list)
-            .Select(container => (Field: FindingList.JoinPath(container.Path, "image"), Image: GetText(container.Item, "image")))
-            .Where(container => container.Image is not null)
-            .Select(container => (container.Field, container.Image!));
-
-    private static IEnumerable<(YamlMapping Item, string Path)> ListItems(Fields fields, string name)
+    private void RequireImage(List<Fields> containerEntries)
     {
-        if (fields.Mapping[name] is not YamlSequence list)
+        var container = GetLastEntryWithField(containerEntries, "image");
+        if (container.Mapping["image"] is null or YamlScalar { Type: ScalarType.Null } or YamlScalar { Text: "" })
         {
-            return [];
+            container.ReportMissing(
+                "image",
+                "specify an image, because this entry adds a new container. "
+                    + $"To patch the {mainContainerName} container, set name: {mainContainerName}"
+            );
+        }
+    }
+
+    private static void RequireProbeHandler(List<Fields> containerEntries, string probeName)
+    {
+        var container = GetLastEntryWithField(containerEntries, probeName);
+        if (container.Mapping[probeName] is not YamlMapping)
+        {
+            return;
         }
 
-        return list
-            .Items.Index()
-            .Where(item => item.Item is YamlMapping)
-            .Select(item => ((YamlMapping)item.Item, $"{fields.GetPath(name)}[{item.Index}]"));
+        var probeDefinitions = containerEntries.Select(containerEntry => containerEntry.Mapping[probeName]).OfType<YamlMapping>();
+        if (!probeDefinitions.Any(HasProbeHandler))
+        {
+            var message = $"the probe has no handler. Set one of {string.Join(", ", ProbeHandlers)}";
+            container.AddError(probeName, message, ManifestRules.FieldValue);
+        }
+    }
+
+    private static bool HasProbeHandler(YamlMapping probe) => ProbeHandlers.Any(handlerName => probe[handlerName] is YamlMapping);
+
+    /// <summary>Returns the first entry if no entry has the field.</summary>
+    private static Fields GetLastEntryWithField(List<Fields> containerEntries, string fieldName) =>
+        containerEntries.LastOrDefault(container => container.Mapping[fieldName] is not null, defaultValue: containerEntries[0]);
+
+    private static IEnumerable<(string Field, string Image)> ListImages(Fields pod, string containerListName)
+    {
+        foreach (var (container, path) in ListMappings(pod, containerListName))
+        {
+            if (GetText(container, "image") is { } image)
+            {
+                yield return (FindingList.JoinPath(path, "image"), image);
+            }
+        }
+    }
+
+    private static IEnumerable<(YamlMapping Mapping, string Path)> ListMappings(Fields parent, string listName)
+    {
+        if (parent.Mapping[listName] is not YamlSequence list)
+        {
+            yield break;
+        }
+
+        foreach (var (index, node) in list.Items.Index())
+        {
+            if (node is YamlMapping mapping)
+            {
+                yield return (mapping, $"{parent.GetPath(listName)}[{index}]");
+            }
+        }
     }
 
     private static string? GetName(YamlMapping mapping) => GetText(mapping, "name");

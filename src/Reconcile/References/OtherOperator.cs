@@ -41,16 +41,19 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         CancellationToken cancellationToken
     )
     {
-        if (await ReadIfExistsAsync(read) is not { } set || !IsCreator(set.Metadata))
+        var statefulSet = await ReadIfExistsAsync(read);
+        if (statefulSet is null || !IsCreator(statefulSet.Metadata))
         {
             return null;
         }
 
-        var selector = string.Join(',', set.Spec.Selector.MatchLabels.Select(label => $"{label.Key}={label.Value}"));
+        var selector = string.Join(',', statefulSet.Spec.Selector.MatchLabels.Select(label => $"{label.Key}={label.Value}"));
         var pods = await client.CoreV1.ListNamespacedPodAsync(@namespace, labelSelector: selector, cancellationToken: cancellationToken);
-        var ownedPods = pods.Items.Where(pod => pod.Metadata.OwnerReferences?.Any(owner => owner.Uid == set.Metadata.Uid) == true);
-        return new(set, [.. ownedPods], await ReadStateAsync(client, @namespace, name, cancellationToken));
+        var ownedPods = pods.Items.Where(pod => HasOwner(pod, statefulSet.Metadata.Uid));
+        return new(statefulSet, [.. ownedPods], await ReadManagementStateAsync(client, @namespace, name, cancellationToken));
     }
+
+    private static bool HasOwner(V1Pod pod, string ownerUid) => (pod.Metadata.OwnerReferences ?? []).Any(owner => owner.Uid == ownerUid);
 
     /// <summary>Reads a custom resource. Returns null if the resource or its CRD does not exist.</summary>
     public Task<CustomObject?> ReadResourceAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
@@ -58,15 +61,13 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             client.CustomObjects.GetNamespacedCustomObjectAsync<CustomObject>(Group, Version, @namespace, Plural, name, cancellationToken)
         );
 
-    public async Task<bool> HasCreatedSecretAsync(
-        IKubernetes client,
-        string @namespace,
-        string name,
-        CancellationToken cancellationToken
-    ) =>
-        await ReadIfExistsAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken))
-            is { } secret
-        && IsCreator(secret.Metadata);
+    public async Task<bool> HasCreatedSecretAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken)
+    {
+        var secret = await ReadIfExistsAsync(() =>
+            client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)
+        );
+        return secret is not null && IsCreator(secret.Metadata);
+    }
 
     /// <summary>
     /// Returns the reason why the other operator's objects cannot be adopted yet. Returns null if the other operator no longer manages the
@@ -96,7 +97,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     /// <summary>
     /// Reads <c>spec.paused</c> from the custom resource. The other operator stops reconciling a resource that is paused or deleted.
     /// </summary>
-    private async Task<OtherOperatorState> ReadStateAsync(
+    private async Task<OtherOperatorState> ReadManagementStateAsync(
         IKubernetes client,
         string @namespace,
         string name,
