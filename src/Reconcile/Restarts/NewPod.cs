@@ -9,19 +9,25 @@ public sealed record NewPod(V1StatefulSet Set, Predicate<string> IsGenerated)
 {
     internal static V1Pod Render(V1StatefulSet set)
     {
-        var pod = KubernetesJson.Deserialize<V1Pod>(KubernetesJson.Serialize(set.Spec.Template)).Initialize();
+        var templateJson = KubernetesJson.Serialize(set.Spec.Template);
+        var pod = KubernetesJson.Deserialize<V1Pod>(templateJson).Initialize();
         pod.Metadata.Name = $"{set.Name()}-dry-run";
         pod.Metadata.NamespaceProperty = set.Namespace();
-        var claims = (set.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Name()).ToArray();
-        pod.Spec.Volumes =
-        [
-            .. (pod.Spec.Volumes ?? []).Where(volume => !claims.Contains(volume.Name)),
-            .. claims.Select(name => new V1Volume
-            {
-                Name = name,
-                PersistentVolumeClaim = new() { ClaimName = $"{name}-{set.Name()}-0" },
-            }),
-        ];
+
+        var claimTemplateNames = (set.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Name()).ToArray();
+        var volumes = (pod.Spec.Volumes ?? []).Where(volume => !claimTemplateNames.Contains(volume.Name)).ToList();
+        foreach (var templateName in claimTemplateNames)
+        {
+            volumes.Add(
+                new V1Volume
+                {
+                    Name = templateName,
+                    PersistentVolumeClaim = new() { ClaimName = $"{templateName}-{set.Name()}-0" },
+                }
+            );
+        }
+
+        pod.Spec.Volumes = volumes;
         return pod;
     }
 }

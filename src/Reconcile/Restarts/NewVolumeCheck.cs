@@ -15,25 +15,27 @@ internal sealed class NewVolumeCheck(IKubernetes client)
 
     public async Task<PodProblem?> CheckAsync(V1StatefulSet next, V1PodSpec current)
     {
-        var names = ListNewClasses(next, current);
-        if (names.Count == 0)
+        var newClassNames = ListNewStorageClassNames(next, current);
+        if (newClassNames.Count == 0)
         {
             return null;
         }
 
         try
         {
-            var classes = (await client.StorageV1.ListStorageClassAsync()).Items;
-            return names.Select(name => FindProblem(name, classes)).FirstOrDefault(problem => problem is not null);
+            var storageClasses = (await client.StorageV1.ListStorageClassAsync()).Items;
+            return newClassNames
+                .Select(className => FindMissingClassProblem(className, storageClasses))
+                .FirstOrDefault(problem => problem is not null);
         }
-        catch (HttpOperationException response)
-            when (response.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
+        catch (HttpOperationException exception)
+            when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
         {
             return new(PodVerdict.Skipped, $"{Subject} was not checked: the API server does not serve StorageClasses");
         }
-        catch (HttpOperationException response)
+        catch (HttpOperationException exception)
         {
-            return PodProblem.FromFailedRequest(Subject, new KubernetesCallException("list StorageClasses", response));
+            return PodProblem.FromFailedRequest(Subject, new KubernetesCallException("list StorageClasses", exception));
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
@@ -42,27 +44,34 @@ internal sealed class NewVolumeCheck(IKubernetes client)
     }
 
     /// <summary>Null stands for the default class. An empty name requests a volume without a class.</summary>
-    private static List<string?> ListNewClasses(V1StatefulSet next, V1PodSpec current)
+    private static List<string?> ListNewStorageClassNames(V1StatefulSet newSet, V1PodSpec currentPod)
     {
-        var boundVolumes = (current.Volumes ?? []).Where(volume => volume.PersistentVolumeClaim is not null).Select(volume => volume.Name);
-        var newClaims = (next.Spec.VolumeClaimTemplates ?? []).ExceptBy(boundVolumes, claim => claim.Name());
-        var ephemeralClasses = ListEphemeralClasses(next.Spec.Template.Spec).Except(ListEphemeralClasses(current));
-        return [.. newClaims.Select(claim => claim.Spec?.StorageClassName).Union(ephemeralClasses).Except([""])];
-
-        static IEnumerable<string?> ListEphemeralClasses(V1PodSpec pod) =>
-            from volume in pod.Volumes ?? []
-            where volume.Ephemeral is not null
-            select volume.Ephemeral.VolumeClaimTemplate?.Spec?.StorageClassName;
+        const string NoStorageClass = "";
+        var boundVolumeNames = (currentPod.Volumes ?? [])
+            .Where(volume => volume.PersistentVolumeClaim is not null)
+            .Select(volume => volume.Name);
+        var newClaims = (newSet.Spec.VolumeClaimTemplates ?? []).ExceptBy(boundVolumeNames, claim => claim.Name());
+        var newClaimClasses = newClaims.Select(claim => claim.Spec?.StorageClassName);
+        var newEphemeralClasses = ListEphemeralClasses(newSet.Spec.Template.Spec).Except(ListEphemeralClasses(currentPod));
+        return [.. newClaimClasses.Union(newEphemeralClasses).Where(className => className != NoStorageClass)];
     }
 
-    private static PodProblem? FindProblem(string? name, IList<V1StorageClass> classes)
+    private static IEnumerable<string?> ListEphemeralClasses(V1PodSpec pod) =>
+        (pod.Volumes ?? [])
+            .Where(volume => volume.Ephemeral is not null)
+            .Select(volume => volume.Ephemeral.VolumeClaimTemplate?.Spec?.StorageClassName);
+
+    private static PodProblem? FindMissingClassProblem(string? className, IList<V1StorageClass> storageClasses)
     {
-        if (classes.Any(candidate => name is null ? IsDefault(candidate) : candidate.Name() == name))
+        var classExists = className is null
+            ? storageClasses.Any(IsDefault)
+            : storageClasses.Any(storageClass => storageClass.Name() == className);
+        if (classExists)
         {
             return null;
         }
 
-        var requirement = name is null ? "a default StorageClass, but there is none" : $"the missing StorageClass {name}";
+        var requirement = className is null ? "a default StorageClass, but there is none" : $"the missing StorageClass {className}";
         return new(
             PodVerdict.MayFail,
             $"the new volume needs {requirement}",

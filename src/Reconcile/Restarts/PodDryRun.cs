@@ -23,9 +23,9 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
             await client.CoreV1.CreateNamespacedPodAsync(pod, pod.Namespace(), dryRun: "All", fieldManager: ObjectLabels.FieldManager);
             return null;
         }
-        catch (HttpOperationException response)
+        catch (HttpOperationException exception)
         {
-            return Classify(new("create the pod in a dry run", response));
+            return ClassifyDryRunError(new("create the pod in a dry run", exception));
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
@@ -33,7 +33,7 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
         }
     }
 
-    private PodProblem Classify(KubernetesCallException error)
+    private PodProblem ClassifyDryRunError(KubernetesCallException error)
     {
         // Quotas are checked last, and still count the pod that the new pod replaces.
         if (error.Message.Contains("exceeded quota", StringComparison.Ordinal))
@@ -54,13 +54,15 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
         // pod's security context constraints by account.
         var dependsOnAccount =
             RefusedWrite.IsDeniedByAdmission(error) || error.Message.Contains("security context constraint", StringComparison.Ordinal);
-        var isRejection = error.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity || dependsOnAccount;
+        var hasRejectionStatus = error.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity;
+        var isRejection = hasRejectionStatus || dependsOnAccount;
         if (!isRejection || PodProblem.IsMissingPermission(error))
         {
             return PodProblem.FromFailedRequest("the new pod", error);
         }
 
         const string Fix = "Correct the manifest, or provide the object or exemption that the message names";
-        return new(dependsOnAccount ? PodVerdict.MayFail : PodVerdict.Fails, error.Message, Fix) { Rule = ReconcileBlockers.WriteRefused };
+        var verdict = dependsOnAccount ? PodVerdict.MayFail : PodVerdict.Fails;
+        return new(verdict, error.Message, Fix) { Rule = ReconcileBlockers.WriteRefused };
     }
 }

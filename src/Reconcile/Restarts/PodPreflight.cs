@@ -20,8 +20,8 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
     private readonly BackgroundResults<PodCheck?> _results = new(time, lifetime: TimeSpan.FromSeconds(10));
 
     private readonly PodDryRun _dryRun = new(client, proposed ?? ProposedObjects.None);
-    private readonly NewVolumeCheck _volumes = new(client);
-    private readonly RequiredObjects _objects = new(client, proposed ?? ProposedObjects.None);
+    private readonly NewVolumeCheck _volumeCheck = new(client);
+    private readonly RequiredObjects _requiredObjects = new(client, proposed ?? ProposedObjects.None);
 
     /// <summary>
     /// Checks the pod of a manifest that is not accepted yet, so that no part of an invalid manifest is applied. A missing object is only a
@@ -36,50 +36,70 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
             return Task.FromResult<PodCheck?>(null);
         }
 
-        var (next, current) = pod;
-        var currentPod = current?.Spec is null ? null : NewPod.Render(current);
-        var inputs = KubernetesJson.Serialize(new object?[] { next.Set.Spec.VolumeClaimTemplates, NewPod.Render(next.Set), currentPod });
+        var (newPod, currentSet) = pod;
+        var currentPod = currentSet?.Spec is null ? null : NewPod.Render(currentSet);
+        var cacheInputs = KubernetesJson.Serialize(
+            new object?[] { newPod.Set.Spec.VolumeClaimTemplates, NewPod.Render(newPod.Set), currentPod }
+        );
         return _results.GetAsync(
-            ContentDigest.Compute([inputs]),
-            () => FindRejectionAsync(next, currentPod),
+            ContentDigest.Compute([cacheInputs]),
+            () => RunManifestChecksAsync(newPod, currentPod),
             maxWait ?? DefaultWait,
             pending: PodCheck.CreatePending("the API server or an admission webhook did not respond"),
             cancellationToken
         );
     }
 
-    internal async Task<List<PodProblem>> ListProblemsAsync(NewPod next, V1Pod? current)
+    internal async Task<List<PodProblem>> ListProblemsAsync(NewPod newPod, V1Pod? currentPod)
     {
-        PodProblem?[] problems =
-        [
-            await _dryRun.CheckAsync(NewPod.Render(next.Set)),
-            .. await _objects.CheckAsync(next, current),
-            current?.Spec is null ? null : await _volumes.CheckAsync(next.Set, current.Spec),
-        ];
-        return [.. problems.OfType<PodProblem>()];
+        var problems = new List<PodProblem>();
+        if (await _dryRun.CheckAsync(NewPod.Render(newPod.Set)) is { } dryRunProblem)
+        {
+            problems.Add(dryRunProblem);
+        }
+
+        problems.AddRange(await _requiredObjects.CheckAsync(newPod, currentPod));
+        if (currentPod?.Spec is not null && await _volumeCheck.CheckAsync(newPod.Set, currentPod.Spec) is { } volumeProblem)
+        {
+            problems.Add(volumeProblem);
+        }
+
+        return problems;
     }
 
     internal static string Summarize(IEnumerable<PodProblem> problems) =>
         string.Join(". In addition, ", problems.Select(problem => problem.Reason));
 
-    private async Task<PodCheck?> FindRejectionAsync(NewPod next, V1Pod? current)
+    private async Task<PodCheck?> RunManifestChecksAsync(NewPod newPod, V1Pod? currentPod)
     {
-        var problems = await ListProblemsAsync(next, current);
+        var problems = await ListProblemsAsync(newPod, currentPod);
         if (problems.Count == 0)
         {
             return null;
         }
 
-        var rejection = problems.Find(problem => problem.Rule == ReconcileBlockers.WriteRefused);
-        if (rejection is not null && (rejection.Verdict == PodVerdict.Fails || await IsAdmittedAsync(current)))
+        if (problems.Find(problem => problem.Rule == ReconcileBlockers.WriteRefused) is { } rejection)
         {
-            return new(rejection.ToBlocker(), null);
+            var isCausedByManifest = rejection.Verdict == PodVerdict.Fails || await IsAdmittedAsync(currentPod);
+            if (isCausedByManifest)
+            {
+                return new(rejection.ToBlocker(), Warning: null);
+            }
         }
 
-        return new(null, Summarize(problems), IsPending: problems.Exists(problem => problem.Verdict == PodVerdict.Pending));
+        var isPending = problems.Exists(problem => problem.Verdict == PodVerdict.Pending);
+        return new(Rejection: null, Warning: Summarize(problems), isPending);
     }
 
     /// <summary>A policy that admits the current pod from this account must object to the change itself.</summary>
-    private async Task<bool> IsAdmittedAsync(V1Pod? current) =>
-        current is not null && await _dryRun.CheckAsync(current) is null or { Verdict: PodVerdict.Skipped };
+    private async Task<bool> IsAdmittedAsync(V1Pod? currentPod)
+    {
+        if (currentPod is null)
+        {
+            return false;
+        }
+
+        var problem = await _dryRun.CheckAsync(currentPod);
+        return problem is null || problem.Verdict == PodVerdict.Skipped;
+    }
 }

@@ -44,8 +44,18 @@ internal sealed record PodReference(string Kind, string Name, string? Key = null
             _ => [],
         };
 
-    private static IEnumerable<PodReference> List(string kind, string? name, bool? isOptional, IList<V1KeyToPath>? items = null) =>
-        string.IsNullOrEmpty(name) || isOptional == true
-            ? []
-            : (items ?? []).DefaultIfEmpty().Select(item => new PodReference(kind, name, item?.Key));
+    private static IEnumerable<PodReference> List(string kind, string? name, bool? isOptional, IList<V1KeyToPath>? mountedKeys = null)
+    {
+        if (string.IsNullOrEmpty(name) || isOptional.GetValueOrDefault())
+        {
+            return [];
+        }
+
+        if (mountedKeys is null or [])
+        {
+            return [new PodReference(kind, name)];
+        }
+
+        return mountedKeys.Select(mountedKey => new PodReference(kind, name, mountedKey?.Key));
+    }
 }

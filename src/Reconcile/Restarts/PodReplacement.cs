@@ -34,8 +34,8 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
 
     internal PodProblem? FindObstacle(IEnumerable<PodProblem> problems)
     {
-        var mildestObstacle = IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
-        return problems.Where(problem => problem.Verdict <= mildestObstacle).MinBy(problem => problem.Verdict);
+        var mildestBlockingVerdict = IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
+        return problems.Where(problem => problem.Verdict <= mildestBlockingVerdict).MinBy(problem => problem.Verdict);
     }
 
     internal Blocker CreateBlocker(PodProblem problem)
@@ -46,10 +46,10 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
             return blocker;
         }
 
-        var approval = ApprovalAdvice.Describe(new BlockerFix.Approve(Approval), Approvals);
+        var approvalAdvice = ApprovalAdvice.Describe(new BlockerFix.Approve(Approval), Approvals);
         return blocker with
         {
-            Remediation = $"{blocker.Remediation}. To restart the pod anyway, at the risk that it stays down, {approval}",
+            Remediation = $"{blocker.Remediation}. To restart the pod anyway, at the risk that it stays down, {approvalAdvice}",
             Approval = Approval,
         };
     }

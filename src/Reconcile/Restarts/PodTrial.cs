@@ -24,57 +24,64 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     private (string Uid, long FirstSeenAt)? _lastPod;
 
     /// <summary>Advances the trial without waiting for the pod. Returns null if the trial has passed.</summary>
-    /// <param name="startsAgain">Whether to discard an existing result.</param>
+    /// <param name="shouldStartAgain">Whether to discard an existing result.</param>
     public async Task<PodProblem?> AdvanceAsync(
         PodReplacement replacement,
         V1Pod? current,
-        bool startsAgain,
+        bool shouldStartAgain,
         CancellationToken cancellationToken
     )
     {
-        var key = new ObjectKey(replacement.Cluster.Namespace, TrialPod.GetName(replacement));
-        var pod = await OwnedObjects.FindAsync(objects.Kinds.Pods, key, cancellationToken);
-        if (
-            pod is null
-            || startsAgain
-            || HasExpired(pod)
-            || pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) != Identify(replacement, current)
-        )
+        var trialKey = new ObjectKey(replacement.Cluster.Namespace, TrialPod.GetName(replacement));
+        var trialPod = await OwnedObjects.FindAsync(objects.Kinds.Pods, trialKey, cancellationToken);
+        if (trialPod is null || shouldStartAgain || IsOutdated(trialPod, replacement, current))
         {
-            await DeleteAsync(pod, cancellationToken);
-            var nodes = current?.Spec.NodeName is { } node
-                ? new NodeChoice([TrialPlacement.SelectNode(node)], IsCurrentNode: true)
-                : await FindNodesForVolumesAsync(current, cancellationToken);
-            return await CreateAsync(replacement, current, nodes ?? new([]), cancellationToken);
+            await DeleteTrialPodAsync(trialPod, cancellationToken);
+            var nodes = await ChooseInitialNodesAsync(current, cancellationToken);
+            return await CreateTrialPodAsync(replacement, current, nodes, cancellationToken);
         }
 
-        if (_lastPod?.Uid != pod.Uid())
+        if (_lastPod?.Uid != trialPod.Uid())
         {
-            _lastPod = (pod.Uid(), time.GetTimestamp());
+            _lastPod = (trialPod.Uid(), time.GetTimestamp());
         }
 
-        var mustMove = TrialResult.FindSchedulingError(pod) is not null && pod.GetAnnotation(MovedAnnotation) is null;
-        if (mustMove && await FindNodesForVolumesAsync(current, cancellationToken) is { } otherNodes)
+        var isUnschedulable = TrialResult.FindSchedulingError(trialPod) is not null;
+        var isPinnedToCurrentNode = trialPod.GetAnnotation(MovedAnnotation) is null;
+        if (isUnschedulable && isPinnedToCurrentNode && await FindNodesForVolumesAsync(current, cancellationToken) is { } otherNodes)
         {
-            await DeleteAsync(pod, cancellationToken);
-            return await CreateAsync(replacement, current, otherNodes, cancellationToken);
+            await DeleteTrialPodAsync(trialPod, cancellationToken);
+            return await CreateTrialPodAsync(replacement, current, otherNodes, cancellationToken);
         }
 
-        return await ReadResultAsync(pod, replacement, cancellationToken);
+        return await ReadResultAsync(trialPod, replacement, cancellationToken);
+    }
+
+    private bool IsOutdated(V1Pod trialPod, PodReplacement replacement, V1Pod? currentPod) =>
+        HasExpired(trialPod) || trialPod.GetAnnotation(ObjectLabels.SpecHashAnnotation) != ComputeTrialDigest(replacement, currentPod);
+
+    private async Task<NodeChoice> ChooseInitialNodesAsync(V1Pod? currentPod, CancellationToken cancellationToken)
+    {
+        if (currentPod?.Spec.NodeName is { } nodeName)
+        {
+            return new NodeChoice([TrialPlacement.SelectNode(nodeName)], IsCurrentNode: true);
+        }
+
+        return await FindNodesForVolumesAsync(currentPod, cancellationToken) ?? new NodeChoice(Selectors: []);
     }
 
     public async Task DeleteAllAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
-        var name = $"{cluster}";
+        var clusterId = $"{cluster}";
         var pods = view.Pods.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value);
-        foreach (var pod in pods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == name))
+        foreach (var pod in pods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == clusterId))
         {
-            await DeleteAsync(pod, cancellationToken);
+            await DeleteTrialPodAsync(pod, cancellationToken);
         }
     }
 
     /// <summary>Includes the images, because the live template can contain a container that was added outside Git.</summary>
-    private static string Identify(PodReplacement replacement, V1Pod? current)
+    private static string ComputeTrialDigest(PodReplacement replacement, V1Pod? current)
     {
         var template = replacement.Next.Set.Spec.Template.Spec;
         var images = template.Containers.Concat(template.InitContainers ?? []).Select(container => container.Image);
@@ -88,28 +95,28 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
 
     /// <summary>The pod's creation time comes from another clock.</summary>
     private bool HasExpired(V1Pod pod) =>
-        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && time.GetElapsedTime(firstSeenAt) > Lifetime;
+        _lastPod is { } lastPod && lastPod.Uid == pod.Uid() && time.GetElapsedTime(lastPod.FirstSeenAt) > Lifetime;
 
-    private async Task<PodProblem?> ReadResultAsync(V1Pod pod, PodReplacement replacement, CancellationToken cancellationToken)
+    private async Task<PodProblem?> ReadResultAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
     {
-        var problem = TrialResult.Read(pod, replacement);
+        var problem = TrialResult.Read(trialPod, replacement);
         if (problem is null)
         {
-            return pod.GetAnnotation(MovedAnnotation) is { Length: > 0 } omission ? new(PodVerdict.Skipped, omission) : null;
+            var skippedCheck = trialPod.GetAnnotation(MovedAnnotation);
+            return string.IsNullOrEmpty(skippedCheck) ? null : new(PodVerdict.Skipped, skippedCheck);
+        }
+
+        if (problem.Verdict != PodVerdict.Pending)
+        {
+            return problem;
         }
 
         // The kubelet reports a volume that it cannot mount only in an Event.
-        return
-            problem.Verdict == PodVerdict.Pending
-            && await _mountErrors.ReadAsync(pod.Namespace(), pod.Uid(), cancellationToken) is { } error
-            ? problem with
-            {
-                Reason = $"{problem.Reason}: {error}",
-            }
-            : problem;
+        var mountError = await _mountErrors.ReadAsync(trialPod.Namespace(), trialPod.Uid(), cancellationToken);
+        return mountError is null ? problem : problem with { Reason = $"{problem.Reason}: {mountError}" };
     }
 
-    private async Task<PodProblem> CreateAsync(
+    private async Task<PodProblem> CreateTrialPodAsync(
         PodReplacement replacement,
         V1Pod? current,
         NodeChoice nodes,
@@ -117,11 +124,13 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     )
     {
         string? firstRefusal = null;
-        foreach (var size in TrialResources.Sizes)
+        foreach (var trialResources in TrialResources.Sizes)
         {
-            var pod = Render(replacement, current, nodes);
-            size.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, released: nodes.IsCurrentNode ? current?.Spec : null);
-            if (await TryApplyAsync(pod, cancellationToken) is not { } refusal)
+            var pod = RenderTrialPod(replacement, current, nodes);
+            var releasedPod = nodes.IsCurrentNode ? current?.Spec : null;
+            trialResources.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, releasedPod);
+            var refusal = await ApplyOrGetRefusalAsync(pod, cancellationToken);
+            if (refusal is null)
             {
                 return TrialResult.DescribePending(pod);
             }
@@ -137,18 +146,18 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         );
     }
 
-    private static V1Pod Render(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
+    private static V1Pod RenderTrialPod(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
     {
         var pod = TrialPod.Render(replacement, current);
-        pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, Identify(replacement, current));
-        pod.SetAnnotation(MovedAnnotation, nodes.IsCurrentNode ? null : nodes.Omission);
+        pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, ComputeTrialDigest(replacement, current));
+        pod.SetAnnotation(MovedAnnotation, nodes.IsCurrentNode ? null : nodes.SkippedCheck);
         TrialPlacement.IgnoreCurrentPod(pod.Spec, replacement.PodName);
         nodes.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));
         return pod;
     }
 
     /// <summary>Returns the API server's reason for rejecting the pod, or null if the pod was created.</summary>
-    private async Task<string?> TryApplyAsync(V1Pod pod, CancellationToken cancellationToken)
+    private async Task<string?> ApplyOrGetRefusalAsync(V1Pod pod, CancellationToken cancellationToken)
     {
         try
         {
@@ -163,12 +172,13 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     }
 
     /// <summary>Returns the nodes that can reach the pod's volumes, or null if a PVC has no PersistentVolume that states them.</summary>
-    private async Task<NodeChoice?> FindNodesForVolumesAsync(V1Pod? current, CancellationToken cancellationToken)
+    private async Task<NodeChoice?> FindNodesForVolumesAsync(V1Pod? currentPod, CancellationToken cancellationToken)
     {
         var selectors = new List<V1NodeSelector>();
-        foreach (var name in (current?.Spec.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>())
+        var claimNames = (currentPod?.Spec.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>();
+        foreach (var claimName in claimNames)
         {
-            var claim = await OwnedObjects.FindAsync(objects.Kinds.Claims, new(current.Namespace(), name), cancellationToken);
+            var claim = await OwnedObjects.FindAsync(objects.Kinds.Claims, new(currentPod.Namespace(), claimName), cancellationToken);
             if (string.IsNullOrEmpty(claim?.Spec.VolumeName))
             {
                 return null;
@@ -182,17 +192,17 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
                     selectors.Add(selector);
                 }
             }
-            catch (HttpOperationException response)
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
             {
-                return response.Response.StatusCode switch
-                {
-                    HttpStatusCode.NotFound => null,
-                    HttpStatusCode.Forbidden => new(
-                        [],
-                        $"the nodes of PVC {name} were not checked: missing permission to get PersistentVolumes"
-                    ),
-                    _ => throw new KubernetesCallException($"read the volume of PVC {name}", response),
-                };
+                return null;
+            }
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
+            {
+                return new(Selectors: [], $"the nodes of PVC {claimName} were not checked: missing permission to get PersistentVolumes");
+            }
+            catch (HttpOperationException exception)
+            {
+                throw new KubernetesCallException($"read the volume of PVC {claimName}", exception);
             }
         }
 
@@ -200,10 +210,10 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     }
 
     /// <summary>A trial has no state, so its successor need not wait for the kubelet.</summary>
-    private Task DeleteAsync(V1Pod? pod, CancellationToken cancellationToken) =>
+    private Task DeleteTrialPodAsync(V1Pod? pod, CancellationToken cancellationToken) =>
         pod is null
             ? Task.CompletedTask
             : objects.DeleteAsync(objects.Kinds.Pods, ObjectKey.From(pod), owner, pod.Uid(), cancellationToken, force: true);
 
-    private sealed record NodeChoice(List<V1NodeSelector> Selectors, string Omission = "", bool IsCurrentNode = false);
+    private sealed record NodeChoice(List<V1NodeSelector> Selectors, string SkippedCheck = "", bool IsCurrentNode = false);
 }

@@ -13,20 +13,22 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
     /// <param name="current">The pod to replace, or null if there is none.</param>
     public async Task<List<PodProblem>> CheckAsync(NewPod next, V1Pod? current)
     {
-        var pod = next.Set.Spec.Template.Spec;
-        var required = PodReference.List(pod).Where(reference => !next.IsGenerated(reference.Name)).ToList();
+        var podSpec = next.Set.Spec.Template.Spec;
+        var requiredReferences = PodReference.List(podSpec).Where(reference => !next.IsGenerated(reference.Name)).ToList();
 
         // The kubelet ignores a missing pull Secret, so only a new one is suspect.
-        var references = required.Concat(ListPullSecrets(pod).Except(ListPullSecrets(current?.Spec)));
+        var newPullSecrets = ListPullSecrets(podSpec).Except(ListPullSecrets(current?.Spec));
+        var referencesByObject = requiredReferences.Concat(newPullSecrets).GroupBy(reference => (reference.Kind, reference.Name));
 
         // The Secrets Store CSI driver creates a Secret only when a pod mounts its volume.
-        var mayCreateSecrets = pod.Volumes?.Any(volume => volume.Csi is not null) == true;
+        var hasCsiVolume = (podSpec.Volumes ?? []).Any(volume => volume.Csi is not null);
         var problems = new List<PodProblem>();
-        foreach (var sameObject in references.GroupBy(reference => (reference.Kind, reference.Name)))
+        foreach (var objectReferences in referencesByObject)
         {
-            var mayAppear = mayCreateSecrets && sameObject.Key.Kind == PodReference.Secret;
-            var verdict = sameObject.Any(required.Contains) && !mayAppear ? PodVerdict.Fails : PodVerdict.MayFail;
-            if (await CheckObjectAsync(next.Set.Namespace(), [.. sameObject], verdict) is { } problem)
+            var isRequired = objectReferences.Any(requiredReferences.Contains);
+            var mayBeCreatedByCsiDriver = hasCsiVolume && objectReferences.Key.Kind == PodReference.Secret;
+            var verdictIfMissing = isRequired && !mayBeCreatedByCsiDriver ? PodVerdict.Fails : PodVerdict.MayFail;
+            if (await FindObjectProblemAsync(next.Set.Namespace(), [.. objectReferences], verdictIfMissing) is { } problem)
             {
                 problems.Add(problem);
             }
@@ -40,52 +42,55 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
         where !string.IsNullOrEmpty(secret.Name)
         select new PodReference(PodReference.Secret, secret.Name);
 
-    private async Task<PodProblem?> CheckObjectAsync(string namespaceName, PodReference[] references, PodVerdict verdictIfMissing)
+    private async Task<PodProblem?> FindObjectProblemAsync(string namespaceName, PodReference[] references, PodVerdict verdictIfMissing)
     {
         var (kind, name, _) = references[0];
         var subject = $"{kind} {name}";
         try
         {
-            var keys = await ReadKeysAsync(namespaceName, kind, name);
-            var missingKey = references.Select(reference => reference.Key).OfType<string>().Except(keys).FirstOrDefault();
-            return missingKey is null ? null : DescribeMissing($"key {missingKey} of {subject}");
+            var existingKeys = await ReadDataKeysAsync(namespaceName, kind, name);
+            var requiredKeys = references.Select(reference => reference.Key).OfType<string>();
+            var missingKey = requiredKeys.Except(existingKeys).FirstOrDefault();
+            return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}", verdictIfMissing);
         }
-        catch (HttpOperationException response) when (response.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return DescribeMissing(subject);
+            return CreateMissingProblem(subject, verdictIfMissing);
         }
-        catch (HttpOperationException response)
+        catch (HttpOperationException exception)
         {
-            return PodProblem.FromFailedRequest(subject, new KubernetesCallException("read it", response));
+            return PodProblem.FromFailedRequest(subject, new KubernetesCallException("read it", exception));
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
         {
-            return PodProblem.FromFailedRequest(subject, error);
+            return PodProblem.FromFailedRequest(subject, exception);
         }
-
-        PodProblem DescribeMissing(string item) =>
-            new(verdictIfMissing, $"the new pod needs the missing {item}", $"Create {item}, or correct the name in the manifest");
     }
 
-    private async Task<IEnumerable<string>> ReadKeysAsync(string namespaceName, string kind, string name)
+    private static PodProblem CreateMissingProblem(string subject, PodVerdict verdict) =>
+        new(verdict, $"the new pod needs the missing {subject}", $"Create {subject}, or correct the name in the manifest");
+
+    private async Task<IEnumerable<string>> ReadDataKeysAsync(string namespaceName, string kind, string name)
     {
         var hasData = kind is PodReference.Secret or PodReference.ConfigMap;
-        if (hasData && proposed.Contents.TryGetValue(new(kind == PodReference.Secret, namespaceName, name), out var rendered))
+        var referencedObject = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);
+        if (hasData && proposed.Contents.TryGetValue(referencedObject, out var proposedData))
         {
-            return rendered.Keys;
+            return proposedData.Keys;
         }
 
         // The client inserts the name into the request's path without escaping it.
-        name = Uri.EscapeDataString(name);
+        var escapedName = Uri.EscapeDataString(name);
         switch (kind)
         {
             case PodReference.Secret:
-                return (await client.CoreV1.ReadNamespacedSecretAsync(name, namespaceName)).Data?.Keys ?? [];
+                var secret = await client.CoreV1.ReadNamespacedSecretAsync(escapedName, namespaceName);
+                return secret.Data?.Keys ?? [];
             case PodReference.ConfigMap:
-                var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(name, namespaceName);
+                var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(escapedName, namespaceName);
                 return [.. configMap.Data?.Keys ?? [], .. configMap.BinaryData?.Keys ?? []];
             default:
-                await client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(name, namespaceName);
+                await client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(escapedName, namespaceName);
                 return [];
         }
     }

@@ -10,13 +10,13 @@ internal static class TrialPlacement
         var terms = trial.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
         foreach (var selector in terms.Select(term => term.LabelSelector).OfType<V1LabelSelector>())
         {
-            var isOtherPod = new V1LabelSelectorRequirement
+            var otherPodRequirement = new V1LabelSelectorRequirement
             {
                 Key = "statefulset.kubernetes.io/pod-name",
                 OperatorProperty = "NotIn",
                 Values = [podName],
             };
-            selector.MatchExpressions = [.. selector.MatchExpressions ?? [], isOtherPod];
+            selector.MatchExpressions = [.. selector.MatchExpressions ?? [], otherPodRequirement];
         }
 
         // The constraints still require their node label.
@@ -28,28 +28,35 @@ internal static class TrialPlacement
 
     public static V1NodeSelector SelectNode(string name)
     {
-        var hasName = new V1NodeSelectorRequirement
+        var nameRequirement = new V1NodeSelectorRequirement
         {
             Key = "metadata.name",
             OperatorProperty = "In",
             Values = [name],
         };
-        return new() { NodeSelectorTerms = [new() { MatchFields = [hasName] }] };
+        return new() { NodeSelectorTerms = [new() { MatchFields = [nameRequirement] }] };
     }
 
     /// <summary>The terms of a selector are alternatives, so each existing term is combined with each new term.</summary>
     public static void RestrictToNodes(V1PodSpec trial, V1NodeSelector nodes)
     {
         trial.Affinity ??= new();
-        var affinity = trial.Affinity.NodeAffinity ??= new();
-        var terms =
-            from existing in affinity.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [new()]
-            from added in nodes.NodeSelectorTerms
-            select new V1NodeSelectorTerm
-            {
-                MatchExpressions = [.. existing.MatchExpressions ?? [], .. added.MatchExpressions ?? []],
-                MatchFields = [.. existing.MatchFields ?? [], .. added.MatchFields ?? []],
-            };
-        affinity.RequiredDuringSchedulingIgnoredDuringExecution = new() { NodeSelectorTerms = [.. terms] };
+        trial.Affinity.NodeAffinity ??= new();
+        var nodeAffinity = trial.Affinity.NodeAffinity;
+        var existingTerms = nodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [new V1NodeSelectorTerm()];
+        var combinedTerms = new List<V1NodeSelectorTerm>();
+        foreach (var existingTerm in existingTerms)
+        {
+            combinedTerms.AddRange(nodes.NodeSelectorTerms.Select(addedTerm => CombineTerms(existingTerm, addedTerm)));
+        }
+
+        nodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = new() { NodeSelectorTerms = combinedTerms };
     }
+
+    private static V1NodeSelectorTerm CombineTerms(V1NodeSelectorTerm first, V1NodeSelectorTerm second) =>
+        new()
+        {
+            MatchExpressions = [.. first.MatchExpressions ?? [], .. second.MatchExpressions ?? []],
+            MatchFields = [.. first.MatchFields ?? [], .. second.MatchFields ?? []],
+        };
 }

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <summary>Renders a pod that needs the images, objects and node of a replacement, but has no data and starts no server.</summary>
 internal static class TrialPod
 {
-    public const string ClusterAnnotation = OwnPrefix + "trial-for";
+    public const string ClusterAnnotation = OperatorKeyPrefix + "trial-for";
 
     /// <summary>
     /// The command of all containers except the server. An image may lack a shell, and its own program may have side effects. The runtime
@@ -19,7 +19,7 @@ internal static class TrialPod
     public const string TestPrefix = "configuration-check-";
 
     private const string LabelValue = "restart-check";
-    private const string OwnPrefix = "gitops-operator.dev/";
+    private const string OperatorKeyPrefix = "gitops-operator.dev/";
 
     public static string GetName(PodReplacement replacement) => $"{replacement.Next.Set.Name()}-check";
 
@@ -30,15 +30,15 @@ internal static class TrialPod
         var spec = pod.Spec;
         var server = PodContainers.FindMain(pod) ?? spec.Containers[0];
         var sidecars = spec.Containers.Concat(spec.InitContainers ?? []).Where(container => container != server);
-        var tests = replacement.Test?.Commands ?? [];
+        var testCommands = replacement.Test?.Commands ?? [];
 
         pod.Metadata = RenderMetadata(replacement, pod, current);
-        spec.Volumes = [.. spec.Volumes.Where(volume => IsMounted(volume, replacement))];
+        spec.Volumes = [.. spec.Volumes.Where(volume => ShouldMountInTrial(volume, replacement))];
         spec.Containers =
         [
             RenderServer(server, replacement, spec),
             .. sidecars.Select(sidecar => RenderContainer(sidecar.Name, sidecar, [AbsentCommand], spec)),
-            .. tests.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, spec)),
+            .. testCommands.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, spec)),
         ];
         spec.InitContainers = null;
         spec.RestartPolicy = "Never";
@@ -47,7 +47,7 @@ internal static class TrialPod
         spec.Subdomain = null;
 
         // Nothing sets this condition, so the pod gets no traffic even if a Service selects the user's labels.
-        spec.ReadinessGates = [new() { ConditionType = OwnPrefix + "never-ready" }];
+        spec.ReadinessGates = [new() { ConditionType = OperatorKeyPrefix + "never-ready" }];
 
         // With a higher priority, the trial could preempt the pod that it protects.
         spec.PriorityClassName = current?.Spec.PriorityClassName;
@@ -58,38 +58,44 @@ internal static class TrialPod
     /// Admission policies may require the user's labels. The pod omits the labels by which Services and anti-affinity rules find the
     /// servers. The current pod owns it, so Kubernetes deletes both together.
     /// </summary>
-    private static V1ObjectMeta RenderMetadata(PodReplacement replacement, V1Pod template, V1Pod? current)
+    private static V1ObjectMeta RenderMetadata(PodReplacement replacement, V1Pod template, V1Pod? currentPod)
     {
-        var set = replacement.Next.Set;
-        var selectors = PodPlacement.ListAntiAffinityTerms((current ?? template).Spec).Select(term => term.LabelSelector);
-        var serverLabels = selectors.Append(set.Spec.Selector).SelectMany(ListKeys).ToHashSet();
+        var statefulSet = replacement.Next.Set;
+        var antiAffinitySelectors = PodPlacement.ListAntiAffinityTerms((currentPod ?? template).Spec).Select(term => term.LabelSelector);
+        var serverLabelKeys = antiAffinitySelectors.Append(statefulSet.Spec.Selector).SelectMany(ListLabelKeys).ToHashSet();
+
+        var labels = CopyUserMetadata(template.Labels(), isOmitted: serverLabelKeys.Contains);
+        labels[ObjectLabels.Owner] = statefulSet.GetLabel(ObjectLabels.Owner);
+        labels[ObjectLabels.Application] = LabelValue;
+        labels[ObjectLabels.Instance] = LabelValue;
+
+        // The operator watches only pods with this label.
+        labels[ObjectLabels.Member] = LabelValue;
+
+        var annotations = CopyUserMetadata(template.Annotations(), isOmitted: key => key.EndsWith("/scrape", StringComparison.Ordinal));
+        annotations[ClusterAnnotation] = $"{replacement.Cluster}";
         return new()
         {
             Name = GetName(replacement),
-            NamespaceProperty = set.Namespace(),
-            Labels = new Dictionary<string, string>(OmitKeys(template.Labels(), serverLabels.Contains))
-            {
-                [ObjectLabels.Owner] = set.GetLabel(ObjectLabels.Owner),
-
-                [ObjectLabels.Application] = LabelValue,
-                [ObjectLabels.Instance] = LabelValue,
-
-                // The operator watches only pods with this label.
-                [ObjectLabels.Member] = LabelValue,
-            },
-            Annotations = new Dictionary<string, string>(
-                OmitKeys(template.Annotations(), key => key.EndsWith("/scrape", StringComparison.Ordinal))
-            )
-            {
-                [ClusterAnnotation] = $"{replacement.Cluster}",
-            },
-            OwnerReferences = current is null ? null : [RenderOwner(current)],
+            NamespaceProperty = statefulSet.Namespace(),
+            Labels = labels,
+            Annotations = annotations,
+            OwnerReferences = currentPod is null ? null : [RenderOwner(currentPod)],
         };
+    }
 
-        static IEnumerable<string> ListKeys(V1LabelSelector? selector) =>
-            [.. selector?.MatchLabels?.Keys ?? [], .. (selector?.MatchExpressions ?? []).Select(expression => expression.Key)];
-        static IEnumerable<KeyValuePair<string, string>> OmitKeys(IDictionary<string, string>? entries, Predicate<string> isOmitted) =>
-            entries?.Where(entry => !isOmitted(entry.Key) && !entry.Key.StartsWith(OwnPrefix, StringComparison.Ordinal)) ?? [];
+    private static IEnumerable<string> ListLabelKeys(V1LabelSelector? selector) =>
+        [.. selector?.MatchLabels?.Keys ?? [], .. (selector?.MatchExpressions ?? []).Select(expression => expression.Key)];
+
+    private static Dictionary<string, string> CopyUserMetadata(IDictionary<string, string>? valuesByKey, Predicate<string> isOmitted)
+    {
+        if (valuesByKey is null)
+        {
+            return [];
+        }
+
+        bool IsUserKey(string key) => !isOmitted(key) && !key.StartsWith(OperatorKeyPrefix, StringComparison.Ordinal);
+        return valuesByKey.Keys.Where(IsUserKey).ToDictionary(key => key, key => valuesByKey[key]);
     }
 
     private static V1OwnerReference RenderOwner(V1Pod pod) =>
@@ -102,10 +108,12 @@ internal static class TrialPod
         };
 
     /// <summary>The operator's own files may not exist before the template changes, and only a configuration test reads them.</summary>
-    private static bool IsMounted(V1Volume volume, PodReplacement replacement)
+    private static bool ShouldMountInTrial(V1Volume volume, PodReplacement replacement)
     {
         var isGenerated = PodReference.List(volume).Any(reference => replacement.Next.IsGenerated(reference.Name));
-        return volume is { PersistentVolumeClaim: null, Ephemeral: null } && (replacement.Test is not null || !isGenerated);
+        var isUnusedGeneratedVolume = isGenerated && replacement.Test is null;
+        var needsClaim = volume.PersistentVolumeClaim is not null || volume.Ephemeral is not null;
+        return !needsClaim && !isUnusedGeneratedVolume;
     }
 
     /// <summary>The servers reject an unknown flag before they print their version. A script could ignore the flag, and serve.</summary>
@@ -119,9 +127,16 @@ internal static class TrialPod
 
         var container = RenderContainer(server.Name, server, server.Command, pod);
         var arguments = server.Args ?? [];
-        container.Args = replacement.FirstFileFlag is { } flag
-            ? [.. arguments.Where(argument => argument.Split('=')[0] != flag), $"{flag}={AbsentCommand}"]
-            : [.. arguments, "--version"];
+        if (replacement.FirstFileFlag is { } fileFlag)
+        {
+            var otherArguments = arguments.Where(argument => argument.Split('=')[0] != fileFlag);
+            var missingFileArgument = $"{fileFlag}={AbsentCommand}";
+            container.Args = [.. otherArguments, missingFileArgument];
+        }
+        else
+        {
+            container.Args = [.. arguments, "--version"];
+        }
         return container;
     }
 

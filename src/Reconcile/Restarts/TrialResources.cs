@@ -21,39 +21,51 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     /// Requests only the resources that the replacement needs beyond those that the current pod releases. If the trial fits the node and
     /// the quota, so does the replacement.
     /// </summary>
-    /// <param name="released">The current pod, or null to request the resources of the whole replacement.</param>
-    public void ApplyTo(V1PodSpec trial, V1PodSpec next, V1PodSpec? released)
+    /// <param name="releasedPod">The current pod, or null to request the resources of the whole replacement.</param>
+    public void ApplyTo(V1PodSpec trialPod, V1PodSpec newPod, V1PodSpec? releasedPod)
     {
-        foreach (var container in trial.Containers)
+        foreach (var container in trialPod.Containers)
         {
             var isTest = container.Name.StartsWith(TrialPod.TestPrefix, StringComparison.Ordinal);
+            var memoryLimit = isTest ? TestMemoryLimit : MemoryLimit;
             container.Resources = new()
             {
                 Requests = CreateAmounts(CpuRequest, MemoryRequest),
-                Limits = CreateAmounts(CpuLimit, isTest ? TestMemoryLimit : MemoryLimit),
+                Limits = CreateAmounts(CpuLimit, memoryLimit),
             };
         }
 
-        // A container that a webhook has injected into the current pod is also injected into its replacement.
-        var names = next.Containers.Concat(next.InitContainers ?? []).Select(container => container.Name).ToHashSet();
-        var server = trial.Containers[0].Resources;
-        foreach (var resource in next.Containers.Concat(next.InitContainers ?? []).SelectMany(ListRequests).Select(entry => entry.Key))
+        var serverResources = trialPod.Containers[0].Resources;
+        foreach (var (resourceName, _) in ListAllContainers(newPod).SelectMany(ListRequests))
         {
-            var request = ComputeIncrease(container => GetAmount(ListRequests(container), resource));
-            var limit = ComputeIncrease(container => GetAmount(ListLimits(container), resource));
-            RaiseTo(server.Requests, resource, request);
-            RaiseTo(server.Limits, resource, Math.Max(request, limit));
+            var requestIncrease = ComputeIncrease(newPod, releasedPod, container => GetAmount(ListRequests(container), resourceName));
+            var limitIncrease = ComputeIncrease(newPod, releasedPod, container => GetAmount(ListLimits(container), resourceName));
+            RaiseToMinimum(serverResources.Requests, resourceName, requestIncrease);
+            RaiseToMinimum(serverResources.Limits, resourceName, Math.Max(requestIncrease, limitIncrease));
         }
-
-        decimal ComputeIncrease(Func<V1Container, decimal> getAmount) =>
-            ComputeTotal(next, getAmount) - ComputeTotal(released, container => names.Contains(container.Name) ? getAmount(container) : 0);
     }
 
-    /// <summary>Init containers run one at a time, except for native sidecars, which keep running.</summary>
-    private static decimal ComputeTotal(V1PodSpec? pod, Func<V1Container, decimal> getAmount)
+    private static decimal ComputeIncrease(V1PodSpec newPod, V1PodSpec? releasedPod, Func<V1Container, decimal> getAmount)
     {
-        var bySidecar = (pod?.InitContainers ?? []).ToLookup(container => container.RestartPolicy == "Always", getAmount);
-        return bySidecar[true].Sum() + bySidecar[false].Append((pod?.Containers ?? []).Sum(getAmount)).Max();
+        // A container that a webhook has injected into the current pod is also injected into its replacement.
+        var newContainerNames = ListAllContainers(newPod).Select(container => container.Name).ToHashSet();
+        var releasedAmount = ComputePodTotal(
+            releasedPod,
+            container => newContainerNames.Contains(container.Name) ? getAmount(container) : 0
+        );
+        return ComputePodTotal(newPod, getAmount) - releasedAmount;
+    }
+
+    private static IEnumerable<V1Container> ListAllContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
+
+    /// <summary>Init containers run one at a time, except for native sidecars, which keep running.</summary>
+    private static decimal ComputePodTotal(V1PodSpec? pod, Func<V1Container, decimal> getAmount)
+    {
+        var initContainers = pod?.InitContainers ?? [];
+        var sidecarTotal = initContainers.Where(container => container.RestartPolicy == "Always").Sum(getAmount);
+        var initAmounts = initContainers.Where(container => container.RestartPolicy != "Always").Select(getAmount);
+        var mainContainerTotal = (pod?.Containers ?? []).Sum(getAmount);
+        return sidecarTotal + initAmounts.Append(mainContainerTotal).Max();
     }
 
     private static Dictionary<string, ResourceQuantity> CreateAmounts(string cpu, string memory) =>
@@ -63,20 +75,22 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
 
     /// <summary>A request defaults to the limit.</summary>
     private static Amounts ListRequests(V1Container container) =>
-        (container.Resources?.Requests?.AsEnumerable() ?? []).UnionBy(ListLimits(container), entry => entry.Key);
+        (container.Resources?.Requests?.AsEnumerable() ?? []).UnionBy(ListLimits(container), amount => amount.Key);
 
-    private static decimal GetAmount(Amounts amounts, string resource) =>
-        amounts.Where(entry => entry.Key == resource).Sum(entry => entry.Value.ToDecimal());
+    private static decimal GetAmount(Amounts amounts, string resourceName) =>
+        amounts.Where(amount => amount.Key == resourceName).Sum(amount => amount.Value.ToDecimal());
 
-    private static void RaiseTo(IDictionary<string, ResourceQuantity> amounts, string resource, decimal minimum)
+    private static void RaiseToMinimum(IDictionary<string, ResourceQuantity> amounts, string resourceName, decimal minimum)
     {
-        if (minimum > GetAmount(amounts, resource))
+        if (GetAmount(amounts, resourceName) >= minimum)
         {
-            amounts[resource] = new(
-                minimum % Mebibyte == 0
-                    ? FormattableString.Invariant($"{minimum / Mebibyte:0}Mi")
-                    : minimum.ToString(CultureInfo.InvariantCulture)
-            );
+            return;
         }
+
+        var isWholeMebibytes = minimum % Mebibyte == 0;
+        var quantity = isWholeMebibytes
+            ? FormattableString.Invariant($"{minimum / Mebibyte:0}Mi")
+            : minimum.ToString(CultureInfo.InvariantCulture);
+        amounts[resourceName] = new(quantity);
     }
 }

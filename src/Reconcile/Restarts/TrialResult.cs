@@ -14,7 +14,7 @@ internal static class TrialResult
     {
         if (FindSchedulingError(pod) is { } error)
         {
-            return DescribeUnschedulable(error, replacement.Next.Set.Spec.Template.Spec);
+            return CreateUnschedulableProblem(error, replacement.Next.Set.Spec.Template.Spec);
         }
 
         // A pod has a reason if the kubelet has rejected or stopped it.
@@ -23,11 +23,10 @@ internal static class TrialResult
             return new(PodVerdict.MayFail, $"Kubernetes stopped trial pod {pod.Name()} ({reason})", SuggestInspection(pod));
         }
 
-        return TrialPod
-            .Render(replacement, current: null)
-            .Spec.Containers.Select(container => ReadContainer(pod, container, replacement.Test))
-            .OfType<PodProblem>()
-            .MinBy(problem => problem.Verdict);
+        var expectedContainers = TrialPod.Render(replacement, current: null).Spec.Containers;
+        var problems = expectedContainers.Select(container => FindContainerProblem(pod, container, replacement.Test)).OfType<PodProblem>();
+        var mostSevereProblem = problems.MinBy(problem => problem.Verdict);
+        return mostSevereProblem;
     }
 
     public static string? FindSchedulingError(V1Pod pod) =>
@@ -40,19 +39,18 @@ internal static class TrialResult
     public static PodProblem DescribePending(V1Pod pod) =>
         new(PodVerdict.Pending, $"trial pod {pod.Name()} has not finished", SuggestInspection(pod));
 
-    private static PodProblem? ReadContainer(V1Pod pod, V1Container container, ConfigurationTest? test)
+    private static PodProblem? FindContainerProblem(V1Pod pod, V1Container container, ConfigurationTest? test)
     {
         var status = pod.Status?.ContainerStatuses?.FirstOrDefault(candidate => candidate.Name == container.Name);
+        if (HasPassed(container, status?.State))
+        {
+            return null;
+        }
+
         var isTest = container.Name.StartsWith(TrialPod.TestPrefix, StringComparison.Ordinal);
         return status?.State switch
         {
-            { Terminated.ExitCode: 0 } => null,
-            { Terminated.Message: { } output } when output.Contains(TrialPod.AbsentCommand, StringComparison.Ordinal) => null,
-
-            // containerd reports a missing command as an exit, and CRI-O as a reason to wait.
-            { Terminated: not null } when container.Command is [TrialPod.AbsentCommand] => null,
-            { Waiting.Message: { } message } when message.Contains(TrialPod.AbsentCommand, StringComparison.Ordinal) => null,
-            { Terminated: { } exit } when isTest && test is not null => DescribeRejectedFiles(exit, test),
+            { Terminated: { } exit } when isTest && test is not null => CreateRejectedConfigurationProblem(exit, test),
             { Waiting.Reason: "ErrImagePull" or "ImagePullBackOff" or "InvalidImageName" or "ErrImageNeverPull" } => new(
                 PodVerdict.Fails,
                 $"cannot pull image {container.Image}",
@@ -67,7 +65,19 @@ internal static class TrialResult
         };
     }
 
-    private static PodProblem DescribeRejectedFiles(V1ContainerStateTerminated exit, ConfigurationTest test)
+    private static bool HasPassed(V1Container container, V1ContainerState? containerState)
+    {
+        // containerd reports a missing command as an exit, and CRI-O as a reason to wait.
+        var exit = containerState?.Terminated;
+        var hasExitedAsPlanned = exit is not null && container.Command is [TrialPod.AbsentCommand];
+        var reportsAbsentCommand = MentionsAbsentCommand(exit?.Message) || MentionsAbsentCommand(containerState?.Waiting?.Message);
+        return exit?.ExitCode == 0 || hasExitedAsPlanned || reportsAbsentCommand;
+    }
+
+    private static bool MentionsAbsentCommand(string? message) =>
+        message is not null && message.Contains(TrialPod.AbsentCommand, StringComparison.Ordinal);
+
+    private static PodProblem CreateRejectedConfigurationProblem(V1ContainerStateTerminated exit, ConfigurationTest test)
     {
         var output = test.MaskSecrets(exit.Message ?? $"exit code {exit.ExitCode} ({exit.Reason})").ReplaceLineEndings(" ").Trim();
         var reason = $"{test.Tool} rejects the configuration: {SecretMask.Shorten(output, MaxErrorLength)}";
@@ -76,25 +86,30 @@ internal static class TrialResult
     }
 
     /// <summary>The scheduler's message does not name the label that no node has.</summary>
-    private static PodProblem DescribeUnschedulable(string error, V1PodSpec template)
+    private static PodProblem CreateUnschedulableProblem(string schedulerMessage, V1PodSpec template)
     {
-        var nodeTerms = template.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
-        var podTerms = template.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
-        string[] labels =
-        [
-            .. template.NodeSelector?.Select(label => $"{label.Key}={label.Value}") ?? [],
-            .. from term in nodeTerms
-            from rule in term.MatchExpressions ?? []
-            select $"{rule.Key} {rule.OperatorProperty} [{string.Join(", ", rule.Values ?? [])}]",
-            .. podTerms.Select(term => term.TopologyKey),
-            .. (template.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey),
-        ];
-        var requirement = labels.Length > 0 ? $" with its node labels ({string.Join(", ", labels)})" : "";
+        var nodeLabels = ListRequiredNodeLabels(template);
+        var requirement = nodeLabels.Count > 0 ? $" with its node labels ({string.Join(", ", nodeLabels)})" : "";
         return new(
             PodVerdict.MayFail,
-            $"the new pod cannot be scheduled{requirement}: {SecretMask.Shorten(error, MaxErrorLength).TrimEnd('.')}",
+            $"the new pod cannot be scheduled{requirement}: {SecretMask.Shorten(schedulerMessage, MaxErrorLength).TrimEnd('.')}",
             "Correct the node labels, tolerations or resources in the manifest, or provide a matching node that can reach the pod's volume"
         );
+    }
+
+    private static List<string> ListRequiredNodeLabels(V1PodSpec template)
+    {
+        var nodeLabels = template.NodeSelector?.Select(label => $"{label.Key}={label.Value}").ToList() ?? [];
+        var nodeTerms = template.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
+        foreach (var expression in nodeTerms.SelectMany(term => term.MatchExpressions ?? []))
+        {
+            nodeLabels.Add($"{expression.Key} {expression.OperatorProperty} [{string.Join(", ", expression.Values ?? [])}]");
+        }
+
+        var podTerms = template.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
+        nodeLabels.AddRange(podTerms.Select(term => term.TopologyKey));
+        nodeLabels.AddRange((template.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey));
+        return nodeLabels;
     }
 
     private static string SuggestInspection(V1Pod pod) =>

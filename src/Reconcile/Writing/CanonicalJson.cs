@@ -16,13 +16,13 @@ public static class CanonicalJson
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
-            Write(writer, element, skippedKey);
+            WriteSorted(writer, element, skippedKey);
         }
 
         return buffer.WrittenSpan;
     }
 
-    private static void Write(Utf8JsonWriter writer, JsonElement element, string? skippedKey)
+    private static void WriteSorted(Utf8JsonWriter writer, JsonElement element, string? skippedKey)
     {
         switch (element.ValueKind)
         {
@@ -33,7 +33,7 @@ public static class CanonicalJson
                     if (name != skippedKey)
                     {
                         writer.WritePropertyName(name);
-                        Write(writer, value, skippedKey);
+                        WriteSorted(writer, value, skippedKey);
                     }
                 }
 
@@ -43,7 +43,7 @@ public static class CanonicalJson
                 writer.WriteStartArray();
                 foreach (var item in element.EnumerateArray())
                 {
-                    Write(writer, item, skippedKey);
+                    WriteSorted(writer, item, skippedKey);
                 }
 
                 writer.WriteEndArray();
@@ -59,14 +59,14 @@ public static class CanonicalJson
     /// </summary>
     private static (string Name, JsonElement Value)[] SortProperties(JsonElement element)
     {
-        var fields = new (string Name, JsonElement Value)[element.GetPropertyCount()];
+        var properties = new (string Name, JsonElement Value)[element.GetPropertyCount()];
         var index = 0;
         foreach (var property in element.EnumerateObject())
         {
-            fields[index++] = (property.Name, property.Value);
+            properties[index++] = (property.Name, property.Value);
         }
 
-        Array.Sort(fields, static (first, second) => string.CompareOrdinal(first.Name, second.Name));
-        return fields;
+        Array.Sort(properties, static (first, second) => string.CompareOrdinal(first.Name, second.Name));
+        return properties;
     }
 }

@@ -22,16 +22,21 @@ public sealed class KubernetesCallException(string operation, HttpOperationExcep
 
     private static string ExtractReason(string? body)
     {
+        const string NoMessage = "(no error message)";
+        const int MaxBodyLength = 200;
         try
         {
             using var status = JsonDocument.Parse(body ?? "");
-            return status.RootElement.ValueKind == JsonValueKind.Object && status.RootElement.TryGetProperty("message", out var message)
-                ? message.ToString()
-                : "(no error message)";
+            if (status.RootElement.ValueKind == JsonValueKind.Object && status.RootElement.TryGetProperty("message", out var message))
+            {
+                return message.ToString();
+            }
+
+            return NoMessage;
         }
         catch (JsonException)
         {
-            return body is { Length: > 0 } ? body[..Math.Min(body.Length, 200)] : "(no error message)";
+            return string.IsNullOrEmpty(body) ? NoMessage : body[..Math.Min(body.Length, MaxBodyLength)];
         }
     }
 }

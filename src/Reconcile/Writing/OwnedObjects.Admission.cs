@@ -25,32 +25,37 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var changes = AdmissionChanges.Find(written, stored, patchedPaths).Annotation;
-        if (changes == AdmissionChanges.Read(stored).Annotation)
+        var newAnnotation = AdmissionChanges.Find(written, stored, patchedPaths).Annotation;
+        var isAlreadyRecorded = newAnnotation == AdmissionChanges.Read(stored).Annotation;
+        if (isAlreadyRecorded)
         {
             return null;
         }
 
-        if (changes == stored.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation))
+        var key = ObjectKey.From(written);
+        var ownerLabel = stored.GetLabel(ObjectLabels.Owner);
+        var isSetByOtherManager = newAnnotation == stored.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation);
+        if (isSetByOtherManager)
         {
             // Another field manager wrote the same value, for example by restoring a backup. A patch takes over a field only if it changes
             // the value.
-            await AnnotateAsync(null);
+            await PatchAdmissionAnnotationAsync(kind, key, ownerLabel, annotation: null, cancellationToken);
         }
 
-        return await AnnotateAsync(changes);
+        return await PatchAdmissionAnnotationAsync(kind, key, ownerLabel, newAnnotation, cancellationToken);
+    }
 
-        Task<T?> AnnotateAsync(string? value)
-        {
-            var annotations = new Dictionary<string, string?> { [ObjectLabels.AdmissionChangesAnnotation] = value };
-            return PatchOwnedAsync(
-                kind,
-                ObjectKey.From(written),
-                stored.GetLabel(ObjectLabels.Owner),
-                new { metadata = new { annotations } },
-                V1Patch.PatchType.MergePatch,
-                cancellationToken
-            );
-        }
+    private Task<T?> PatchAdmissionAnnotationAsync<T>(
+        WritableKind<T> kind,
+        ObjectKey key,
+        string? ownerLabel,
+        string? annotation,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var annotations = new Dictionary<string, string?> { [ObjectLabels.AdmissionChangesAnnotation] = annotation };
+        var patch = new { metadata = new { annotations } };
+        return PatchOwnedAsync(kind, key, ownerLabel, patch, V1Patch.PatchType.MergePatch, cancellationToken);
     }
 }

@@ -27,13 +27,14 @@ public sealed partial class OwnedObjects
     /// </summary>
     public async Task ProtectPodAsync(ObjectKey key, OwnerId owner, CancellationToken cancellationToken)
     {
-        if (
-            Kinds.Pods.Cache.Objects.TryGetValue(key, out var pod)
-            && Ownership.IsOwned(pod.Metadata, owner)
-            && PruneProtection.FindMissing(pod.Metadata.Annotations) is { Count: > 0 } annotations
-        )
+        if (!Kinds.Pods.Cache.Objects.TryGetValue(key, out var pod) || !Ownership.IsOwned(pod.Metadata, owner))
         {
-            await PatchAsync(Kinds.Pods, key, owner, new { metadata = new { annotations } }, cancellationToken);
+            return;
+        }
+
+        if (PruneProtection.FindMissing(pod.Metadata.Annotations) is { Count: > 0 } missingAnnotations)
+        {
+            await PatchAsync(Kinds.Pods, key, owner, new { metadata = new { annotations = missingAnnotations } }, cancellationToken);
         }
     }
 
@@ -73,35 +74,41 @@ public sealed partial class OwnedObjects
         string operation,
         WritableKind<T> kind,
         ObjectKey key,
-        Func<Task<T?>> find,
+        Func<Task<T?>> readLiveObject,
         object patch,
         V1Patch.PatchType type,
         CancellationToken cancellationToken
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        Task<T> SendPatchAsync(T existing) =>
-            SendWriteAsync(
-                operation,
-                () => kind.PatchAsync(key, new V1Patch(WithResourceVersion(existing, patch), type), null, cancellationToken)
-            );
-        var patched = await RetryOnConflictAsync(async () => await find() is { } current ? await SendPatchAsync(current) : null);
-        if (patched is not null)
+        async Task<T?> ReadAndPatchAsync()
         {
-            await _watches.WaitForWriteAsync(kind.Cache, key, patched, cancellationToken);
+            if (await readLiveObject() is not { } liveObject)
+            {
+                return null;
+            }
+
+            var conditionalPatch = new V1Patch(WithResourceVersion(liveObject, patch), type);
+            return await SendWriteAsync(operation, () => kind.PatchAsync(key, conditionalPatch, force: null, cancellationToken));
         }
 
-        return patched;
+        var patchedObject = await RetryOnConflictAsync(ReadAndPatchAsync);
+        if (patchedObject is not null)
+        {
+            await _watches.WaitForWriteAsync(kind.Cache, key, patchedObject, cancellationToken);
+        }
+
+        return patchedObject;
     }
 
     /// <summary>Adds the object's resource version to a patch, so that a concurrent update causes a conflict.</summary>
     private static string WithResourceVersion<T>(T existing, object patch)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var node = JsonNode.Parse(KubernetesJson.Serialize(patch))!;
-        var metadata = node["metadata"] as JsonObject ?? [];
+        var patchJson = JsonNode.Parse(KubernetesJson.Serialize(patch))!;
+        var metadata = patchJson["metadata"] as JsonObject ?? [];
         metadata["resourceVersion"] = existing.Metadata.ResourceVersion;
-        node["metadata"] = metadata;
-        return node.ToJsonString();
+        patchJson["metadata"] = metadata;
+        return patchJson.ToJsonString();
     }
 }

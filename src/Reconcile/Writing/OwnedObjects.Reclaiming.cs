@@ -9,32 +9,29 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>Makes the operator the only manager of its fields in a <see cref="RestoredObject"/>. No value changes.</summary>
-    public Task ReclaimAsync(IKubernetesObject<V1ObjectMeta> rendered, CancellationToken cancellationToken)
-    {
-        return rendered switch
+    public Task ReclaimAsync(IKubernetesObject<V1ObjectMeta> rendered, CancellationToken cancellationToken) =>
+        rendered switch
         {
-            V1Service service => ReclaimAsAsync(Kinds.Services, service),
-            V1PodDisruptionBudget budget => ReclaimAsAsync(Kinds.DisruptionBudgets, budget),
-            V1NetworkPolicy policy => ReclaimAsAsync(Kinds.NetworkPolicies, policy),
-            V1ConfigMap configMap => ReclaimAsAsync(Kinds.ConfigMaps, configMap),
-            V1Secret secret => ReclaimAsAsync(Kinds.Secrets, secret),
-            V1StatefulSet statefulSet => ReclaimAsAsync(Kinds.StatefulSets, statefulSet),
-            V1DaemonSet daemonSet => ReclaimAsAsync(Kinds.DaemonSets, daemonSet),
+            V1Service service => ReclaimWithRetryAsync(Kinds.Services, service, cancellationToken),
+            V1PodDisruptionBudget budget => ReclaimWithRetryAsync(Kinds.DisruptionBudgets, budget, cancellationToken),
+            V1NetworkPolicy policy => ReclaimWithRetryAsync(Kinds.NetworkPolicies, policy, cancellationToken),
+            V1ConfigMap configMap => ReclaimWithRetryAsync(Kinds.ConfigMaps, configMap, cancellationToken),
+            V1Secret secret => ReclaimWithRetryAsync(Kinds.Secrets, secret, cancellationToken),
+            V1StatefulSet statefulSet => ReclaimWithRetryAsync(Kinds.StatefulSets, statefulSet, cancellationToken),
+            V1DaemonSet daemonSet => ReclaimWithRetryAsync(Kinds.DaemonSets, daemonSet, cancellationToken),
             _ => throw new NotSupportedException($"Cannot reclaim objects of kind {rendered.Kind}"),
         };
 
-        Task ReclaimAsAsync<T>(WritableKind<T> kind, T desired)
-            where T : class, IKubernetesObject<V1ObjectMeta> =>
-            RetryOnConflictAsync(() => ReadAndReclaimAsync(kind, desired, cancellationToken));
-    }
+    private async Task ReclaimWithRetryAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<V1ObjectMeta> =>
+        await RetryOnConflictAsync(() => ReadAndReclaimAsync(kind, desired, cancellationToken));
 
     /// <returns>The stored object, or null if it does not exist.</returns>
     private async Task<T?> ReadAndReclaimAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(desired);
-        var owner = desired.GetLabel(ObjectLabels.Owner);
-        var live = await FindOwnedAsync(kind, key, owner, cancellationToken);
+        var live = await FindOwnedAsync(kind, key, desired.GetLabel(ObjectLabels.Owner), cancellationToken);
         if (live is null || !RestoredObject.NeedsOwner(live))
         {
             return live;
@@ -42,33 +39,46 @@ public sealed partial class OwnedObjects
 
         if (RestoredObject.IsUntracked(live))
         {
-            // Any apply makes Kubernetes assign all existing fields to the manager "before-first-apply".
-            var labels = new Dictionary<string, string> { [ObjectLabels.Owner] = owner };
-            var metadata = new
-            {
-                name = key.Name,
-                resourceVersion = live.ResourceVersion(),
-                labels,
-            };
-            live = await SendAsync(
-                ApplyPatch.Create(
-                    new
-                    {
-                        apiVersion = desired.ApiVersion,
-                        kind = desired.Kind,
-                        metadata,
-                    }
-                )
-            );
-
-            // That apply wrote no content, so its time must not be kept.
-            live.Metadata.ManagedFields = [.. live.Metadata.ManagedFields.Where(entry => entry.Manager != ObjectLabels.FieldManager)];
+            live = await StartFieldTrackingAsync(kind, desired, live.ResourceVersion(), cancellationToken);
         }
 
-        var managers = new { metadata = new { managedFields = RestoredObject.ListManagers(desired, live) } };
-        return await SendAsync(new(WithResourceVersion(live, managers), V1Patch.PatchType.MergePatch));
-
-        Task<T> SendAsync(V1Patch patch) =>
-            SendWriteAsync($"patch {kind.Kind}/{key}", () => kind.PatchAsync(key, patch, force: null, cancellationToken));
+        var managersPatch = new { metadata = new { managedFields = RestoredObject.ListManagers(desired, live) } };
+        var conditionalPatch = new V1Patch(WithResourceVersion(live, managersPatch), V1Patch.PatchType.MergePatch);
+        return await SendPatchAsync(kind, key, conditionalPatch, cancellationToken);
     }
+
+    /// <summary>Any apply makes Kubernetes assign all existing fields to the manager "before-first-apply".</summary>
+    private async Task<T> StartFieldTrackingAsync<T>(
+        WritableKind<T> kind,
+        T desired,
+        string resourceVersion,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var key = ObjectKey.From(desired);
+        var labels = new Dictionary<string, string> { [ObjectLabels.Owner] = desired.GetLabel(ObjectLabels.Owner) };
+        var metadata = new
+        {
+            name = key.Name,
+            resourceVersion,
+            labels,
+        };
+        var objectWithoutContent = new
+        {
+            apiVersion = desired.ApiVersion,
+            kind = desired.Kind,
+            metadata,
+        };
+        var trackedObject = await SendPatchAsync(kind, key, ApplyPatch.Create(objectWithoutContent), cancellationToken);
+
+        // That apply wrote no content, so its time must not be kept.
+        var otherManagers = trackedObject.Metadata.ManagedFields.Where(managedFields => managedFields.Manager != ObjectLabels.FieldManager);
+        trackedObject.Metadata.ManagedFields = [.. otherManagers];
+        return trackedObject;
+    }
+
+    private Task<T> SendPatchAsync<T>(WritableKind<T> kind, ObjectKey key, V1Patch patch, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<V1ObjectMeta> =>
+        SendWriteAsync($"patch {kind.Kind}/{key}", () => kind.PatchAsync(key, patch, force: null, cancellationToken));
 }

@@ -25,64 +25,77 @@ public sealed partial class OwnedObjects
     )
     {
         DriftFact[] differences = [.. drifts.Where(fact => fact.Target == $"{rendered.Kind}/{rendered.Metadata.Name}")];
-        var isContentChanged = differences.Any(fact => fact.Path == ContentPath);
         return rendered switch
         {
-            V1Service service => RevertObjectAsync(Kinds.Services, service),
-            V1PodDisruptionBudget budget => RevertObjectAsync(Kinds.DisruptionBudgets, budget),
-            V1NetworkPolicy policy => RevertObjectAsync(Kinds.NetworkPolicies, policy),
-            V1ConfigMap configMap => RevertObjectAsync(Kinds.ConfigMaps, configMap),
-            V1Secret secret => RevertObjectAsync(Kinds.Secrets, secret),
-            V1StatefulSet statefulSet => RevertObjectAsync(Kinds.StatefulSets, statefulSet),
-            V1DaemonSet daemonSet => RevertObjectAsync(Kinds.DaemonSets, daemonSet),
-
-            // Pods are created by their StatefulSet or DaemonSet controller, so revert only their labels.
-            V1Pod pod => RevertFieldsAsync(Kinds.Pods, pod, new { metadata = new { labels = pod.Metadata.Labels } }, paths: null),
+            V1Service service => RevertObjectAsync(Kinds.Services, service, differences, owner, cancellationToken),
+            V1PodDisruptionBudget budget => RevertObjectAsync(Kinds.DisruptionBudgets, budget, differences, owner, cancellationToken),
+            V1NetworkPolicy policy => RevertObjectAsync(Kinds.NetworkPolicies, policy, differences, owner, cancellationToken),
+            V1ConfigMap configMap => RevertObjectAsync(Kinds.ConfigMaps, configMap, differences, owner, cancellationToken),
+            V1Secret secret => RevertObjectAsync(Kinds.Secrets, secret, differences, owner, cancellationToken),
+            V1StatefulSet statefulSet => RevertObjectAsync(Kinds.StatefulSets, statefulSet, differences, owner, cancellationToken),
+            V1DaemonSet daemonSet => RevertObjectAsync(Kinds.DaemonSets, daemonSet, differences, owner, cancellationToken),
+            V1Pod pod => RevertPodLabelsAsync(pod, owner, cancellationToken),
             _ => throw new NotSupportedException($"Cannot revert objects of kind {rendered.Kind}"),
         };
+    }
 
-        async Task RevertFieldsAsync<T>(WritableKind<T> kind, T desired, object patch, IReadOnlySet<string>? paths)
-            where T : class, IKubernetesObject<V1ObjectMeta>
+    /// <summary>Pods are created by their StatefulSet or DaemonSet controller, so only their labels are reverted.</summary>
+    private Task RevertPodLabelsAsync(V1Pod pod, OwnerId owner, CancellationToken cancellationToken)
+    {
+        var patch = new { metadata = new { labels = pod.Metadata.Labels } };
+        return PatchAndRecordAdmissionAsync(Kinds.Pods, pod, patch, patchedPaths: null, owner, cancellationToken);
+    }
+
+    private async Task RevertObjectAsync<T>(
+        WritableKind<T> kind,
+        T desired,
+        DriftFact[] differences,
+        OwnerId owner,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var key = ObjectKey.From(desired);
+        var live = await FindOwnedAsync(kind, key, owner.Label, cancellationToken);
+        var pathsToPatch = differences.Where(fact => fact is { Reverts: true, RevertsByPatch: true }).Select(fact => fact.Path).ToHashSet();
+        if (live is not null && pathsToPatch.Count > 0)
         {
-            var key = ObjectKey.From(desired);
-            if (await PatchOwnedAsync(kind, key, owner.Label, patch, V1Patch.PatchType.MergePatch, cancellationToken) is { } stored)
-            {
-                await RecordAdmissionAsync(kind, desired, stored, paths, cancellationToken);
-            }
+            var revertPatch = RevertPatch.Create(desired, live, pathsToPatch);
+            await PatchAndRecordAdmissionAsync(kind, desired, revertPatch, pathsToPatch, owner, cancellationToken);
+            return;
         }
 
-        async Task RevertObjectAsync<T>(WritableKind<T> kind, T desired)
-            where T : class, IKubernetesObject<V1ObjectMeta>
+        var isFromOlderRelease = differences.Any(fact => fact.IsOlderRendering);
+        var objectToApply = live is not null && isFromOlderRelease ? LastApplied.Revert(desired, live) : desired;
+        if (live is not null && ApplyPreparation.BuildPatch(objectToApply, live) is { } preparationPatch)
         {
-            var key = ObjectKey.From(desired);
-            if (await FindOwnedAsync(kind, key, owner.Label, cancellationToken) is { } live)
-            {
-                var patchPaths = differences
-                    .Where(fact => fact is { Reverts: true, RevertsByPatch: true })
-                    .Select(fact => fact.Path)
-                    .ToHashSet();
-                if (patchPaths.Count > 0)
-                {
-                    await RevertFieldsAsync(kind, desired, RevertPatch.Create(desired, live, patchPaths), patchPaths);
-                    return;
-                }
+            await SendPatchAsync(kind, key, new V1Patch(preparationPatch.ToJsonString(), V1Patch.PatchType.JsonPatch), cancellationToken);
+        }
 
-                desired = differences.Any(fact => fact.IsOlderRendering) ? LastApplied.Revert(desired, live) : desired;
-                if (ApplyPreparation.BuildPatch(desired, live) is { } patch)
-                {
-                    await SendWriteAsync(
-                        $"patch {kind.Kind}/{key}",
-                        () => kind.PatchAsync(key, new V1Patch(patch.ToJsonString(), V1Patch.PatchType.JsonPatch), null, cancellationToken)
-                    );
-                }
-            }
+        var isContentChanged = differences.Any(fact => fact.Path == ContentPath);
+        if (isContentChanged)
+        {
+            await RemoveAddedKeysAsync(kind, objectToApply, owner, cancellationToken);
+        }
 
-            if (isContentChanged)
-            {
-                await RemoveAddedKeysAsync(kind, desired, owner, cancellationToken);
-            }
+        await ApplyAsync(kind, objectToApply, cancellationToken);
+    }
 
-            await ApplyAsync(kind, desired, cancellationToken);
+    private async Task PatchAndRecordAdmissionAsync<T>(
+        WritableKind<T> kind,
+        T desired,
+        object patch,
+        IReadOnlySet<string>? patchedPaths,
+        OwnerId owner,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var key = ObjectKey.From(desired);
+        var patchedObject = await PatchOwnedAsync(kind, key, owner.Label, patch, V1Patch.PatchType.MergePatch, cancellationToken);
+        if (patchedObject is not null)
+        {
+            await RecordAdmissionAsync(kind, desired, patchedObject, patchedPaths, cancellationToken);
         }
     }
 

@@ -14,7 +14,7 @@ public sealed partial class OwnedObjects
     /// <param name="uid">The UID of the other operator's StatefulSet or DaemonSet.</param>
     public async Task AdoptPodsAsync<T>(
         WritableKind<T> kind,
-        ObjectKey set,
+        ObjectKey workloadKey,
         string uid,
         Func<T, V1LabelSelector> getSelector,
         IReadOnlyDictionary<string, string> labels,
@@ -22,38 +22,53 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        if (await FindAsync(kind, set, cancellationToken) is not { } existing || existing.Metadata.Uid != uid)
+        var workload = await FindAsync(kind, workloadKey, cancellationToken);
+        if (workload is null || workload.Metadata.Uid != uid)
         {
             return;
         }
 
-        var selector = string.Join(',', getSelector(existing).MatchLabels.Select(label => $"{label.Key}={label.Value}"));
-        await LabelPodsAsync();
+        var podSelector = string.Join(',', getSelector(workload).MatchLabels.Select(label => $"{label.Key}={label.Value}"));
+        await LabelWorkloadPodsAsync(kind.Kind, workloadKey, podSelector, labels, cancellationToken);
         var options = new V1DeleteOptions
         {
             PropagationPolicy = "Orphan",
             Preconditions = new V1Preconditions { Uid = uid },
         };
-        await SendDeletionAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
+        await SendDeletionAsync($"delete {kind.Kind}/{workloadKey}", () => kind.DeleteAsync(workloadKey, options, cancellationToken));
 
         // Label the pods again, because the workload's controller may have created more pods before the workload was deleted.
-        await LabelPodsAsync();
-        await _watches.WaitForDeletionAsync(kind.Cache, set, uid, cancellationToken);
+        await LabelWorkloadPodsAsync(kind.Kind, workloadKey, podSelector, labels, cancellationToken);
+        await _watches.WaitForDeletionAsync(kind.Cache, workloadKey, uid, cancellationToken);
+    }
 
-        async Task LabelPodsAsync()
+    private async Task LabelWorkloadPodsAsync(
+        string workloadKind,
+        ObjectKey workloadKey,
+        string podSelector,
+        IReadOnlyDictionary<string, string> labels,
+        CancellationToken cancellationToken
+    )
+    {
+        var pods = await CallApiAsync(
+            $"list the pods for {workloadKind}/{workloadKey}",
+            () =>
+                client.CoreV1.ListNamespacedPodAsync(
+                    workloadKey.Namespace,
+                    labelSelector: podSelector,
+                    cancellationToken: cancellationToken
+                )
+        );
+        bool LacksLabels(V1Pod candidate) => labels.Any(label => candidate.GetLabel(label.Key) != label.Value);
+        foreach (var pod in pods.Items.Where(LacksLabels))
         {
-            var pods = await CallApiAsync(
-                $"list the pods for {kind.Kind}/{set}",
-                () => client.CoreV1.ListNamespacedPodAsync(set.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
+            var podKey = ObjectKey.From(pod);
+            var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
+            var labeledPod = await SendWriteAsync(
+                $"label Pod/{podKey}",
+                () => Kinds.Pods.PatchAsync(podKey, patch, force: null, cancellationToken)
             );
-            bool LacksLabels(V1Pod candidate) => labels.Any(label => candidate.GetLabel(label.Key) != label.Value);
-            foreach (var pod in pods.Items.Where(LacksLabels))
-            {
-                var key = ObjectKey.From(pod);
-                var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
-                var labeledPod = await SendWriteAsync($"label Pod/{key}", () => Kinds.Pods.PatchAsync(key, patch, null, cancellationToken));
-                await _watches.WaitForWriteAsync(Kinds.Pods.Cache, key, labeledPod, cancellationToken);
-            }
+            await _watches.WaitForWriteAsync(Kinds.Pods.Cache, podKey, labeledPod, cancellationToken);
         }
     }
 }

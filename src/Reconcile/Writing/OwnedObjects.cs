@@ -32,27 +32,31 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(desired);
-        var applied = await RetryOnConflictAsync(ReadAndApplyAsync);
-        var annotated = await RecordAdmissionAsync(kind, desired, applied, patchedPaths: null, cancellationToken);
-        string? FindAdmissionChanges(T stored) => AdmissionChanges.Find(desired, stored).Annotation;
-        if (annotated is not null && FindAdmissionChanges(annotated) != FindAdmissionChanges(applied))
+        var appliedObject = await RetryOnConflictAsync(() => ReadAndApplyAsync(kind, desired, cancellationToken));
+        var annotatedObject = await RecordAdmissionAsync(kind, desired, appliedObject, patchedPaths: null, cancellationToken);
+        var hasAdmissionChangedAgain =
+            annotatedObject is not null
+            && AdmissionChanges.Find(desired, annotatedObject).Annotation != AdmissionChanges.Find(desired, appliedObject).Annotation;
+        if (hasAdmissionChangedAgain)
         {
             // A webhook that is not idempotent has changed its own result, for example by adding a second registry prefix to an image.
-            applied = await RetryOnConflictAsync(ReadAndApplyAsync);
+            appliedObject = await RetryOnConflictAsync(() => ReadAndApplyAsync(kind, desired, cancellationToken));
         }
 
-        await _watches.WaitForWriteAsync(kind.Cache, key, applied, cancellationToken);
+        await _watches.WaitForWriteAsync(kind.Cache, key, appliedObject, cancellationToken);
+    }
 
-        async Task<T> ReadAndApplyAsync()
-        {
-            var existing = await ReadAndReclaimAsync(kind, desired, cancellationToken);
-            desired.Metadata.ResourceVersion = existing?.Metadata.ResourceVersion;
-            var payload = existing is null ? desired : AdmissionChanges.KeepImmutable(desired, existing);
-            return await SendWriteAsync(
-                $"apply {kind.Kind}/{key}",
-                () => kind.PatchAsync(key, ApplyPatch.Create(payload), existing is not null, cancellationToken)
-            );
-        }
+    private async Task<T> ReadAndApplyAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var key = ObjectKey.From(desired);
+        var liveObject = await ReadAndReclaimAsync(kind, desired, cancellationToken);
+        desired.Metadata.ResourceVersion = liveObject?.Metadata.ResourceVersion;
+        var payload = liveObject is null ? desired : AdmissionChanges.KeepImmutable(desired, liveObject);
+        return await SendWriteAsync(
+            $"apply {kind.Kind}/{key}",
+            () => kind.PatchAsync(key, ApplyPatch.Create(payload), force: liveObject is not null, cancellationToken)
+        );
     }
 
     /// <summary>Deletes an object that this operator owns. Has no effect if the object does not exist.</summary>
@@ -70,7 +74,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        if (await FindOwnedAsync(kind, key, owner.Label, cancellationToken) is not { } existing)
+        if (await FindOwnedAsync(kind, key, owner.Label, cancellationToken) is not { } liveObject)
         {
             if (uid is not null)
             {
@@ -85,11 +89,11 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var options = new V1DeleteOptions
         {
             PropagationPolicy = GetPropagationPolicy<T>(orphanDependents),
-            Preconditions = new V1Preconditions { Uid = uid ?? existing.Metadata.Uid },
+            Preconditions = new V1Preconditions { Uid = uid ?? liveObject.Metadata.Uid },
             GracePeriodSeconds = force ? 0 : null,
         };
         await SendDeletionAsync($"delete {kind.Kind}/{key}", () => kind.DeleteAsync(key, options, cancellationToken));
-        await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, force);
+        await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, waitsUntilDeleted: force);
     }
 
     private static string GetPropagationPolicy<T>(bool orphanDependents)
@@ -112,16 +116,26 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// <exception cref="KubernetesCallException">
     /// The storage class does not allow expansion, or a quota forbids it (see <see cref="RefusedWrite"/>).
     /// </exception>
-    public Task ExpandClaimAsync(ObjectKey key, string uid, Quantity size, CancellationToken cancellationToken) =>
-        PatchNewestAsync(
-            $"{RefusedWrite.ExpandClaimPrefix}{key}",
+    public Task ExpandClaimAsync(ObjectKey key, string uid, Quantity size, CancellationToken cancellationToken)
+    {
+        async Task<V1PersistentVolumeClaim?> FindClaimWithUidAsync()
+        {
+            var claim = await FindAsync(Kinds.Claims, key, cancellationToken);
+            return claim is not null && claim.Metadata.Uid == uid ? claim : null;
+        }
+
+        var operation = $"{RefusedWrite.ExpandClaimPrefix}{key}";
+        var patch = new { spec = new { resources = new { requests = new { storage = size.ToString() } } } };
+        return PatchNewestAsync(
+            operation,
             Kinds.Claims,
             key,
-            async () => await FindAsync(Kinds.Claims, key, cancellationToken) is { } claim && claim.Metadata.Uid == uid ? claim : null,
-            new { spec = new { resources = new { requests = new { storage = size.ToString() } } } },
+            FindClaimWithUidAsync,
+            patch,
             V1Patch.PatchType.MergePatch,
             cancellationToken
         );
+    }
 
     /// <summary>
     /// Evicts a pod that this operator owns, if its disruption budget allows the eviction. Has no effect if the pod does not exist.
@@ -158,13 +172,13 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var existing = await FindAsync(kind, key, cancellationToken);
-        if (existing is not null && !Ownership.IsOwned(existing.Metadata, ownerLabel))
+        var liveObject = await FindAsync(kind, key, cancellationToken);
+        if (liveObject is not null && !Ownership.IsOwned(liveObject.Metadata, ownerLabel))
         {
             throw new ForeignObjectException(kind.Kind, key);
         }
 
-        return existing;
+        return liveObject;
     }
 
     /// <summary>

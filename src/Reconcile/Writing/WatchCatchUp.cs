@@ -22,7 +22,9 @@ public sealed class WatchCatchUp(TimeProvider time)
         WaitAsync(
             cache,
             key,
-            item => item is not null && ObjectVersion.IsAtLeast(item.Metadata.ResourceVersion, written.Metadata.ResourceVersion),
+            cachedObject =>
+                cachedObject is not null
+                && ObjectVersion.IsAtLeast(cachedObject.Metadata.ResourceVersion, written.Metadata.ResourceVersion),
             cancellationToken
         );
 
@@ -39,8 +41,18 @@ public sealed class WatchCatchUp(TimeProvider time)
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        bool CountsAsDeleted(T item) => !waitsUntilDeleted && item.Metadata.DeletionTimestamp is not null;
-        return WaitAsync(cache, key, item => item is null || item.Metadata.Uid != uid || CountsAsDeleted(item), cancellationToken);
+        bool ShowsDeletion(T? cachedObject)
+        {
+            if (cachedObject is null || cachedObject.Metadata.Uid != uid)
+            {
+                return true;
+            }
+
+            var isTerminating = cachedObject.Metadata.DeletionTimestamp is not null;
+            return isTerminating && !waitsUntilDeleted;
+        }
+
+        return WaitAsync(cache, key, ShowsDeletion, cancellationToken);
     }
 
     private async Task WaitAsync<T>(CachedKind<T> cache, ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
