@@ -34,10 +34,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly PrometheusEndpoints _endpoints;
     private readonly PrometheusHealth _health;
     private readonly PromtoolCheck _promtool;
-    private readonly LiveRules _rules;
+    private readonly LiveRules _liveRules;
     private readonly PrometheusAssembly _assembly;
-    private readonly KubeletService? _kubelets;
-    private readonly BindingWriter _bindings;
+    private readonly KubeletService? _kubeletService;
+    private readonly BindingWriter _bindingWriter;
     private readonly PrometheusCodec _codec;
 
     /// <param name="clusterKind">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
@@ -59,17 +59,18 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _endpoints = new(services.Time, _mode.IsAgent, services.Connections);
         _health = new(_endpoints, _mode.IsAgent, services.Time);
         _promtool = new(options.Promtool);
-        _rules = new(services.Time, services.Connections);
+        _liveRules = new(services.Time, services.Connections);
         _assembly = new(_promtool, Referenced, Selectable, services.Time);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
         _codec = new(View, new(services.Kubernetes), services.Time);
         Observer = new(services.Kubernetes, View, _codec, replicas, services.Time);
         Output = new(View, PrometheusNames.ConfigurationKey, ConfigurationSecrets.MaskMessage);
-        _kubelets =
-            !_mode.IsAgent && options.KubeletServiceKey is { } kubelets
-                ? new(services.Kubernetes, kubelets, services.Leadership, services.Time, services.Loggers.CreateLogger<KubeletService>())
-                : null;
-        _bindings = new(
+        if (!_mode.IsAgent && options.KubeletServiceKey is { } kubeletServiceKey)
+        {
+            var logger = services.Loggers.CreateLogger<KubeletService>();
+            _kubeletService = new(services.Kubernetes, kubeletServiceKey, services.Leadership, services.Time, logger);
+        }
+        _bindingWriter = new(
             services.Kubernetes,
             Selectable,
             services.Leadership,
@@ -87,9 +88,9 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override string Application => _mode.Application;
 
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks =>
-        _kubelets is null
-            ? [.. base.BackgroundTasks, _bindings.RunAsync]
-            : [.. base.BackgroundTasks, _bindings.RunAsync, _kubelets.RunAsync];
+        _kubeletService is null
+            ? [.. base.BackgroundTasks, _bindingWriter.RunAsync]
+            : [.. base.BackgroundTasks, _bindingWriter.RunAsync, _kubeletService.RunAsync];
 
     public async Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
@@ -99,14 +100,14 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         }
 
         var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
-        return _rules.Read(desired.Manifest, live);
+        return _liveRules.Read(desired.Manifest, live);
     }
 
     public override ValueTask DisposeAsync()
     {
         _endpoints.Dispose();
         _promtool.Dispose();
-        _rules.Dispose();
+        _liveRules.Dispose();
         return base.DisposeAsync();
     }
 
@@ -193,7 +194,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         var isReloadNext = decision is Decision<ServerStep>.Act { Step: ServerStep.Publish } && note is null;
         if (!isReloadNext && live.OtherOperator is null && live.Rendered.Files is not null)
         {
-            _bindings.Enqueue(desired.Cluster, live.Rendered.Selection);
+            _bindingWriter.Enqueue(desired.Cluster, live.Rendered.Selection);
         }
 
         return PrometheusReport.Create(desired.AdjustTo(live), live, decision, note);

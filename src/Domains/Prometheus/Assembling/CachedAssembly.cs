@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <summary>Selects the monitors and rules and runs <see cref="FileAssembly"/>, unless no input has changed since the last pass.</summary>
 internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
-    private readonly IncompleteResources _incomplete = new(time);
+    private readonly IncompleteResources _incompleteResources = new(time);
 
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
@@ -30,12 +30,13 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
         var objects = cluster is null ? null : new ObjectSnapshot(cluster.WatchesObjects, cluster.KnowsNamespaces, cluster.Current);
 
         // Whether a suspected resource is held back also depends on the state of the pods.
-        if (live is not { Suspects.ByName.IsEmpty: true } || _incomplete.HasAny(manifest.Key))
+        if (live is null || !live.Suspects.ByName.IsEmpty || _incompleteResources.HasAny(manifest.Key))
         {
-            return (await AssembleAsync()).Rendered;
+            var uncachedResult = await SelectAndRenderAsync(manifest, objects, shards, live, fallback, cancellationToken);
+            return uncachedResult.Rendered;
         }
 
-        var inputs = (
+        var cacheInputs = (
             objects,
             shards,
             fallback,
@@ -44,26 +45,43 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
             live.EffectiveVersion,
             PrometheusLayout.GetMounted(live)
         );
-        return (await ResultCache.For(manifest).GetOrComputeAsync(this, inputs, AssembleAsync, IsCurrentAsync)).Rendered;
-
-        async Task<Result> AssembleAsync()
-        {
-            var references = referenced is null ? null : new RecordedReferences(referenced);
-            var ledger = new PrometheusLedger(manifest.Key, live?.Confirmed, _incomplete);
-            ledger.SelectResources(manifest, objects);
-            var rendered = await new FileAssembly(promtool, references).RenderAsync(
-                manifest,
-                ledger,
-                shards,
-                live,
-                fallback,
-                cancellationToken
+        var result = await ResultCache
+            .For(manifest)
+            .GetOrComputeAsync(
+                this,
+                cacheInputs,
+                () => SelectAndRenderAsync(manifest, objects, shards, live, fallback, cancellationToken),
+                cachedResult => IsCurrentAsync(cachedResult, cancellationToken)
             );
-            return new(rendered, references, IsFinal: rendered.Validation is ToolResult.Valid && !ledger.IsProvisional);
+        return result.Rendered;
+    }
+
+    private async Task<Result> SelectAndRenderAsync(
+        PrometheusManifest manifest,
+        ObjectSnapshot? objects,
+        int shardCount,
+        PrometheusLive? live,
+        OwnSettings? fallback,
+        CancellationToken cancellationToken
+    )
+    {
+        var references = referenced is null ? null : new RecordedReferences(referenced);
+        var ledger = new PrometheusLedger(manifest.Key, live?.Confirmed, _incompleteResources);
+        ledger.SelectResources(manifest, objects);
+
+        var fileAssembly = new FileAssembly(promtool, references);
+        var rendered = await fileAssembly.RenderAsync(manifest, ledger, shardCount, live, fallback, cancellationToken);
+        return new(rendered, references, IsFinal: rendered.Validation is ToolResult.Valid && !ledger.IsProvisional);
+    }
+
+    private static async Task<bool> IsCurrentAsync(Result cachedResult, CancellationToken cancellationToken)
+    {
+        if (!cachedResult.IsFinal)
+        {
+            return false;
         }
 
-        async Task<bool> IsCurrentAsync(Result cached) =>
-            cached.IsFinal && (cached.References is null || await cached.References.AreUnchangedAsync(cancellationToken));
+        return cachedResult.References is null || await cachedResult.References.AreUnchangedAsync(cancellationToken);
     }
 
     private sealed record ObjectSnapshot(bool WatchesObjects, bool KnowsNamespaces, SelectableObjects Current) : ISelectableObjects;

@@ -30,7 +30,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var monitorErrors = new Dictionary<string, string>();
         var jobs = (configuration["scrape_configs"] as ConfigSequence)?.ToArray() ?? [];
         var isBatched = jobs.Length > BatchSize;
-        var configText = ShardConfiguration.RenderText(isBatched ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
+        var unbatchedSections = isBatched ? configuration.Without("scrape_configs") : configuration;
+        var configText = ShardConfiguration.RenderText(unbatchedSections, 0, input.Spec);
         var result = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
         if (result is ToolResult.Valid && !isBatched)
@@ -45,7 +46,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             return (result, monitorErrors);
         }
 
-        foreach (var batch in ListUnvalidated(global, jobs).Chunk(BatchSize))
+        foreach (var batch in ListUnvalidatedJobGroups(global, jobs).Chunk(BatchSize))
         {
             var batchJobs = batch.SelectMany(group => group.Jobs).ToList();
             var batchResult = await RunPromtoolAsync(global, batchJobs, cancellationToken);
@@ -56,7 +57,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             }
             else
             {
-                await BisectMonitorsAsync(global, GroupByMonitor(batchJobs), monitorErrors, cancellationToken);
+                await CollectMonitorErrorsByBisectionAsync(global, GroupByMonitor(batchJobs), monitorErrors, cancellationToken);
             }
         }
 
@@ -67,52 +68,60 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     /// Returns the jobs that promtool has not accepted with these global settings. promtool judges each job alone, except that it rejects
     /// duplicate names. Jobs with the same name have the same hash, so they are validated together.
     /// </summary>
-    private List<JobGroup> ListUnvalidated(ConfigNode global, ConfigNode[] jobs)
+    private List<JobGroup> ListUnvalidatedJobGroups(ConfigNode global, ConfigNode[] jobs)
     {
         var globalText = ShardConfiguration.RenderText(new() { { "global", global } }, 0, input.Spec);
-        var settings = Digests.Combine([globalText, .. PromtoolCheck.BuildConfigurationCheckArguments(input.IsAgent)]);
-        string Identify(IEnumerable<ConfigNode> group) => string.Concat(JobText.ListDigests(group, input.Spec).Prepend(settings));
+        var settingsDigest = Digests.Combine([globalText, .. PromtoolCheck.BuildConfigurationCheckArguments(input.IsAgent)]);
+        var unvalidatedGroups = new List<JobGroup>();
+        foreach (var monitorJobs in jobs.GroupBy(job => JobText.Render(job).MonitorHash))
+        {
+            var groupDigest = string.Concat(JobText.ListDigests(monitorJobs, input.Spec).Prepend(settingsDigest));
+            if (!promtool.IsValidPart(input.Version, groupDigest))
+            {
+                unvalidatedGroups.Add(new(groupDigest, monitorJobs));
+            }
+        }
 
-        return
-        [
-            .. jobs.GroupBy(job => JobText.Render(job).MonitorHash)
-                .Select(group => new JobGroup(Identify(group), group))
-                .Where(group => !promtool.IsValidPart(input.Version, group.Digest)),
-        ];
+        return unvalidatedGroups;
     }
 
-    private static (string Monitor, ConfigNode[] Jobs)[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
+    private static MonitorJobs[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
         [
             .. jobs.GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
                 .Where(group => group.Key is not null)
-                .Select(group => (group.Key!, group.ToArray())),
+                .Select(group => new MonitorJobs(group.Key!, [.. group])),
         ];
 
     /// <summary>
     /// Finds the invalid monitors by bisection. A few dozen promtool runs are enough to find a few invalid monitors among hundreds.
     /// </summary>
-    private async Task BisectMonitorsAsync(
+    private async Task CollectMonitorErrorsByBisectionAsync(
         ConfigNode global,
-        (string Monitor, ConfigNode[] Jobs)[] monitors,
-        Dictionary<string, string> errors,
+        MonitorJobs[] monitors,
+        Dictionary<string, string> errorsByMonitor,
         CancellationToken cancellationToken
     )
     {
-        var jobs = monitors.SelectMany(monitor => monitor.Jobs);
-        var result = monitors.Length == 0 ? null : await RunPromtoolAsync(global, jobs, cancellationToken);
-        if (result is null or ToolResult.Valid)
+        if (monitors.Length == 0)
+        {
+            return;
+        }
+
+        var result = await RunPromtoolAsync(global, monitors.SelectMany(monitor => monitor.Jobs), cancellationToken);
+        if (result is ToolResult.Valid)
         {
             return;
         }
 
         if (monitors.Length > 1)
         {
-            await BisectMonitorsAsync(global, monitors[..(monitors.Length / 2)], errors, cancellationToken);
-            await BisectMonitorsAsync(global, monitors[(monitors.Length / 2)..], errors, cancellationToken);
+            var middle = monitors.Length / 2;
+            await CollectMonitorErrorsByBisectionAsync(global, monitors[..middle], errorsByMonitor, cancellationToken);
+            await CollectMonitorErrorsByBisectionAsync(global, monitors[middle..], errorsByMonitor, cancellationToken);
         }
         else if (result is ToolResult.Invalid invalid)
         {
-            errors[monitors[0].Monitor] = $"promtool validation failed: {invalid.Error}";
+            errorsByMonitor[monitors[0].MonitorName] = $"promtool validation failed: {invalid.Error}";
         }
     }
 
@@ -126,11 +135,17 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         );
     }
 
-    private async Task<ToolResult> RunPromtoolAsync(IEnumerable<string> content, Func<string> text, CancellationToken cancellationToken)
+    private async Task<ToolResult> RunPromtoolAsync(
+        IEnumerable<string> cacheKeyParts,
+        Func<string> renderText,
+        CancellationToken cancellationToken
+    )
     {
-        var result = await promtool.CheckConfigurationAsync(input.Version, content, text, input.IsAgent, cancellationToken);
-        return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, text()));
+        var result = await promtool.CheckConfigurationAsync(input.Version, cacheKeyParts, renderText, input.IsAgent, cancellationToken);
+        return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, renderText()));
     }
+
+    private sealed record MonitorJobs(string MonitorName, ConfigNode[] Jobs);
 
     private sealed record JobGroup(string Digest, IEnumerable<ConfigNode> Jobs);
 }

@@ -15,55 +15,73 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
     /// <summary>Returns the result with the source of its error, or the same result if the source cannot be found.</summary>
     public async Task<ToolResult?> AddSourceAsync(ToolResult? result, ConfigMapping? configuration, CancellationToken cancellationToken)
     {
-        var hasError = result is ToolResult.Invalid || (result is ToolResult.NotChecked && promtool.IsToolOlder(input.Version));
+        var mayBeRejectedByOlderTool = result is ToolResult.NotChecked && promtool.IsToolOlder(input.Version);
+        var hasError = result is ToolResult.Invalid || mayBeRejectedByOlderTool;
         if (!hasError || configuration is null)
         {
             return result;
         }
 
-        var parts = configuration.SelectMany(section => ListParts(section.Key, section.Value)).ToList();
-        var located = result;
-        var (first, last) = (0, parts.Count - 1);
-        while (first <= last)
+        var parts = configuration.SelectMany(section => SplitSectionIntoParts(section.Key, section.Value)).ToList();
+        var resultWithSource = result;
+        var low = 0;
+        var high = parts.Count - 1;
+        while (low <= high)
         {
-            var middle = (first + last) / 2;
-            switch (await CheckAsync(parts.Take(middle + 1), cancellationToken))
+            var middle = (low + high) / 2;
+            var prefixResult = await ValidatePartsAsync(parts.Take(middle + 1), cancellationToken);
+            if (prefixResult is ToolResult.Valid)
             {
-                case ToolResult.Invalid invalid when result is ToolResult.Invalid:
-                    located = new ToolResult.Invalid($"{parts[middle].Source}: {invalid.Error}");
-                    last = middle - 1;
-                    break;
-                case ToolResult.NotChecked skipped when result is ToolResult.NotChecked:
-                    located = new ToolResult.NotChecked($"{skipped.Reason} (in {parts[middle].Source})");
-                    last = middle - 1;
-                    break;
-                case ToolResult.Valid:
-                    first = middle + 1;
-                    break;
-                default:
-                    return result;
+                low = middle + 1;
+            }
+            else if (prefixResult is ToolResult.Invalid invalid && result is ToolResult.Invalid)
+            {
+                resultWithSource = new ToolResult.Invalid($"{parts[middle].Source}: {invalid.Error}");
+                high = middle - 1;
+            }
+            else if (prefixResult is ToolResult.NotChecked notChecked && result is ToolResult.NotChecked)
+            {
+                resultWithSource = new ToolResult.NotChecked($"{notChecked.Reason} (in {parts[middle].Source})");
+                high = middle - 1;
+            }
+            else
+            {
+                return result;
             }
         }
 
-        return located;
+        return resultWithSource;
     }
 
-    private IEnumerable<Part> ListParts(string key, ConfigNode section) =>
+    private IEnumerable<Part> SplitSectionIntoParts(string key, ConfigNode section) =>
         key switch
         {
-            "scrape_configs" => ListItems(key, ((ConfigSequence)section).Where(IsAdditionalJob), (job, _) => DescribeJob(job)),
-            "remote_write" => ListItems(key, (ConfigSequence)section, (_, index) => $"spec.remoteWrite[{index}]"),
-            "remote_read" => ListItems(key, (ConfigSequence)section, (_, index) => $"spec.remoteRead[{index}]"),
+            "scrape_configs" => CreatePartPerItem(key, ((ConfigSequence)section).Where(IsAdditionalJob), (job, _) => DescribeJob(job)),
+            "remote_write" => CreatePartPerItem(key, (ConfigSequence)section, (_, index) => $"spec.remoteWrite[{index}]"),
+            "remote_read" => CreatePartPerItem(key, (ConfigSequence)section, (_, index) => $"spec.remoteRead[{index}]"),
             "alerting" => ((ConfigMapping)section).SelectMany(list => ListAlertingParts(list.Key, (ConfigSequence)list.Value)),
             _ => [new($"the {key} settings of the manifest", configuration => configuration.With(key, section))],
         };
 
     private IEnumerable<Part> ListAlertingParts(string key, ConfigSequence items) =>
-        from part in ListItems(key, items, (_, index) => DescribeAlertingItem(key, index))
-        select new Part(part.Source, root => root.With("alerting", part.AddTo(root["alerting"] as ConfigMapping ?? [])));
+        CreatePartPerItem(key, items, (_, index) => DescribeAlertingItem(key, index)).Select(NestUnderAlerting);
 
-    private static IEnumerable<Part> ListItems(string key, IEnumerable<ConfigNode> items, Func<ConfigNode, int, string> describe) =>
-        items.Select((item, index) => new Part(describe(item, index), parent => AppendItem(parent, key, item)));
+    private static Part NestUnderAlerting(Part part)
+    {
+        ConfigMapping AddToAlertingSection(ConfigMapping root)
+        {
+            var alerting = root["alerting"] as ConfigMapping ?? [];
+            return root.With("alerting", part.AddTo(alerting));
+        }
+
+        return new Part(part.Source, AddToAlertingSection);
+    }
+
+    private static IEnumerable<Part> CreatePartPerItem(
+        string key,
+        IEnumerable<ConfigNode> items,
+        Func<ConfigNode, int, string> describeSource
+    ) => items.Select((item, index) => new Part(describeSource(item, index), parent => AppendItem(parent, key, item)));
 
     private static ConfigMapping AppendItem(ConfigMapping parent, string key, ConfigNode item) =>
         parent.With(key, new ConfigSequence(parent[key] as ConfigSequence ?? []) { item });
@@ -82,7 +100,7 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
             _ => FragmentReader.DescribeSecret(input, "additionalAlertRelabelConfigs"),
         };
 
-    private async Task<ToolResult> CheckAsync(IEnumerable<Part> parts, CancellationToken cancellationToken)
+    private async Task<ToolResult> ValidatePartsAsync(IEnumerable<Part> parts, CancellationToken cancellationToken)
     {
         var configuration = parts.Aggregate(new ConfigMapping(), (prefix, part) => part.AddTo(prefix));
         var text = ShardConfiguration.RenderText(configuration, 0, input.Spec);

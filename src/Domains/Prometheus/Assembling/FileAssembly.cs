@@ -55,9 +55,14 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     {
         var (rendering, validation) = await ValidatedRendering.RenderAsync(input, referenced, ledger, promtool, cancellationToken);
         var notes = ledger.Notes;
+
+        // Rules are stored in separate files. The operator can therefore update the rules even if it cannot render a configuration from the
+        // new or the last known good Prometheus settings.
+        RenderedFiles Refuse(string reason, ImmutableArray<string> warnings) =>
+            new(null, reason, ledger.Selection, warnings) { ForRunningPods = WithNewRules(live?.Confirmed, rules, ledger) };
         if (rendering.Missing is { } missingError)
         {
-            return Refuse(missingError);
+            return Refuse(missingError, notes);
         }
 
         var rendered = rendering.Result;
@@ -65,59 +70,75 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         notes = notes.AddRange(rendered.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}"));
         if (rendered.Configuration is not { } configuration)
         {
-            return Refuse(string.Join("; ", rendered.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}")));
+            var errors = rendered.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}");
+            return Refuse(string.Join("; ", errors), notes);
         }
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
         var canSplit = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Supports(input.Version);
-        var (mainConfig, jobs, bytes) = SplitOffJobsIfNeeded(configuration, assetBytes, canSplit, input, live);
-        if (jobs.IsEmpty && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
+        var (mainConfig, jobs, configurationBytes) = SplitOffJobsIfNeeded(configuration, assetBytes, canSplit, input, live);
+        if (jobs.IsEmpty && configurationBytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
         {
-            notes = notes.AddRange(WarnAboutSize(bytes, input.Version, canSplit, live));
+            notes = notes.AddRange(ListSizeWarnings(configurationBytes, input.Version, canSplit, live));
         }
 
-        var texts = Enumerable.Range(0, shards).Select(shard => RenderShard(mainConfig, shard, input, assets, jobs)).ToImmutableArray();
-        var excess = Encoding.UTF8.GetByteCount(texts[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
-        if (excess > 0 && LargeMonitors.RejectToFit(ledger, excess, assets, rendered.Uses, live?.Confirmed))
+        var shardConfigurations = Enumerable
+            .Range(0, shards)
+            .Select(shard => RenderShard(mainConfig, shard, input, assets, jobs))
+            .ToImmutableArray();
+        var excessBytes = Encoding.UTF8.GetByteCount(shardConfigurations[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
+        if (excessBytes > 0 && LargeMonitors.RejectToFit(ledger, excessBytes, assets, rendered.Uses, live?.Confirmed))
         {
             return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
         }
 
         var allBytes =
-            texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(file => (long)file.Text.Length) + rules.Sum(GetSize);
-        var refusal = FindSizeError(excess, allBytes, shards, canSplit);
+            shardConfigurations.Sum(text => (long)text.Text.Length + assetBytes)
+            + jobs.Sum(file => (long)file.Text.Length)
+            + rules.Sum(GetSize);
+        var sizeError = FindSizeError(excessBytes, allBytes, shards, canSplit);
         validation = IgnoreErrorOfOlderTool(validation, input.Version);
-        refusal ??= validation is ToolResult.Invalid invalid ? $"promtool rejected the configuration: {invalid.Error}" : null;
-        if (refusal is not null)
+        if (sizeError is not null)
         {
-            return Refuse(refusal);
+            return Refuse(sizeError, notes);
         }
 
-        var files = new PrometheusFiles(texts, rules)
+        if (validation is ToolResult.Invalid invalid)
         {
-            LazyRedactedText = DeferDisplayText(rendering.Redacted, isDivided: !jobs.IsEmpty, input.Spec),
+            return Refuse($"promtool rejected the configuration: {invalid.Error}", notes);
+        }
+
+        var files = new PrometheusFiles(shardConfigurations, rules)
+        {
+            LazyRedactedText = DeferDisplayText(rendering.Redacted, hasJobFiles: !jobs.IsEmpty, input.Spec),
             Jobs = jobs,
             Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
         };
-        var newSuspects = FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
+        var newSuspects = FindSuspectedMonitors(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
         var hasNewRejections = ledger.RejectAll(newSuspects);
         return hasNewRejections
             ? await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
+    }
 
-        // Rules are stored in separate files. The operator can therefore update the rules even if it cannot render a configuration from the
-        // new or the last known good Prometheus settings.
-        RenderedFiles Refuse(string reason) => new(null, reason, ledger.Selection, notes) { ForRunningPods = TryUpdateOnlyRules() };
+    /// <summary>Returns null if no files are confirmed, or if the new rules need a different number of ConfigMaps.</summary>
+    private static PrometheusFiles? WithNewRules(
+        PrometheusFiles? confirmedFiles,
+        ImmutableArray<MarkedRules> rules,
+        PrometheusLedger ledger
+    )
+    {
+        if (confirmedFiles is null || confirmedFiles.Rules.Length != rules.Length)
+        {
+            return null;
+        }
 
-        PrometheusFiles? TryUpdateOnlyRules() =>
-            live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
-                ? confirmed with
-                {
-                    Rules = rules,
-                    Sources = ledger.Sources,
-                }
-                : null;
+        return confirmedFiles with
+        {
+            Rules = rules,
+            Sources = ledger.Sources,
+        };
     }
 
     private static (ConfigMapping Main, ImmutableArray<MarkedJobs> JobFiles, long TotalBytes) SplitOffJobsIfNeeded(
@@ -130,18 +151,18 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     {
         var baseConfig = configuration.Without("scrape_configs");
         var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
-        var bytes =
+        var configurationBytes =
             Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
         var liveFileCount = live?.Confirmed?.Jobs.Length ?? 0;
-        var needsJobFiles = bytes > PrometheusLimits.ConfigurationBytes || liveFileCount > 0;
+        var needsJobFiles = configurationBytes > PrometheusLimits.ConfigurationBytes || liveFileCount > 0;
         var jobs = canSplit && needsJobFiles ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, liveFileCount) : [];
         if (jobs.IsEmpty)
         {
-            return (configuration, jobs, bytes);
+            return (configuration, jobs, configurationBytes);
         }
 
         baseConfig.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.GetGlob(jobs.Length)]));
-        return (baseConfig, jobs, bytes);
+        return (baseConfig, jobs, configurationBytes);
     }
 
     private ToolResult? IgnoreErrorOfOlderTool(ToolResult? validation, PrometheusVersion version) =>
@@ -149,9 +170,14 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             ? new ToolResult.NotChecked($"promtool {promtool.FindToolVersion(version)} rejects it, but is older than Prometheus: {error}")
             : validation;
 
-    private static IEnumerable<string> WarnAboutSize(long bytes, PrometheusVersion version, bool canSplit, PrometheusLive? live)
+    private static IEnumerable<string> ListSizeWarnings(
+        long configurationBytes,
+        PrometheusVersion version,
+        bool canSplit,
+        PrometheusLive? live
+    )
     {
-        var usage = $"the configuration uses {bytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit";
+        var usage = $"the configuration uses {configurationBytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit";
         if (!canSplit)
         {
             yield return $"{usage} for Prometheus {version}. To use any number of monitors, "
@@ -164,10 +190,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     }
 
     /// <summary>Returns a message that explains which size limit the files exceed, or null if the files are within all limits.</summary>
-    /// <param name="excess">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
-    private static string? FindSizeError(long excess, long allBytes, int shards, bool canSplit)
+    /// <param name="excessBytes">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
+    private static string? FindSizeError(long excessBytes, long allBytes, int shards, bool canSplit)
     {
-        if (excess > 0)
+        if (excessBytes > 0)
         {
             var remediation = canSplit
                 ? "Reduce the size of the certificates or the largest monitor"
@@ -186,7 +212,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     }
 
     /// <summary>Returns the monitors whose current version was rejected by a running Prometheus.</summary>
-    private static IEnumerable<KeyValuePair<string, string>> FindSuspects(PrometheusFiles files, PrometheusLive? live)
+    private static IEnumerable<KeyValuePair<string, string>> FindSuspectedMonitors(PrometheusFiles files, PrometheusLive? live)
     {
         if (live is null || live.Suspects.ByName.IsEmpty)
         {
@@ -205,13 +231,13 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     /// Defers rendering of the configuration text that is displayed to users. This is a separate method so that the closure captures only
     /// these three arguments.
     /// </summary>
-    private static Lazy<string?> DeferDisplayText(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
-        new(() => tree is null ? null : RenderDisplayText(tree, isDivided, spec));
+    private static Lazy<string?> DeferDisplayText(ConfigMapping? configuration, bool hasJobFiles, SpecNode spec) =>
+        new(() => configuration is null ? null : RenderDisplayText(configuration, hasJobFiles, spec));
 
-    private static string RenderDisplayText(ConfigMapping tree, bool isDivided, SpecNode spec) =>
-        isDivided
-            ? JobText.RenderConfiguration(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
-            : ShardConfiguration.RenderText(tree, 0, spec);
+    private static string RenderDisplayText(ConfigMapping configuration, bool hasJobFiles, SpecNode spec) =>
+        hasJobFiles
+            ? JobText.RenderConfiguration(configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!, spec)
+            : ShardConfiguration.RenderText(configuration, 0, spec);
 
     /// <summary>
     /// Renders the configuration of one shard and embeds the configuration's digest. A shard that is retained only for its data after a
@@ -228,14 +254,19 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var scrapingShards = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
         var isRetained = shard >= scrapingShards;
         var mapping = ShardConfiguration.ExpandForShard(configuration, shard, input.Spec);
-        mapping = isRetained ? mapping.Without("scrape_configs").Without("scrape_config_files").Without("alerting") : mapping;
+        if (isRetained)
+        {
+            mapping = mapping.Without("scrape_configs").Without("scrape_config_files").Without("alerting");
+            jobs = [];
+            scrapingShards = 0;
+        }
 
         var digest = Digests.Combine([
             ConfigWriter.Write(mapping),
             .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
-            .. isRetained ? [] : jobs.Select(file => file.Digest),
+            .. jobs.Select(file => file.Digest),
         ]);
-        ConfigurationMark.AddTo(mapping, digest, isRetained ? 0 : scrapingShards, input.IsAgent);
+        ConfigurationMark.AddTo(mapping, digest, scrapingShards, input.IsAgent);
         return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
     }
 }

@@ -12,11 +12,11 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// </remarks>
 internal static class LargeMonitors
 {
-    private static readonly string TooLarge =
+    private static readonly string TooLargeMessage =
         "adding this resource would push the configuration and its certificates over the Secret size limit of "
         + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB";
 
-    /// <summary>Reverts or skips monitors in order to free <c>excess</c> bytes (see <see cref="SecretSpaceAllocation"/>).</summary>
+    /// <summary>Reverts or skips monitors in order to free the excess bytes (see <see cref="SecretSpaceAllocation"/>).</summary>
     /// <param name="files">The certificates and keys, keyed by file name.</param>
     /// <returns>False if the monitors are not the reason that the Secret is too large.</returns>
     public static bool RejectToFit(
@@ -29,33 +29,29 @@ internal static class LargeMonitors
     {
         var activeAssets = (activeFiles?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
         var activeMonitors = LastKnownGoodMonitors.FromFiles(activeFiles);
-        var contributions = ComputeShares(files, uses)
-            .GroupBy(share => share.Monitor)
-            .Select(shares => new Contribution(
-                shares.Key,
-                SumBytes(shares),
-                GetActiveBytes(shares.Key, shares.Where(share => activeAssets.Contains(share.Content)))
-            ))
-            .ToList();
+        var contributions = new List<Contribution>();
+        foreach (var monitorShares in ComputeShares(files, uses).GroupBy(share => share.Monitor))
+        {
+            // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not
+            // count either, because it replaces the previous certificate.
+            var alreadyStoredBytes = SumBytes(monitorShares.Where(share => activeAssets.Contains(share.Content)));
+            var previousBytes = activeMonitors.GetValueOrDefault(monitorShares.Key)?.Assets.Values.Sum(CountBytes) ?? 0;
+            contributions.Add(new(monitorShares.Key, SumBytes(monitorShares), Math.Max(alreadyStoredBytes, previousBytes)));
+        }
         var heldBackMonitors = SecretSpaceAllocation.ChooseToHoldBack(contributions, excess);
         foreach (var monitor in heldBackMonitors)
         {
             if (monitor.HasGrown)
             {
-                ledger.Reject(monitor.Name, TooLarge);
+                ledger.Reject(monitor.Name, TooLargeMessage);
             }
             else
             {
-                ledger.Skip(monitor.Name, TooLarge);
+                ledger.Skip(monitor.Name, TooLargeMessage);
             }
         }
 
         return heldBackMonitors.Count > 0;
-
-        // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not count
-        // either, because it replaces the previous certificate.
-        long GetActiveBytes(string monitor, IEnumerable<Share> shared) =>
-            Math.Max(SumBytes(shared), activeMonitors.GetValueOrDefault(monitor)?.Assets.Values.Sum(CountBytes) ?? 0);
     }
 
     private static long SumBytes(IEnumerable<Share> shares) => shares.Sum(share => share.Bytes);
@@ -66,13 +62,25 @@ internal static class LargeMonitors
     /// Divides the size of each file among the monitors that use the file. Files that the Prometheus resource itself uses are not counted,
     /// because removing a monitor would not free their space.
     /// </summary>
-    private static IEnumerable<Share> ComputeShares(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses) =>
-        from file in uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!)
-        let monitors = file.Select(use => RenderingWithValues.FindMonitor(use.Job)).Distinct().ToList()
-        where !monitors.Contains(null)
-        let content = files[file.Key]
-        from monitor in monitors
-        select new Share(monitor, content, CountBytes(content) / monitors.Count);
+    private static IEnumerable<Share> ComputeShares(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses)
+    {
+        var usesByFileName = uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!);
+        foreach (var fileUses in usesByFileName)
+        {
+            var monitorNames = fileUses.Select(use => RenderingWithValues.FindMonitor(use.Job)).Distinct().ToList();
+            var isUsedByPrometheusItself = monitorNames.Contains(null);
+            if (isUsedByPrometheusItself)
+            {
+                continue;
+            }
+
+            var content = files[fileUses.Key];
+            foreach (var monitorName in monitorNames)
+            {
+                yield return new Share(monitorName!, content, CountBytes(content) / monitorNames.Count);
+            }
+        }
+    }
 
     private sealed record Share(string Monitor, string Content, long Bytes);
 }

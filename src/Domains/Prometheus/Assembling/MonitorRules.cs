@@ -38,7 +38,7 @@ internal static class MonitorRules
         ("linodeSDConfigs", "region", PrometheusVersion.Parse("2.52.0")),
     ];
 
-    private static readonly Dictionary<string, PrometheusVersion> ActionsSince = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, PrometheusVersion> MinVersionByAction = new(StringComparer.OrdinalIgnoreCase)
     {
         ["lowercase"] = PrometheusVersion.Parse("2.36.0"),
         ["uppercase"] = PrometheusVersion.Parse("2.36.0"),
@@ -50,38 +50,45 @@ internal static class MonitorRules
     private static readonly PrometheusVersion LoadBalancersSince = PrometheusVersion.Parse("3.2.0");
 
     /// <returns>The error messages. Each message starts with the field path and has no trailing period.</returns>
-    public static IEnumerable<string> FindErrors(RenderingInput input, MonitorObject monitor)
+    public static IEnumerable<string> FindErrors(RenderingInput input, MonitorObject monitor) =>
+        FindScrapeClassErrors(input.Spec, monitor.Spec)
+            .Concat(FindNestedErrors(path: "", monitor.Spec, input.Version))
+            .Concat(FindTimeoutErrors(input.Spec, monitor.Spec))
+            .Concat(FindDiscoveryErrors(monitor.Spec, input.Version));
+
+    private static IEnumerable<string> FindScrapeClassErrors(SpecNode server, SpecNode monitor)
     {
-        var classes = input.Spec["scrapeClasses"].Items.Select(scrapeClass => scrapeClass["name"].Text).ToArray();
-        if (monitor.Spec["scrapeClass"].Text is { } name && !classes.Contains(name))
+        var classNames = server["scrapeClasses"].Items.Select(scrapeClass => scrapeClass["name"].Text).ToArray();
+        if (monitor["scrapeClass"].Text is { } className && !classNames.Contains(className))
         {
-            yield return $"scrapeClass: this Prometheus does not define scrape class {name}"
-                + (classes.Length == 0 ? "" : $". Available classes: {string.Join(", ", classes)}");
+            var hint = classNames.Length == 0 ? "" : $". Available classes: {string.Join(", ", classNames)}";
+            yield return $"scrapeClass: this Prometheus does not define scrape class {className}{hint}";
         }
+    }
 
-        foreach (var error in FindNestedErrors("", monitor.Spec, input.Version).Concat(FindTimeoutErrors(input.Spec, monitor.Spec)))
+    private static IEnumerable<string> FindDiscoveryErrors(SpecNode monitor, PrometheusVersion version)
+    {
+        foreach (var (discovery, field, minVersion) in MinVersions.Where(requirement => version < requirement.Since))
         {
-            yield return error;
-        }
-
-        foreach (var (discovery, field, minVersion) in MinVersions.Where(entry => input.Version < entry.Since))
-        {
-            if (monitor.Spec[discovery].Items.Any(item => field is null || item[field].Exists))
+            if (monitor[discovery].Items.Any(config => field is null || config[field].Exists))
             {
                 var path = field is null ? discovery : $"{discovery}.{field}";
-                yield return $"{path}: requires Prometheus {minVersion} or later (current version: {input.Version})";
+                yield return $"{path}: requires Prometheus {minVersion} or later (current version: {version})";
             }
         }
 
-        if (input.Version < LoadBalancersSince && monitor.Spec["openstackSDConfigs"].Items.Any(item => item["role"].Text == "LoadBalancer"))
+        if (version < LoadBalancersSince && monitor["openstackSDConfigs"].Items.Any(config => config["role"].Text == "LoadBalancer"))
         {
             yield return $"openstackSDConfigs.role: LoadBalancer requires Prometheus {LoadBalancersSince} or later "
-                + $"(current version: {input.Version})";
+                + $"(current version: {version})";
         }
 
-        foreach (var error in monitor.Spec["azureSDConfigs"].Items.Select(azure => FindAzureError(azure, input.Version)).OfType<string>())
+        foreach (var azureConfig in monitor["azureSDConfigs"].Items)
         {
-            yield return $"azureSDConfigs: {error}";
+            if (FindAzureError(azureConfig, version) is { } error)
+            {
+                yield return $"azureSDConfigs: {error}";
+            }
         }
     }
 
@@ -94,8 +101,9 @@ internal static class MonitorRules
             yield break;
         }
 
-        var list = monitor["endpoints"].Exists ? "endpoints" : "podMetricsEndpoints";
-        foreach (var (path, job) in monitor[list].Items.Select((endpoint, index) => ($"{list}[{index}].", endpoint)).Append(("", monitor)))
+        var endpointsField = monitor["endpoints"].Exists ? "endpoints" : "podMetricsEndpoints";
+        var endpointsWithPaths = monitor[endpointsField].Items.Select((endpoint, index) => ($"{endpointsField}[{index}].", endpoint));
+        foreach (var (path, job) in endpointsWithPaths.Append(("", monitor)))
         {
             var inheritsInterval = job["interval"].NonEmptyText is null && job["scrapeInterval"].NonEmptyText is null;
             var jobTimeout = job["scrapeTimeout"].Text;
@@ -115,7 +123,7 @@ internal static class MonitorRules
             yield return $"{path}proxyUrl: cannot be combined with proxyFromEnvironment: true. Remove one of these fields";
         }
 
-        if (node["action"].Text is { } action && ActionsSince.TryGetValue(action, out var minVersion) && version < minVersion)
+        if (node["action"].Text is { } action && MinVersionByAction.TryGetValue(action, out var minVersion) && version < minVersion)
         {
             yield return $"{path}action: {action} requires Prometheus {minVersion} or later (current version: {version})";
         }
@@ -132,9 +140,9 @@ internal static class MonitorRules
     {
         string[] requiredFields = ["tenantID", "clientID", "clientSecret"];
         var usesOAuth = azure["authenticationMethod"].NonEmptyText is null or "OAuth";
-        if (usesOAuth && requiredFields.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
+        if (usesOAuth && requiredFields.FirstOrDefault(field => azure[field].IsBlank) is { } missingField)
         {
-            return $"{missing}: this field is required for OAuth authentication";
+            return $"{missingField}: this field is required for OAuth authentication";
         }
 
         return azure["authenticationMethod"].Text == "WorkloadIdentity" && version < WorkloadIdentitySince

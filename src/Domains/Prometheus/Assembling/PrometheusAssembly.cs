@@ -24,7 +24,7 @@ public sealed class PrometheusAssembly(
     TimeProvider? time = null
 )
 {
-    private readonly CachedAssembly _files = new(promtool, referenced, cluster, time ?? TimeProvider.System);
+    private readonly CachedAssembly _cachedAssembly = new(promtool, referenced, cluster, time ?? TimeProvider.System);
 
     public Task<RenderedFiles> RenderAsync(PrometheusManifest manifest, int shards, CancellationToken cancellationToken) =>
         RenderAsync(manifest, shards, live: null, cancellationToken);
@@ -38,38 +38,43 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await _files.RenderAsync(manifest, shards, live, fallback: null, cancellationToken);
+        var rendered = await _cachedAssembly.RenderAsync(manifest, shards, live, fallback: null, cancellationToken);
         if (live is null)
         {
             return rendered;
         }
 
-        if (rendered.Files is not { } desired)
+        if (rendered.Files is not { } desiredFiles)
         {
-            return await RenderFallbackAsync(manifest, live, cancellationToken) is { } fallback
-                ? fallback with
-                {
-                    Files = null,
-                    Refusal = rendered.Refusal,
-                    ForRunningPods = fallback.Files,
-                    Fallback = fallback.Files,
-                }
-                : rendered;
+            var fallback = await RenderFallbackAsync(manifest, live, cancellationToken);
+            if (fallback is null)
+            {
+                return rendered;
+            }
+
+            return fallback with
+            {
+                Files = null,
+                Refusal = rendered.Refusal,
+                ForRunningPods = fallback.Files,
+                Fallback = fallback.Files,
+            };
         }
 
-        var compatibleFiles = await RenderForRunningPodsAsync(desired, manifest, shards, live, cancellationToken);
-        var areSettingsSuspect = live.HasRefusal && live.Confirmed?.Settings != desired.Settings;
+        var compatibleFiles = await RenderForRunningPodsAsync(desiredFiles, manifest, shards, live, cancellationToken);
+        var areSettingsSuspect = live.HasRefusal && live.Confirmed?.Settings != desiredFiles.Settings;
+        var lastKnownGoodRendering = areSettingsSuspect ? await RenderFallbackAsync(manifest, live, cancellationToken) : null;
         return rendered with
         {
-            ForRunningPods = compatibleFiles?.Digest == desired.Digest ? null : compatibleFiles,
-            Fallback = areSettingsSuspect ? (await RenderFallbackAsync(manifest, live, cancellationToken))?.Files : null,
+            ForRunningPods = compatibleFiles?.Digest == desiredFiles.Digest ? null : compatibleFiles,
+            Fallback = lastKnownGoodRendering?.Files,
         };
     }
 
     /// <summary>Returns configuration and rule files that the running pods can load, or null if no such files can be rendered.</summary>
-    /// <param name="desired">The files that were rendered from the unmodified manifest in Git.</param>
+    /// <param name="desiredFiles">The files that were rendered from the unmodified manifest in Git.</param>
     private async Task<PrometheusFiles?> RenderForRunningPodsAsync(
-        PrometheusFiles desired,
+        PrometheusFiles desiredFiles,
         PrometheusManifest manifest,
         int shards,
         PrometheusLive live,
@@ -77,8 +82,8 @@ public sealed class PrometheusAssembly(
     )
     {
         var files = RunningSpec.Find(manifest.Prometheus.Spec, live) is { } spec
-            ? (await _files.RenderAsync(WithSpec(manifest, spec), shards, live, fallback: null, cancellationToken)).Files
-            : desired;
+            ? (await _cachedAssembly.RenderAsync(WithSpec(manifest, spec), shards, live, fallback: null, cancellationToken)).Files
+            : desiredFiles;
         if (files is null)
         {
             return null;
@@ -96,7 +101,7 @@ public sealed class PrometheusAssembly(
             };
         }
 
-        return WithMountedRules(files, layout).WithNewShardsFrom(desired);
+        return WithMountedRules(files, layout).WithNewShardsFrom(desiredFiles);
     }
 
     /// <summary>
@@ -121,7 +126,13 @@ public sealed class PrometheusAssembly(
             MonitorSelection.Restrictions
         );
         var spec = RunningSpec.Find(fallbackSpec, live) ?? fallbackSpec;
-        var rendered = await _files.RenderAsync(WithSpec(manifest, spec), confirmed.Shards.Length, live, settings, cancellationToken);
+        var rendered = await _cachedAssembly.RenderAsync(
+            WithSpec(manifest, spec),
+            confirmed.Shards.Length,
+            live,
+            settings,
+            cancellationToken
+        );
         var layout = PrometheusLayout.GetMounted(live);
         if (rendered.Files is not { } files || files.Jobs.Length > layout.JobSecrets)
         {

@@ -15,15 +15,20 @@ internal static class RunningSpec
     /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
-        PrometheusVersion? FindServingVersion() => live.VersionStillServing ?? live.Version;
-        if (live.Confirmed is not { Shards: [var firstShard, ..] } || FindServingVersion() is not { } liveVersion)
+        if (live.Confirmed is not { Shards: [var firstShard, ..] })
+        {
+            return null;
+        }
+
+        var servingVersion = live.VersionStillServing ?? live.Version;
+        if (servingVersion is not { } liveVersion)
         {
             return null;
         }
 
         var overrides = new JsonObject();
-        var desired = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : live.EffectiveVersion;
-        if (desired != liveVersion)
+        var desiredVersion = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : live.EffectiveVersion;
+        if (desiredVersion != liveVersion)
         {
             overrides["version"] = $"v{liveVersion}";
         }
@@ -42,7 +47,7 @@ internal static class RunningSpec
         }
 
         var reloadsRetention = VersionGates.Storage.Retention.Supports(liveVersion);
-        if (reloadsRetention && FindMaxRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention)
+        if (reloadsRetention && FindLongerLiveRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention)
         {
             overrides["retention"] = retention.TimeText ?? "";
             overrides["retentionSize"] = retention.SizeText ?? "";
@@ -59,7 +64,7 @@ internal static class RunningSpec
     /// Returns the longest retention currently in use, if the desired retention is shorter than that. Otherwise, returns null. Newer
     /// Prometheus versions apply a shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
     /// </summary>
-    private static Retention? FindMaxRetention(Retention desired, PrometheusLive live) =>
+    private static Retention? FindLongerLiveRetention(Retention desired, PrometheusLive live) =>
         live
             .Shards.SelectMany(shard => shard.Replicas)
             .Select(replica => replica.GetProcess()?.Retention)

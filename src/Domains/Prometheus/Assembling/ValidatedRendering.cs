@@ -34,7 +34,7 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         while (true)
         {
             var rendering = await RenderingWithValues.RenderAsync(ledger.Apply(input), referenced, ledger, cancellationToken);
-            var monitorErrors = FindRenderErrors(rendering.Result);
+            var monitorErrors = GroupErrorsByMonitor(rendering.Result);
             ToolResult? validation = null;
             if (monitorErrors.Count == 0 && rendering is { Missing: null, Result.Configuration: { } configuration })
             {
@@ -51,7 +51,7 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         }
     }
 
-    private static Dictionary<string, string> FindRenderErrors(RenderingResult result) =>
+    private static Dictionary<string, string> GroupErrorsByMonitor(RenderingResult result) =>
         result
             .Notes.Where(note => note.IsError)
             .GroupBy(note => RenderingWithValues.FindMonitor(note.Job))

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// Renders rule files and validates each file with promtool. A rejected file keeps its last known good version, so that a mistake in one
 /// expression does not disable the other alerts in that file.
 /// </summary>
-internal static class ValidatedRuleFiles
+internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger ledger, PrometheusLive? live, PromtoolCheck promtool)
 {
     /// <summary>
     /// The size limit of one PrometheusRule. The limit leaves room in the ConfigMap for the file name and the digest marker.
@@ -21,77 +21,102 @@ internal static class ValidatedRuleFiles
 
     /// <summary>Returns the content of each rule file, keyed by file name, and records the rejected rules in the ledger.</summary>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
-    public static async Task<ImmutableSortedDictionary<string, string>> RenderAsync(
+    public static Task<ImmutableSortedDictionary<string, string>> RenderAsync(
         RenderingInput input,
         PrometheusLedger ledger,
         PrometheusLive? live,
         PromtoolCheck promtool,
         CancellationToken cancellationToken
-    )
+    ) => new ValidatedRuleFiles(input, ledger, live, promtool).RenderValidFilesAsync(cancellationToken);
+
+    private IEnumerable<string> Features => input.Spec["enableFeatures"].Texts;
+
+    private async Task<ImmutableSortedDictionary<string, string>> RenderValidFilesAsync(CancellationToken cancellationToken)
     {
         var fileNames = RuleFile.AssignFileNames(ListRules(ResourceForm.Current, ResourceForm.LastKnownGood).Select(rule => rule.Key));
-        var features = input.Spec["enableFeatures"].Texts;
-        var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        ledger.AddWarnings(
-            from rule in ListRules(ResourceForm.Current)
-            from gate in RuleFile.FindUnsupportedFields(input.Version, (MonitoringManifest)rule.Manifest!)
-            select $"{rule.Name}: the group field {gate.Name} is ignored, because it requires Prometheus {gate.Range} "
-                + $"(current version: {input.Version})"
-        );
-        await AddValidFilesAsync(ResourceForm.Current, rule => RuleFile.Render((MonitoringManifest)rule.Manifest!, input));
+        var contentByFileName = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        ledger.AddWarnings(ListUnsupportedFieldWarnings());
 
         // Validate the last known good files too, because the Prometheus version may have changed since those files were loaded.
-        await AddValidFilesAsync(
-            ResourceForm.LastKnownGood,
-            rule => RuleFile.EnforceNamespace(ledger.FindRuleFile(rule)!, rule.Key, input)
-        );
-        return files.ToImmutable();
-
-        IEnumerable<Candidate> ListRules(params ResourceForm[] forms) => ledger.ListResources(forms).Where(PrometheusLedger.IsRule);
-
-        async Task AddValidFilesAsync(ResourceForm form, Func<Candidate, string> render)
+        foreach (var form in new[] { ResourceForm.Current, ResourceForm.LastKnownGood })
         {
-            var rules = ListRules(form).Select(rule => (rule.Name, File: fileNames[rule.Key], Text: render(rule))).ToArray();
-            var texts = rules.Select(rule => rule.Text).Where(text => !IsTooLarge(text));
-            await promtool.PrecheckRulesAsync(input.Version, texts, features, cancellationToken);
-            var results = await Task.WhenAll(rules.Select(rule => ValidateAsync(rule.Text)));
-            foreach (var (rule, result) in rules.Zip(results))
+            var files = ListRules(form).Select(rule => new RenderedRule(rule.Name, fileNames[rule.Key], RenderText(rule, form))).ToArray();
+            foreach (var file in await AcceptOrRejectFilesAsync(files, form, cancellationToken))
             {
-                // A missing promtool is reported once for the whole configuration.
-                if (result is ToolResult.NotChecked skipped && promtool.FindToolVersion(input.Version) is not null)
-                {
-                    ledger.IsProvisional = true;
-                    ledger.AddWarnings([$"{rule.Name} was not validated: {skipped.Reason}"]);
-                }
-
-                var error = (result as ToolResult.Invalid)?.Error;
-                var mayBePostponed = error is null && form == ResourceForm.Current;
-                var reason = mayBePostponed ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error;
-                if (reason is not null)
-                {
-                    ledger.Reject(rule.Name, reason);
-                }
-                else
-                {
-                    files[rule.File] = rule.Text;
-                }
+                contentByFileName[file.FileName] = file.Text;
             }
         }
 
-        async Task<ToolResult> ValidateAsync(string text)
+        return contentByFileName.ToImmutable();
+    }
+
+    private IEnumerable<Candidate> ListRules(params ResourceForm[] forms) => ledger.ListResources(forms).Where(PrometheusLedger.IsRule);
+
+    private IEnumerable<string> ListUnsupportedFieldWarnings() =>
+        from rule in ListRules(ResourceForm.Current)
+        from gate in RuleFile.FindUnsupportedFields(input.Version, (MonitoringManifest)rule.Manifest!)
+        select $"{rule.Name}: the group field {gate.Name} is ignored, because it requires Prometheus {gate.Range} "
+            + $"(current version: {input.Version})";
+
+    private string RenderText(Candidate rule, ResourceForm form) =>
+        form == ResourceForm.Current
+            ? RuleFile.Render((MonitoringManifest)rule.Manifest!, input)
+            : RuleFile.EnforceNamespace(ledger.FindRuleFile(rule)!, rule.Key, input);
+
+    /// <summary>Returns the accepted files, and records the rejected files in the ledger.</summary>
+    private async Task<List<RenderedRule>> AcceptOrRejectFilesAsync(
+        RenderedRule[] files,
+        ResourceForm form,
+        CancellationToken cancellationToken
+    )
+    {
+        var textsWithinLimit = files.Select(file => file.Text).Where(text => !IsTooLarge(text));
+        await promtool.PrecheckRulesAsync(input.Version, textsWithinLimit, Features, cancellationToken);
+        var results = await Task.WhenAll(files.Select(file => ValidateFileAsync(file.Text, cancellationToken)));
+
+        var acceptedFiles = new List<RenderedRule>();
+        foreach (var (file, result) in files.Zip(results))
         {
-            if (IsTooLarge(text))
+            // A missing promtool is reported once for the whole configuration.
+            if (result is ToolResult.NotChecked notChecked && promtool.FindToolVersion(input.Version) is not null)
             {
-                return new ToolResult.Invalid(
-                    $"the rules exceed the ConfigMap size limit of {MaxBytes >> 10} KiB. "
-                        + "Split the groups across several PrometheusRules"
-                );
+                ledger.IsProvisional = true;
+                ledger.AddWarnings([$"{file.ResourceName} was not validated: {notChecked.Reason}"]);
             }
 
-            var result = await promtool.CheckRulesAsync(input.Version, text, features, cancellationToken);
-            return result is ToolResult.Invalid invalid ? new ToolResult.Invalid($"promtool validation failed: {invalid.Error}") : result;
+            var rejectionReason = (result as ToolResult.Invalid)?.Error;
+            if (rejectionReason is null && form == ResourceForm.Current)
+            {
+                rejectionReason = live?.GetPostponementReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text));
+            }
+
+            if (rejectionReason is null)
+            {
+                acceptedFiles.Add(file);
+            }
+            else
+            {
+                ledger.Reject(file.ResourceName, rejectionReason);
+            }
         }
+
+        return acceptedFiles;
+    }
+
+    private async Task<ToolResult> ValidateFileAsync(string text, CancellationToken cancellationToken)
+    {
+        if (IsTooLarge(text))
+        {
+            return new ToolResult.Invalid(
+                $"the rules exceed the ConfigMap size limit of {MaxBytes >> 10} KiB. Split the groups across several PrometheusRules"
+            );
+        }
+
+        var result = await promtool.CheckRulesAsync(input.Version, text, Features, cancellationToken);
+        return result is ToolResult.Invalid invalid ? new ToolResult.Invalid($"promtool validation failed: {invalid.Error}") : result;
     }
 
     private static bool IsTooLarge(string text) => Encoding.UTF8.GetByteCount(text) > MaxBytes;
+
+    private sealed record RenderedRule(string ResourceName, string FileName, string Text);
 }

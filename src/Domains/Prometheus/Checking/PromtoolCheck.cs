@@ -77,8 +77,10 @@ public sealed class PromtoolCheck : IDisposable
     /// </summary>
     public PrometheusVersion? FindToolVersion(PrometheusVersion version)
     {
-        var sameMajor = _versions.Where(candidate => candidate.Major == version.Major).ToArray();
-        return sameMajor.Length == 0 ? null : sameMajor.Where(candidate => candidate >= version).DefaultIfEmpty(sameMajor[^1]).First();
+        var sameMajorVersions = _versions.Where(candidate => candidate.Major == version.Major).ToArray();
+        return sameMajorVersions.Length == 0
+            ? null
+            : sameMajorVersions.Where(candidate => candidate >= version).DefaultIfEmpty(sameMajorVersions[^1]).First();
     }
 
     /// <summary>
@@ -94,7 +96,7 @@ public sealed class PromtoolCheck : IDisposable
         string text,
         IEnumerable<string> features,
         CancellationToken cancellationToken
-    ) => CheckAsync(version, [text], () => text, BuildRuleCheckArguments(features), SingleResourceLimits, cancellationToken);
+    ) => ValidateWithCacheAsync(version, [text], () => text, BuildRuleCheckArguments(features), SingleResourceLimits, cancellationToken);
 
     /// <summary>
     /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
@@ -112,11 +114,11 @@ public sealed class PromtoolCheck : IDisposable
             return;
         }
 
-        var command = BuildRuleCheckArguments(features);
-        var uncachedTexts = texts.Distinct().Where(text => !_cache.ContainsKey(GetCacheKey(version, command, text))).ToArray();
+        var arguments = BuildRuleCheckArguments(features);
+        var uncachedTexts = texts.Distinct().Where(text => !_cache.ContainsKey(GetCacheKey(version, arguments, text))).ToArray();
         foreach (var batch in SplitIntoBatches(uncachedTexts).Where(batch => batch.Length > 1))
         {
-            await CheckBatchAsync(version, toolVersion, batch, command, cancellationToken);
+            await CacheValidFilesOfBatchAsync(version, toolVersion, batch, arguments, cancellationToken);
         }
     }
 
@@ -149,11 +151,11 @@ public sealed class PromtoolCheck : IDisposable
     /// their error messages. A batch has the same time and memory limits as a single file, so a file that makes promtool hang is found
     /// quickly. If a valid batch exceeds those limits, its smaller parts pass after the split.
     /// </summary>
-    private async Task CheckBatchAsync(
+    private async Task CacheValidFilesOfBatchAsync(
         PrometheusVersion version,
         PrometheusVersion toolVersion,
         string[] texts,
-        string[] command,
+        string[] arguments,
         CancellationToken cancellationToken
     )
     {
@@ -162,7 +164,13 @@ public sealed class PromtoolCheck : IDisposable
         try
         {
             var toolPath = GetToolPath(toolVersion);
-            var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, texts, command, SingleResourceLimits, cancellationToken);
+            var (isDone, error) = await ConfigurationTool.ValidateAsync(
+                toolPath,
+                texts,
+                arguments,
+                SingleResourceLimits,
+                cancellationToken
+            );
             areValid = isDone && error is null;
         }
         finally
@@ -174,13 +182,13 @@ public sealed class PromtoolCheck : IDisposable
         {
             foreach (var text in texts)
             {
-                CacheResult(GetCacheKey(version, command, text), InterpretResult(version, toolVersion, isDone: true, error: null));
+                CacheResult(GetCacheKey(version, arguments, text), InterpretResult(version, toolVersion, isDone: true, error: null));
             }
         }
         else if (texts.Length > 2)
         {
-            await CheckBatchAsync(version, toolVersion, texts[..(texts.Length / 2)], command, cancellationToken);
-            await CheckBatchAsync(version, toolVersion, texts[(texts.Length / 2)..], command, cancellationToken);
+            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[..(texts.Length / 2)], arguments, cancellationToken);
+            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[(texts.Length / 2)..], arguments, cancellationToken);
         }
     }
 
@@ -192,7 +200,7 @@ public sealed class PromtoolCheck : IDisposable
         Func<string> text,
         bool isAgent,
         CancellationToken cancellationToken
-    ) => CheckAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), ConfigurationLimits, cancellationToken);
+    ) => ValidateWithCacheAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), ConfigurationLimits, cancellationToken);
 
     /// <summary>Returns true if a part of a configuration was in a file that passed an earlier validation.</summary>
     internal bool IsValidPart(PrometheusVersion version, string digest) => _validParts.ContainsKey((version, digest));
@@ -224,9 +232,9 @@ public sealed class PromtoolCheck : IDisposable
 
     private static (PrometheusVersion, string) GetCacheKey(
         PrometheusVersion version,
-        string[] command,
+        string[] arguments,
         params IEnumerable<string> content
-    ) => (version, Digests.Combine(command.Concat(content)));
+    ) => (version, Digests.Combine(arguments.Concat(content)));
 
     private static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
         (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
@@ -253,11 +261,11 @@ public sealed class PromtoolCheck : IDisposable
         return result;
     }
 
-    private async Task<ToolResult> CheckAsync(
+    private async Task<ToolResult> ValidateWithCacheAsync(
         PrometheusVersion version,
         IEnumerable<string> content,
         Func<string> text,
-        string[] command,
+        string[] arguments,
         ParsingLimits limits,
         CancellationToken cancellationToken
     )
@@ -267,7 +275,7 @@ public sealed class PromtoolCheck : IDisposable
             return new ToolResult.NotChecked($"promtool {version.Major}.x is not installed");
         }
 
-        var key = GetCacheKey(version, command, content);
+        var key = GetCacheKey(version, arguments, content);
         if (_cache.TryGetValue(key, out var cachedResult))
         {
             return cachedResult;
@@ -283,7 +291,7 @@ public sealed class PromtoolCheck : IDisposable
             }
 
             var toolPath = GetToolPath(toolVersion);
-            var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, [text()], command, limits, cancellationToken);
+            var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, [text()], arguments, limits, cancellationToken);
             var result = InterpretResult(version, toolVersion, isDone, error);
             return isDone ? CacheResult(key, result) : result;
         }

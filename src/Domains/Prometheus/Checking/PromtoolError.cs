@@ -9,10 +9,18 @@ internal static partial class PromtoolError
     /// <summary>
     /// Returns the group name and zero-based index of the rule that the message identifies, or null if the message identifies no rule.
     /// </summary>
-    public static (string Group, int Index)? FindRule(string error) =>
-        RuleNameRegex().Match(error) is { Success: true } match
-            ? (EscapeRegex().Replace(match.Groups[1].Value, "$1"), int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
-            : null;
+    public static (string Group, int Index)? FindRule(string error)
+    {
+        var match = RuleNameRegex().Match(error);
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        var groupName = EscapeRegex().Replace(match.Groups[1].Value, "$1");
+        var ruleNumber = int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture);
+        return (groupName, ruleNumber - 1);
+    }
 
     /// <summary>Matches a position in the rendered rule file. That position does not correspond to the user's manifest.</summary>
     [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]

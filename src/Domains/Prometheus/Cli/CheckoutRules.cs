@@ -15,56 +15,60 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// <param name="imageFolder">The folder of promtool in the container image.</param>
 internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleChange>
 {
+    private const int ToolIsOlder = -1;
+    private const int ToolIsSameRelease = 0;
+
     private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
-    private readonly RemoteServerOptions _access = new(
+    private readonly RemoteServerOptions _serverOptions = new(
         "prometheus",
         "URL of Prometheus, Thanos Query or Mimir, with any path prefix. Required without --validate-only"
     );
     private readonly RemoteSettings _settings = new();
-    private readonly Option<string?> _promtool = new("--promtool")
+    private readonly Option<string?> _promtoolOption = new("--promtool")
     {
         Description = "promtool, or a directory with promtool or VERSION/promtool. Defaults to a search of PATH",
         HelpName = "PATH",
     };
     private RemoteServer? _server;
 
-    public IEnumerable<Option> Options => [.. _access.All, .. _settings.Options, _promtool];
+    public IEnumerable<Option> Options => [.. _serverOptions.All, .. _settings.Options, _promtoolOption];
 
     public async Task<RuleChange> ReadAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken)
     {
         if (!checkout.IsOffline)
         {
-            _server = _access.Connect(parsed) ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
+            _server =
+                _serverOptions.Connect(parsed) ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 
         var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));
         new ManifestChanges(checkout, MonitoringKind.PrometheusRule).Report();
         var baseFindings = checkout.Before.Manifests.Findings.ToList();
-        var before = ReadBase(checkout, baseFindings);
-        var after = ReadChange(checkout, baseFindings);
+        var baseFiles = ReadBaseRuleFiles(checkout, baseFindings);
+        var proposedFiles = ReadChangedRuleFiles(checkout, baseFindings);
 
         // Rules that can no longer be read are not removed.
-        before.RemoveAll(file =>
+        baseFiles.RemoveAll(file =>
             checkout.After.Files.GetValueOrDefault(LocateStart(file).Path) is { SkipReason: not null, ComparedNodes.Count: 0 }
         );
-        var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtool), imageFolder);
-        foreach (var file in after.ExceptBy(before.Select(file => file.Text), file => file.Text))
+        var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
+        foreach (var file in proposedFiles.ExceptBy(baseFiles.Select(file => file.Text), file => file.Text))
         {
-            await ValidateAsync(file, promtool, checkout, cancellationToken);
+            await ReportPromtoolErrorsAsync(file, promtool, checkout, cancellationToken);
         }
 
         IRuleReplayer replayer = _server is null
             ? new UnavailableReplayer("--validate-only is set")
             : new RuleReplayer(_server, (_, expression) => expression);
-        var change = new RuleChange(cluster: null, parser.Parse(before), parser.Parse(after), replayer);
+        var change = new RuleChange(cluster: null, parser.Parse(baseFiles), parser.Parse(proposedFiles), replayer);
         new MovedRules(checkout).Report(change);
         return change;
     }
 
     public void Dispose() => _server?.Dispose();
 
-    private static List<RuleFileText> ReadBase(CheckoutComparison checkout, List<Finding> findings)
+    private static List<RuleFileText> ReadBaseRuleFiles(CheckoutComparison checkout, List<Finding> findings)
     {
         var files = AlertingText
             .ListYamlFiles(checkout.Before)
@@ -75,42 +79,55 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             checkout.Notes.Add($"existing rules can appear as new, because {error.Location.Path} is invalid at the base commit");
         }
 
-        return [.. RenderManifests(checkout.Before), .. files];
+        return [.. RenderPrometheusRules(checkout.Before), .. files];
     }
 
-    private List<RuleFileText> ReadChange(CheckoutComparison checkout, List<Finding> baseFindings)
+    private List<RuleFileText> ReadChangedRuleFiles(CheckoutComparison checkout, List<Finding> baseFindings)
     {
         var findings = new List<Finding>();
-        var files = AlertingText
-            .ListYamlFiles(checkout.After)
-            .SelectMany(file => new RuleFileFinder(file, checkout.Before.Files.GetValueOrDefault(file.Path), findings).Find())
-            .ToList();
+        var plainFiles = new List<RuleFileText>();
+        foreach (var file in AlertingText.ListYamlFiles(checkout.After))
+        {
+            var baseFile = checkout.Before.Files.GetValueOrDefault(file.Path);
+            plainFiles.AddRange(new RuleFileFinder(file, baseFile, findings).Find());
+        }
+
         checkout.Findings.AddRange(
-            from finding in findings
-            where
-                checkout.IsChanged(finding.Location.Path)
-                && (finding.Severity == FindingSeverity.Error || (_settings.IsPrometheus ?? IsNew(finding)))
-            select finding
+            findings.Where(finding => checkout.IsChanged(finding.Location.Path) && ShouldReport(finding, baseFindings))
         );
-        return [.. RenderManifests(checkout.After), .. files];
+        return [.. RenderPrometheusRules(checkout.After), .. plainFiles];
+    }
+
+    private bool ShouldReport(Finding finding, List<Finding> baseFindings)
+    {
+        if (finding.Severity == FindingSeverity.Error)
+        {
+            return true;
+        }
+
+        if (_settings.IsPrometheus is { } isPrometheus)
+        {
+            return isPrometheus;
+        }
 
         // A repository that already uses a feature of Thanos or Mimir is not meant for Prometheus.
-        bool IsNew(Finding warning) => !baseFindings.Exists(old => old.Message == warning.Message);
+        return !baseFindings.Exists(baseFinding => baseFinding.Message == finding.Message);
     }
 
-    private static IEnumerable<RuleFileText> RenderManifests(CheckoutVersion version)
+    private static IEnumerable<RuleFileText> RenderPrometheusRules(CheckoutVersion version)
     {
         // The manifest of the only Prometheus provides enforcedNamespaceLabel.
-        var input = version.Manifests.Manifests.OfType<PrometheusManifest>().ToList() is [var server]
-            ? SelectedObjects.CreateInput(server.Prometheus, [])
-            : null;
-        return from rule in version.Manifests.Resources.OfType<MonitoringManifest>()
-            where rule.Kind == MonitoringKind.PrometheusRule.Name
-            let text = input is null ? RuleFile.Render(rule, SelectedObjects.DefaultVersion) : RuleFile.Render(rule, input)
-            select new RuleFileText(rule.Key, text, rule.ExpressionLocations);
+        var servers = version.Manifests.Manifests.OfType<PrometheusManifest>().ToList();
+        var input = servers.Count == 1 ? SelectedObjects.CreateInput(servers[0].Prometheus, []) : null;
+        var resources = version.Manifests.Resources.OfType<MonitoringManifest>();
+        foreach (var rule in resources.Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name))
+        {
+            var text = input is null ? RuleFile.Render(rule, SelectedObjects.DefaultVersion) : RuleFile.Render(rule, input);
+            yield return new RuleFileText(rule.Key, text, rule.ExpressionLocations);
+        }
     }
 
-    private static async Task ValidateAsync(
+    private static async Task ReportPromtoolErrorsAsync(
         RuleFileText file,
         string? promtool,
         CheckoutComparison checkout,
@@ -134,16 +151,12 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             Limits,
             cancellationToken
         );
-        var versionOrder = error?.Contains("not found in type", StringComparison.Ordinal) == true ? -1 : 0;
+        var hasUnknownField = error?.Contains("not found in type", StringComparison.Ordinal) == true;
+        var versionOrder = hasUnknownField ? ToolIsOlder : ToolIsSameRelease;
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
-        switch (
-            ToolResult.Interpret(
-                "promtool",
-                versionOrder,
-                isDone && !needsFeature,
-                error is null ? null : PromtoolError.RemovePosition(error)
-            )
-        )
+        var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
+        var result = ToolResult.Interpret("promtool", versionOrder, isDone && !needsFeature, errorWithoutPosition);
+        switch (result)
         {
             case ToolResult.Invalid invalid:
                 checkout.Findings.Add(CreateError(file, invalid.Error));
@@ -159,11 +172,11 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
 
     private static Finding CreateError(RuleFileText file, string error)
     {
-        var groups = ConfigReader
+        var groupNames = ConfigReader
             .ListItems(ConfigReader.Read(file.Text), "groups")
             .Select(group => ConfigReader.GetText(group["name"]))
             .ToList();
-        var location = PromtoolError.FindRule(error) is { } rule ? file.Locations!.Find(groups.IndexOf(rule.Group), rule.Index) : null;
+        var location = PromtoolError.FindRule(error) is { } rule ? file.Locations!.Find(groupNames.IndexOf(rule.Group), rule.Index) : null;
         location ??= LocateStart(file);
         return new(
             FindingSeverity.Error,

@@ -32,13 +32,13 @@ internal static class ExpressionCheck
         }
 
         var batches = rules
-            .SelectMany(rule => ListTargetVersions(rule, servers, defaultVersion).Select(server => (Rule: rule, Server: server)))
-            .GroupBy(entry => (entry.Server.Version, Features: string.Join(',', entry.Server.Features)));
+            .SelectMany(rule => ListRuleChecks(rule, servers, defaultVersion))
+            .GroupBy(check => (check.Version, Features: string.Join(',', check.Features)));
         foreach (var batch in batches)
         {
-            var (version, features) = batch.First().Server;
-            var texts = batch.Select(entry => RuleFile.Render(entry.Rule, version));
-            await promtool.PrecheckRulesAsync(version, texts, features, cancellationToken);
+            var (_, version, features) = batch.First();
+            var ruleTexts = batch.Select(check => RuleFile.Render(check.Rule, version));
+            await promtool.PrecheckRulesAsync(version, ruleTexts, features, cancellationToken);
         }
 
         var findings = ImmutableArray.CreateBuilder<Finding>();
@@ -46,7 +46,7 @@ internal static class ExpressionCheck
         foreach (var rule in rules)
         {
             var results = new HashSet<ToolResult>();
-            foreach (var (version, features) in ListTargetVersions(rule, servers, defaultVersion))
+            foreach (var (_, version, features) in ListRuleChecks(rule, servers, defaultVersion))
             {
                 results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), features, cancellationToken));
             }
@@ -71,31 +71,33 @@ internal static class ExpressionCheck
             PrometheusValidationRules.RefusedByPrometheus.Id,
             manifest.Key
         );
-        if (PromtoolError.FindRule(error) is not { } rule)
+        if (PromtoolError.FindRule(error) is not { } rulePosition)
         {
             return finding;
         }
 
-        var group = manifest.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(rule.Group);
-        return manifest.ExpressionLocations.Find(group, rule.Index) is { } location
+        var groupIndex = manifest.Spec["groups"].Items.Select(ruleGroup => ruleGroup["name"].Text).ToList().IndexOf(rulePosition.Group);
+        return manifest.ExpressionLocations.Find(groupIndex, rulePosition.Index) is { } location
             ? finding with
             {
                 Location = location,
-                Field = $"spec.groups[{group}].rules[{rule.Index}]",
+                Field = $"spec.groups[{groupIndex}].rules[{rulePosition.Index}]",
             }
             : finding;
     }
 
-    private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ListTargetVersions(
+    private static IEnumerable<RuleCheck> ListRuleChecks(
         MonitoringManifest rule,
         MonitoringManifest[] servers,
         PrometheusVersion defaultVersion
     ) =>
         servers
             .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected)
-            .Select(server => (GetVersion(server), server.Spec["enableFeatures"].Texts))
-            .DefaultIfEmpty((defaultVersion, []));
+            .Select(server => new RuleCheck(rule, GetVersion(server), server.Spec["enableFeatures"].Texts))
+            .DefaultIfEmpty(new RuleCheck(rule, defaultVersion, Features: []));
 
     private static PrometheusVersion GetVersion(MonitoringManifest server) =>
         PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
+
+    private sealed record RuleCheck(MonitoringManifest Rule, PrometheusVersion Version, IEnumerable<string> Features);
 }

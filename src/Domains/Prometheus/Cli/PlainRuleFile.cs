@@ -12,7 +12,7 @@ internal sealed class PlainRuleFile(FindingList findings)
     private static readonly string[] RuleFields = ["alert", "record", "expr", "for", "keep_firing_for", "labels", "annotations"];
 
     /// <summary>The group fields of Thanos and Mimir, which promtool rejects.</summary>
-    private static readonly string[] ForeignFields =
+    private static readonly string[] ThanosOrMimirGroupFields =
     [
         "partial_response_strategy",
         "source_tenants",
@@ -20,13 +20,13 @@ internal sealed class PlainRuleFile(FindingList findings)
         "align_evaluation_time_on_interval",
     ];
 
-    /// <param name="results">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
+    /// <param name="reportedFindings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
     /// <returns>Null if the document has errors.</returns>
-    public static RuleFileText? Read(YamlNode root, List<Finding> results)
+    public static RuleFileText? Read(YamlNode root, List<Finding> reportedFindings)
     {
         var findings = new FindingList();
-        new PlainRuleFile(findings).Check(root);
-        results.AddRange(
+        new PlainRuleFile(findings).ValidateDocument(root);
+        reportedFindings.AddRange(
             findings
                 .ListFindings(null, limit: 20)
                 .Select(finding => finding with { Field = finding.Field.Replace("spec.groups", "groups", StringComparison.Ordinal) })
@@ -38,7 +38,7 @@ internal sealed class PlainRuleFile(FindingList findings)
 
         var groups = ConfigReader
             .ListItems(ConfigParser.Convert(root), "groups")
-            .Select(group => ForeignFields.Aggregate(group, (rest, field) => rest.Without(field)));
+            .Select(group => ThanosOrMimirGroupFields.Aggregate(group, (strippedGroup, field) => strippedGroup.Without(field)));
         return new(null, ConfigWriter.Write(new() { { "groups", new ConfigSequence(groups) } }), RuleLocations.Read((YamlMapping)root));
     }
 
@@ -54,7 +54,7 @@ internal sealed class PlainRuleFile(FindingList findings)
     private static Finding CreateWarning(YamlNode node, string path, string message) =>
         new(FindingSeverity.Warning, node.Location, path, message, PrometheusValidationRules.RefusedByPrometheus.Id);
 
-    private void Check(YamlNode document)
+    private void ValidateDocument(YamlNode document)
     {
         if (document is not YamlMapping root)
         {
@@ -62,21 +62,21 @@ internal sealed class PlainRuleFile(FindingList findings)
             return;
         }
 
-        CheckFields(root, "", ["groups"], foreignNames: ["namespace"]);
+        CheckFields(root, "", ["groups"], thanosOrMimirFields: ["namespace"]);
         new PrometheusRuleValidator(findings).Check(root);
-        foreach (var (groupPath, group) in CheckList(root, "groups", "groups"))
+        foreach (var (groupPath, group) in ReadMappingListOrAddError(root, "groups", "groups"))
         {
-            Require(group, groupPath, "name");
-            CheckFields(group, groupPath, GroupFields, ForeignFields);
-            foreach (var (rulePath, rule) in CheckList(group, "rules", $"{groupPath}.rules"))
+            AddErrorIfFieldMissing(group, groupPath, "name");
+            CheckFields(group, groupPath, GroupFields, ThanosOrMimirGroupFields);
+            foreach (var (rulePath, rule) in ReadMappingListOrAddError(group, "rules", $"{groupPath}.rules"))
             {
-                Require(rule, rulePath, "expr");
-                CheckFields(rule, rulePath, RuleFields, foreignNames: []);
+                AddErrorIfFieldMissing(rule, rulePath, "expr");
+                CheckFields(rule, rulePath, RuleFields, thanosOrMimirFields: []);
             }
         }
     }
 
-    private List<(string Path, YamlMapping Item)> CheckList(YamlMapping parent, string key, string path)
+    private List<(string Path, YamlMapping Item)> ReadMappingListOrAddError(YamlMapping parent, string key, string path)
     {
         if (parent[key] is YamlSequence list && list.Items.TrueForAll(item => item is YamlMapping))
         {
@@ -91,28 +91,28 @@ internal sealed class PlainRuleFile(FindingList findings)
         return [];
     }
 
-    private void Require(YamlMapping mapping, string path, string required)
+    private void AddErrorIfFieldMissing(YamlMapping mapping, string path, string fieldName)
     {
-        if (mapping[required] is not YamlScalar { Text.Length: > 0 })
+        if (mapping[fieldName] is not YamlScalar { Text.Length: > 0 })
         {
-            AddError(mapping, $"{path}.{required}", "missing value. Set this field to a string");
+            AddError(mapping, $"{path}.{fieldName}", "missing value. Set this field to a string");
         }
     }
 
-    private void CheckFields(YamlMapping mapping, string path, string[] names, string[] foreignNames)
+    private void CheckFields(YamlMapping mapping, string path, string[] knownFields, string[] thanosOrMimirFields)
     {
         foreach (var (key, value) in mapping.Entries)
         {
             var field = FindingList.JoinPath(path, key.Text);
-            var isDuration =
-                key.Text is "interval" or "query_offset" or "for" or "keep_firing_for" && value is not YamlScalar { Type: ScalarType.Null };
-            if (foreignNames.Contains(key.Text))
+            var isDurationField = key.Text is "interval" or "query_offset" or "for" or "keep_firing_for";
+            var isDuration = isDurationField && value is not YamlScalar { Type: ScalarType.Null };
+            if (thanosOrMimirFields.Contains(key.Text))
             {
                 findings.Add(CreateWarning(key, field, "Prometheus rejects this field. Unless the file is for Thanos or Mimir, remove it"));
             }
-            else if (!names.Contains(key.Text))
+            else if (!knownFields.Contains(key.Text))
             {
-                AddError(key, field, $"unknown field. Use one of: {string.Join(", ", names)}");
+                AddError(key, field, $"unknown field. Use one of: {string.Join(", ", knownFields)}");
             }
             else if (isDuration && !PrometheusDuration.TryParse((value as YamlScalar)?.Text, out _))
             {

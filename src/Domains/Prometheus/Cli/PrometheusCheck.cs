@@ -13,13 +13,13 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, but only from Git.</summary>
 internal sealed class PrometheusCheck : IManifestCheck
 {
-    private readonly Option<string?> _promtool = new("--promtool")
+    private readonly Option<string?> _promtoolOption = new("--promtool")
     {
         Description = "promtool, or a directory with promtool or VERSION/promtool. Defaults to a search of PATH",
         HelpName = "PATH",
     };
 
-    public ImmutableArray<Option> Options => [_promtool];
+    public ImmutableArray<Option> Options => [_promtoolOption];
 
     public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
@@ -29,9 +29,9 @@ internal sealed class PrometheusCheck : IManifestCheck
     )
     {
         var imageFolder = new PrometheusOptions().Promtool;
-        var location = parsed.GetValue(_promtool);
-        var standalone = await StandaloneTool.FindAsync("promtool", location, imageFolder, cancellationToken);
-        using var promtool = new PromtoolCheck(location ?? imageFolder, standalone);
+        var promtoolLocation = parsed.GetValue(_promtoolOption);
+        var standalone = await StandaloneTool.FindAsync("promtool", promtoolLocation, imageFolder, cancellationToken);
+        using var promtool = new PromtoolCheck(promtoolLocation ?? imageFolder, standalone);
 
         // This check locates an error at its expression, and also covers rules that no server in Git selects.
         var (findings, skippedChecks) = await ExpressionCheck.CheckAsync(state, promtool, cancellationToken);
@@ -70,25 +70,25 @@ internal sealed class PrometheusCheck : IManifestCheck
         CancellationToken cancellationToken
     )
     {
-        var rule = PrometheusValidationRules.RefusedByPrometheus;
+        var validationRule = PrometheusValidationRules.RefusedByPrometheus;
         var warnings = new List<Finding>();
-        var resources = new Dictionary<string, ClusterManifest>();
+        var resourcesByName = new Dictionary<string, ClusterManifest>();
         foreach (var resource in server.Objects.Where(resource => MonitorSelection.MaySelect(server.Prometheus, resource)))
         {
             var name = $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
             if (MonitorSelection.FindFileAccessError(server.Prometheus, resource) is { } error)
             {
                 var message = $"{server.Key} does not select {name}: {error}";
-                warnings.Add(new(FindingSeverity.Warning, resource.Location, "spec", message, rule.Id, resource.Key));
+                warnings.Add(new(FindingSeverity.Warning, resource.Location, "spec", message, validationRule.Id, resource.Key));
             }
             else
             {
-                resources[name] = resource;
+                resourcesByName[name] = resource;
             }
         }
 
         var shards = (int)Math.Clamp(server.Prometheus.Spec["shards"].WholeNumber ?? 1, 1, 1000);
-        var rendering = new RenderingFindings(server, await assembly.RenderAsync(server, shards, cancellationToken), resources);
-        return new([.. rendering.ListErrors(rule), .. warnings], [.. rendering.ListNotChecked(_promtool.Name)]);
+        var rendering = new RenderingFindings(server, await assembly.RenderAsync(server, shards, cancellationToken), resourcesByName);
+        return new([.. rendering.ListErrors(validationRule), .. warnings], [.. rendering.ListNotChecked(_promtoolOption.Name)]);
     }
 }

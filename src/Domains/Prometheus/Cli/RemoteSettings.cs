@@ -15,23 +15,23 @@ internal sealed class RemoteSettings
 {
     private const string RelabelKey = "alert_relabel_configs";
 
-    private readonly Option<string?> _interval = new("--evaluation-interval")
+    private readonly Option<string?> _intervalOption = new("--evaluation-interval")
     {
         Description = "Interval of the groups that set none. Defaults to the server's setting, or to 1m",
         HelpName = "DURATION",
     };
-    private readonly Option<string[]> _labels = new("--external-label")
+    private readonly Option<string[]> _labelsOption = new("--external-label")
     {
         Description = "External label to add to alerts. Can be repeated",
         HelpName = "NAME=VALUE",
     };
-    private readonly Option<string?> _file = new("--prometheus-config")
+    private readonly Option<string?> _fileOption = new("--prometheus-config")
     {
         Description = "File with the global and alerting sections to use instead of the server's, including alert relabeling",
         HelpName = "FILE",
     };
 
-    public IEnumerable<Option> Options => [_interval, _labels, _file];
+    public IEnumerable<Option> Options => [_intervalOption, _labelsOption, _fileOption];
 
     /// <summary>True if the server has reported its configuration, which only Prometheus does. Null if it was not asked.</summary>
     public bool? IsPrometheus { get; private set; }
@@ -44,61 +44,67 @@ internal sealed class RemoteSettings
         CancellationToken cancellationToken
     )
     {
-        var file = RemoteServerOptions.ReadFile(parsed, _file);
-        var configuration = file is null
-            ? await DownloadAsync(server, checkout, cancellationToken)
-            : Read(file) as ConfigMapping
-                ?? throw new CommandException($"{_file.Name}: the file is not a valid YAML mapping. Use the format of prometheus.yml");
-        IsPrometheus = file is null && server is not null ? configuration is not null : null;
+        var fileText = RemoteServerOptions.ReadFile(parsed, _fileOption);
+        var isFromServer = fileText is null;
+        var configuration = fileText is null
+            ? await DownloadConfigurationAsync(server, checkout, cancellationToken)
+            : ParseConfigurationFile(fileText);
+        IsPrometheus = isFromServer && server is not null ? configuration is not null : null;
+
         var global = configuration?["global"] as ConfigMapping ?? [];
-        var labels = (global["external_labels"] as ConfigMapping ?? [])
+        var configuredLabels = global["external_labels"] as ConfigMapping ?? [];
+        var labelFlags = parsed.GetValue(_labelsOption) ?? [];
+        var labels = configuredLabels
             .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
-            .SetItems((parsed.GetValue(_labels) ?? []).Select(ParseLabel));
-        var interval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
-        var entries = ListItems(configuration?["alerting"], "alertmanagers").ToList();
-        var destinations = entries
+            .SetItems(labelFlags.Select(ParseLabel));
+        var configuredInterval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
+        var interval = configuredInterval > TimeSpan.Zero ? configuredInterval.Value : TimeSpan.FromMinutes(1);
+        var alerting = configuration?["alerting"];
+        var alertmanagers = ListItems(alerting, "alertmanagers").ToList();
+        var destinations = alertmanagers
             .DefaultIfEmpty([])
-            .Select(entry =>
-                (
-                    default(AlertDestination),
-                    ListItems(configuration?["alerting"], RelabelKey)
-                        .Concat(ListItems(entry, RelabelKey))
-                        .Select(rule => file is null ? RestoreEmptyValues(rule) : rule)
-                        .ToArray()
-                )
-            );
-        var settings = new ServerSettings(
-            interval > TimeSpan.Zero ? interval.Value : TimeSpan.FromMinutes(1),
-            GetDuration(global["rule_query_offset"]) ?? default,
-            labels,
-            [.. destinations]
-        );
+            .Select(alertmanager => (default(AlertDestination), ListRelabelRules(alerting, alertmanager, isFromServer)));
+        var settings = new ServerSettings(interval, GetDuration(global["rule_query_offset"]) ?? default, labels, [.. destinations]);
+
         if (configuration is null && checkout.ServerErrors.Count == 0)
         {
             checkout.Notes.Add(
                 $"the server reports no configuration, so the preview assumes an interval of {Duration.Format(settings.Interval)}, "
                     + $"{Plural.Format(labels.Count, "external label")}, no query offset and no alert relabeling. "
-                    + $"To change this, set {_file.Name}"
+                    + $"To change this, set {_fileOption.Name}"
             );
         }
-        else if (configuration is not null && file is null && entries.Count != 1)
+        else if (configuration is not null && isFromServer && alertmanagers.Count != 1)
         {
-            checkout.Notes.Add(
-                entries.Count == 0
+            var note =
+                alertmanagers.Count == 0
                     ? "this Prometheus sends no alerts, because its configuration lists no Alertmanager"
-                    : "the preview assumes that all Alertmanagers of this Prometheus have the same routes"
-            );
+                    : "the preview assumes that all Alertmanagers of this Prometheus have the same routes";
+            checkout.Notes.Add(note);
         }
 
-        return checkout.ServerErrors.Count == 0
-            ? settings
-            : settings with
-            {
-                Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
-            };
+        if (checkout.ServerErrors.Count == 0)
+        {
+            return settings;
+        }
+
+        return settings with
+        {
+            Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
+        };
     }
 
-    private static async Task<ConfigMapping?> DownloadAsync(
+    private ConfigMapping ParseConfigurationFile(string fileText) =>
+        Read(fileText) as ConfigMapping
+        ?? throw new CommandException($"{_fileOption.Name}: the file is not a valid YAML mapping. Use the format of prometheus.yml");
+
+    private static ConfigMapping[] ListRelabelRules(ConfigNode? alerting, ConfigMapping alertmanager, bool isFromServer)
+    {
+        var rules = ListItems(alerting, RelabelKey).Concat(ListItems(alertmanager, RelabelKey));
+        return isFromServer ? [.. rules.Select(RestoreEmptyValues)] : [.. rules];
+    }
+
+    private static async Task<ConfigMapping?> DownloadConfigurationAsync(
         RemoteServer? server,
         CheckoutComparison checkout,
         CancellationToken cancellationToken
@@ -116,10 +122,13 @@ internal sealed class RemoteSettings
         catch (QueryException error)
         {
             // Proxies often hide this endpoint. If the URL is wrong, the queries report it.
-            if (
+            var isEndpointHidden =
                 error.Status
-                is not (HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented)
-            )
+                is HttpStatusCode.NotFound
+                    or HttpStatusCode.Forbidden
+                    or HttpStatusCode.BadRequest
+                    or HttpStatusCode.NotImplemented;
+            if (!isEndpointHidden)
             {
                 checkout.ServerErrors.Add(error.Message);
             }
@@ -142,15 +151,15 @@ internal sealed class RemoteSettings
         rule.With("separator", rule["separator"] ?? "").With("replacement", rule["replacement"] ?? "");
 
     private TimeSpan? ParseInterval(ParseResult parsed) =>
-        parsed.GetValue(_interval) switch
+        parsed.GetValue(_intervalOption) switch
         {
             null => null,
             var text when PrometheusDuration.TryParse(text, out var interval) && interval > TimeSpan.Zero => interval,
-            var text => throw new CommandException($"{_interval.Name}: invalid duration '{text}'. Use a value such as 30s"),
+            var text => throw new CommandException($"{_intervalOption.Name}: invalid duration '{text}'. Use a value such as 30s"),
         };
 
     private KeyValuePair<string, string> ParseLabel(string text) =>
         text.Split('=', 2) is [{ Length: > 0 } name, var value]
             ? new(name, value)
-            : throw new CommandException($"{_labels.Name}: invalid label '{text}'. Use NAME=VALUE");
+            : throw new CommandException($"{_labelsOption.Name}: invalid label '{text}'. Use NAME=VALUE");
 }

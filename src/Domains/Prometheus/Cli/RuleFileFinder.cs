@@ -11,12 +11,13 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
 internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? former, List<Finding> findings)
 {
-    private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && StartsWithGroups(file);
+    private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && HasTopLevelRuleGroups(file);
 
     public List<RuleFileText> Find()
     {
         var wasRuleFile = former is not null && IsRuleFile(former);
-        if (IsRuleFile(outerFile) || (wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null)))
+        bool IsDamagedRuleFile() => wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null);
+        if (IsRuleFile(outerFile) || IsDamagedRuleFile())
         {
             return ReadRuleFile(outerFile);
         }
@@ -26,21 +27,30 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
             return [];
         }
 
-        return [.. outerFile.Roots.Where(root => root.FindText("kind") is null or "ConfigMap" or "HelmRelease").SelectMany(ReadNested)];
+        return
+        [
+            .. outerFile.Roots.Where(root => root.FindText("kind") is null or "ConfigMap" or "HelmRelease").SelectMany(ReadNestedRuleFiles),
+        ];
     }
 
-    private static bool StartsWithGroups(CheckoutFile file) =>
-        RuleRegex().IsMatch(file.Text)
-        && (GroupsRegex().IsMatch(file.Text) || file.Roots.Any(root => root.FindField("groups") is not null))
-        && file.Roots.All(root => root.FindField("apiVersion") is null);
+    private static bool HasTopLevelRuleGroups(CheckoutFile file)
+    {
+        if (!RuleRegex().IsMatch(file.Text))
+        {
+            return false;
+        }
 
-    private IEnumerable<RuleFileText> ReadNested(YamlNode node) =>
+        var hasGroups = GroupsRegex().IsMatch(file.Text) || file.Roots.Any(root => root.FindField("groups") is not null);
+        return hasGroups && file.Roots.All(root => root.FindField("apiVersion") is null);
+    }
+
+    private IEnumerable<RuleFileText> ReadNestedRuleFiles(YamlNode node) =>
         node switch
         {
             YamlSequence groups when groups.Items.Exists(IsGroup) => ReadGroupList(groups),
-            YamlSequence list => list.Items.SelectMany(ReadNested),
-            YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNested(entry.Value)),
-            YamlScalar scalar when outerFile.FindEmbedded(scalar) is { } file && StartsWithGroups(file) => ReadRuleFile(file),
+            YamlSequence list => list.Items.SelectMany(ReadNestedRuleFiles),
+            YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNestedRuleFiles(entry.Value)),
+            YamlScalar scalar when outerFile.FindEmbedded(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(file),
             _ => [],
         };
 
@@ -54,11 +64,15 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     {
         var root = new YamlMapping(groups.Location) { Entries = { new(new(groups.Location, "groups", plain: true), groups) } };
         var errors = new List<Finding>();
-        var files = ReadManifest(root, errors);
-        if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } first)
+        var files = ReadRuleDocument(root, errors);
+        if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } firstError)
         {
-            findings.AddRange(former is { SkipReason: null, ComparedNodes.Count: > 0 } ? errors : []);
-            outerFile.SkipReason = $"line {first.Location.Line} does not have the format of a rule file: {first.Message}";
+            var wasValidAtBase = former is { SkipReason: null, ComparedNodes.Count: > 0 };
+            if (wasValidAtBase)
+            {
+                findings.AddRange(errors);
+            }
+            outerFile.SkipReason = $"line {firstError.Location.Line} does not have the format of a rule file: {firstError.Message}";
         }
 
         return files;
@@ -79,10 +93,10 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         }
 
         findings.AddRange(file.Roots.Skip(1).Take(1).Select(PlainRuleFile.WarnAboutLaterDocument));
-        return [.. file.Roots.SelectMany(root => ReadManifest(root, findings))];
+        return [.. file.Roots.SelectMany(root => ReadRuleDocument(root, findings))];
     }
 
-    private List<RuleFileText> ReadManifest(YamlNode root, List<Finding> documentFindings)
+    private List<RuleFileText> ReadRuleDocument(YamlNode root, List<Finding> documentFindings)
     {
         if (FindSkipReason(root) is { } reason)
         {

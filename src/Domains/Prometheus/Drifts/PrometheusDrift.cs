@@ -22,35 +22,46 @@ internal sealed class PrometheusDrift(PrometheusComparison context) : ServerStat
             return (published, process.ConfigurationMark ?? "a configuration that the operator did not write");
         }
 
-        return DescribeMarks("rules", [.. _context.Live.RuleMarks], process.RuleMarks)
-            ?? DescribeMarks("scrape jobs", [.. shard.ListJobMarks()], process.JobMarks)
+        return DescribeMarkDifference("rules", [.. _context.Live.RuleMarks], process.RuleMarks)
+            ?? DescribeMarkDifference("scrape jobs", [.. shard.ListJobMarks()], process.JobMarks)
             ?? (published, "the last reload failed");
     }
 
     /// <summary>Returns the markers that only one side has, or null if both sides have the same markers.</summary>
-    private static (string Published, string Loaded)? DescribeMarks(
-        string files,
+    private static (string Published, string Loaded)? DescribeMarkDifference(
+        string fileKind,
         ImmutableSortedSet<string> published,
         ImmutableSortedSet<string> loaded
     )
     {
-        return published.SetEquals(loaded) ? null : (Format(published.Except(loaded)), Format(loaded.Except(published)));
+        string FormatMarks(IEnumerable<string> marks) => $"{fileKind}: {string.Join(", ", marks.DefaultIfEmpty("absent"))}";
 
-        string Format(IEnumerable<string> marks) => $"{files}: {string.Join(", ", marks.DefaultIfEmpty("absent"))}";
+        return published.SetEquals(loaded) ? null : (FormatMarks(published.Except(loaded)), FormatMarks(loaded.Except(published)));
     }
 
     protected override IEnumerable<DriftFact> CompareProcess(ShardLive shard, ReplicaLive replica)
     {
         // Compare parsed versions, because vendor builds add a suffix to the version number.
-        var version = PrometheusRendering.GetVersion(_context.Desired);
+        var desiredVersion = PrometheusRendering.GetVersion(_context.Desired);
         var facts = base.CompareProcess(shard, replica);
-        if (replica.GetProcess() is not { Release: { } liveVersion } process || liveVersion.CompareTo(version) == 0)
+        var process = replica.GetProcess();
+        if (process?.Release is not { } liveVersion)
+        {
+            return facts;
+        }
+
+        if (liveVersion.CompareTo(desiredVersion) == 0)
         {
             return facts;
         }
 
         const string Correction = "restarted with the version from Git, one replica per shard at a time";
-        var fact = CreateProcessFact($"{_context.GetPodName(shard, replica)}.version", version.ToString(), process.Version, Correction);
+        var fact = CreateProcessFact(
+            $"{_context.GetPodName(shard, replica)}.version",
+            desiredVersion.ToString(),
+            process.Version,
+            Correction
+        );
         return facts.Prepend(fact with { Class = _context.Pods.IsRolledOut ? DriftClass.Domain : DriftClass.Intent });
     }
 }

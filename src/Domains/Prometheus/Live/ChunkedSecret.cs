@@ -13,7 +13,7 @@ public static class ChunkedSecret
 {
     private const string PartsSuffix = ".parts";
 
-    private static readonly string[] Sets = ["a", "b"];
+    private static readonly string[] AlternatingSetNames = ["a", "b"];
 
     /// <summary>
     /// Splits an entry across additional Secrets if it is too large, and then removes the entry from the main Secret. Returns the Secrets
@@ -29,23 +29,29 @@ public static class ChunkedSecret
         }
 
         var digest = Digests.HashBytes(content);
-        var before = ReadChunkList(findSecret(secret.Metadata.Name), key);
+        var storedChunkList = ReadChunkList(findSecret(secret.Metadata.Name), key);
         secret.Data.Remove(key);
-        if (before is not null && before.Digest == digest && before.Names.All(name => findSecret(name) is not null))
+        if (
+            storedChunkList is not null
+            && storedChunkList.Digest == digest
+            && storedChunkList.Names.All(name => findSecret(name) is not null)
+        )
         {
-            secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(before);
+            secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(storedChunkList);
             return [secret];
         }
 
-        var unusedSet = Sets.First(set => before is null || !before.Names.Contains(GetChunkName(secret, set, 0)));
-        var parts = content
+        var unusedSetName = AlternatingSetNames.First(set =>
+            storedChunkList is null || !storedChunkList.Names.Contains(GetChunkName(secret, set, 0))
+        );
+        var chunkSecrets = content
             .Chunk(PrometheusLimits.ConfigurationBytes)
-            .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, unusedSet, index)))
+            .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, unusedSetName, index)))
             .ToList();
         secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(
-            new Parts(digest, [.. parts.Select(part => part.Metadata.Name)])
+            new Parts(digest, [.. chunkSecrets.Select(part => part.Metadata.Name)])
         );
-        return [.. parts, secret];
+        return [.. chunkSecrets, secret];
     }
 
     /// <summary>
@@ -59,14 +65,14 @@ public static class ChunkedSecret
             return inlineContent;
         }
 
-        if (ReadChunkList(secret, key) is not { } parts)
+        if (ReadChunkList(secret, key) is not { } chunkList)
         {
             return null;
         }
 
         byte[] ReadChunk(string name) => findSecret(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : [];
-        byte[] content = [.. parts.Names.SelectMany(name => ReadChunk(name))];
-        return Digests.HashBytes(content) == parts.Digest ? content : null;
+        byte[] content = [.. chunkList.Names.SelectMany(name => ReadChunk(name))];
+        return Digests.HashBytes(content) == chunkList.Digest ? content : null;
     }
 
     private static string GetChunkName(V1Secret secret, string set, int index) =>

@@ -28,7 +28,7 @@ public static class ConfirmedFiles
 
     public static Dictionary<string, byte[]> CreateSecretData(
         PrometheusFiles? confirmed,
-        RejectedFiles? rejected,
+        RejectedFiles? rejection,
         ImmutableSortedDictionary<string, ReplicaReportedDigest> reportedDigests
     )
     {
@@ -38,9 +38,9 @@ public static class ConfirmedFiles
             data[FilesKey] = Pack(confirmed);
         }
 
-        if (rejected is not null)
+        if (rejection is not null)
         {
-            data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
+            data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejection);
         }
 
         if (!reportedDigests.IsEmpty)
@@ -58,16 +58,17 @@ public static class ConfirmedFiles
     /// <summary>Returns the last known good files, or null if they are missing or unreadable. A rollback requires these files.</summary>
     /// <param name="findSecret">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
     public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> findSecret) =>
-        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, findSecret), Decompress) is { } stored ? FromStored(stored) : null;
+        DeserializeOrNull<Stored>(ChunkedSecret.Read(secret, FilesKey, findSecret), Decompress) is { } stored ? FromStored(stored) : null;
 
-    public static RejectedFiles? ReadRejection(V1Secret secret) => Unpack<RejectedFiles>(FindEntry(secret, RejectedKey), bytes => bytes);
+    public static RejectedFiles? ReadRejection(V1Secret secret) =>
+        DeserializeOrNull<RejectedFiles>(FindEntry(secret, RejectedKey), bytes => bytes);
 
     /// <summary>
     /// Returns the stored digest of each replica, which covers the configuration and rules that the replica reported. If no digests are
     /// stored, the result is empty and the operator records new digests.
     /// </summary>
     public static ImmutableSortedDictionary<string, ReplicaReportedDigest> ReadReportedDigests(V1Secret secret) =>
-        Unpack<Dictionary<string, ReplicaReportedDigest>>(FindEntry(secret, ReportedDigestsKey), bytes => bytes)
+        DeserializeOrNull<Dictionary<string, ReplicaReportedDigest>>(FindEntry(secret, ReportedDigestsKey), bytes => bytes)
             ?.ToImmutableSortedDictionary(StringComparer.Ordinal)
         ?? ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
@@ -102,7 +103,7 @@ public static class ConfirmedFiles
     private static byte[]? FindEntry(V1Secret secret, string key) =>
         secret.Data is { } data && data.TryGetValue(key, out var content) ? content : null;
 
-    private static T? Unpack<T>(byte[]? content, Func<byte[], ReadOnlyMemory<byte>> unpack)
+    private static T? DeserializeOrNull<T>(byte[]? content, Func<byte[], ReadOnlyMemory<byte>> decode)
         where T : class
     {
         if (content is null)
@@ -112,7 +113,7 @@ public static class ConfirmedFiles
 
         try
         {
-            return JsonSerializer.Deserialize<T>(unpack(content).Span);
+            return JsonSerializer.Deserialize<T>(decode(content).Span);
         }
         catch (Exception exception) when (exception is JsonException or InvalidDataException)
         {
@@ -134,18 +135,18 @@ public static class ConfirmedFiles
 
     private static byte[] Compress(Stored files)
     {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal))
+        using var compressed = new MemoryStream();
+        using (var gzip = new GZipStream(compressed, CompressionLevel.Optimal))
         {
             JsonSerializer.Serialize(gzip, files, WriteOptions);
         }
 
-        return packed.ToArray();
+        return compressed.ToArray();
     }
 
-    private static ReadOnlyMemory<byte> Decompress(byte[] packed)
+    private static ReadOnlyMemory<byte> Decompress(byte[] compressed)
     {
-        using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
+        using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
         using var content = new MemoryStream();
         var buffer = new byte[81920];
         int bytesRead;

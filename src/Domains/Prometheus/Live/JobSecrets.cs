@@ -14,12 +14,12 @@ internal static class JobSecrets
     /// </summary>
     public static ImmutableArray<AdditionalFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> findSecret)
     {
-        if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var number, var digest])
+        if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var countText, var digest])
         {
             return [];
         }
 
-        var count = int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : 0;
+        var count = int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var parsedCount) ? parsedCount : 0;
         var jobs = Enumerable.Range(0, count).Select(findSecret).Select(ReadJobFile).OfType<AdditionalFilesLive>().ToImmutableArray();
         return jobs.Length == count && Digests.Combine(jobs.Select(file => file.Digest)) == digest ? jobs : null;
     }

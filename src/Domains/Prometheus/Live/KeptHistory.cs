@@ -16,12 +16,17 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
     /// </summary>
     public static KeptHistory? Read(string? annotation)
     {
-        if (annotation?.Split(' ', 2) is not [var versionText, var limits] || !PrometheusVersion.TryParse(versionText, out var version))
+        if (annotation?.Split(' ', 2) is not [var versionText, var retentionText])
         {
             return null;
         }
 
-        var retention = limits.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(limits);
+        if (!PrometheusVersion.TryParse(versionText, out var version))
+        {
+            return null;
+        }
+
+        var retention = retentionText.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(retentionText);
         return retention is null ? null : new(version, retention);
     }
 

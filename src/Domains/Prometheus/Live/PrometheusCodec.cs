@@ -12,16 +12,16 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     /// The decompressed files by the digest of their stored bytes. The files can take many megabytes, and most writes of their Secret leave
     /// them unchanged. An entry is kept while an observation uses it.
     /// </summary>
-    private readonly ConcurrentDictionary<string, WeakReference<PrometheusFiles>> _confirmed = [];
+    private readonly ConcurrentDictionary<string, WeakReference<PrometheusFiles>> _filesByDigest = [];
 
     public override PrometheusLive ReadState(OwnObjects objects, ServerNames names)
     {
-        var rules = FindRuleMaps(objects, (PrometheusNames)names);
+        var ruleMaps = FindRuleMaps(objects, (PrometheusNames)names);
         var live = new PrometheusLive
         {
             Cluster = names.Cluster,
-            RuleDigests = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.DigestAnnotation))],
-            RuleGenerations = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.GenerationAnnotation))],
+            RuleDigests = [.. ruleMaps.Select(map => map?.GetAnnotation(PrometheusLimits.DigestAnnotation))],
+            RuleGenerations = [.. ruleMaps.Select(map => map?.GetAnnotation(PrometheusLimits.GenerationAnnotation))],
         };
         if (objects.ConfirmedSecret is not { } stateSecret)
         {
@@ -30,7 +30,7 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
 
         return live with
         {
-            Confirmed = ReadConfirmed(stateSecret, objects.Secrets.GetValueOrDefault),
+            Confirmed = ReadConfirmedFiles(stateSecret, objects.Secrets.GetValueOrDefault),
             Rejected = ConfirmedFiles.ReadRejection(stateSecret),
             ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
             Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
@@ -41,12 +41,12 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     /// <summary>Spares the next observation from decompressing the files that the operator is about to store.</summary>
     public void CacheStored(PrometheusFiles files) => AddToCache(ComputeDigest(ConfirmedFiles.Pack(files)), files);
 
-    private PrometheusFiles? ReadConfirmed(V1Secret secret, Func<string, V1Secret?> findSecret)
+    private PrometheusFiles? ReadConfirmedFiles(V1Secret secret, Func<string, V1Secret?> findSecret)
     {
         var digest = ComputeDigest(ChunkedSecret.Read(secret, ConfirmedFiles.FilesKey, findSecret) ?? []);
-        if (_confirmed.TryGetValue(digest, out var entry) && entry.TryGetTarget(out var cached))
+        if (_filesByDigest.TryGetValue(digest, out var weakFiles) && weakFiles.TryGetTarget(out var cachedFiles))
         {
-            return cached;
+            return cachedFiles;
         }
 
         var files = ConfirmedFiles.Read(secret, findSecret);
@@ -60,12 +60,12 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
 
     private void AddToCache(string digest, PrometheusFiles files)
     {
-        foreach (var released in _confirmed.Where(candidate => !candidate.Value.TryGetTarget(out _)))
+        foreach (var collectedEntry in _filesByDigest.Where(candidate => !candidate.Value.TryGetTarget(out _)))
         {
-            _confirmed.TryRemove(released);
+            _filesByDigest.TryRemove(collectedEntry);
         }
 
-        _confirmed[digest] = new(files);
+        _filesByDigest[digest] = new(files);
     }
 
     private static string ComputeDigest(byte[] storedBytes) => Convert.ToHexString(SHA256.HashData(storedBytes));
@@ -73,7 +73,10 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {
         var configuration = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
-        var jobs = JobSecrets.Read(configuration, number => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, number)));
+        var jobs = JobSecrets.Read(
+            configuration,
+            secretIndex => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, secretIndex))
+        );
         return new(index)
         {
             ConfigurationDigest = jobs is null ? null : configuration?.GetAnnotation(PrometheusLimits.DigestAnnotation),
@@ -138,10 +141,10 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     }
 
     /// <summary>Returns the rule ConfigMaps by index. An entry is null if the ConfigMap does not exist.</summary>
-    private static List<V1ConfigMap?> FindRuleMaps(OwnObjects own, PrometheusNames names)
+    private static List<V1ConfigMap?> FindRuleMaps(OwnObjects objects, PrometheusNames names)
     {
-        var highestIndex = own.ConfigMaps.Keys.Max(name => names.ParseRuleMapIndex(name)) ?? -1;
+        var highestIndex = objects.ConfigMaps.Keys.Max(name => names.ParseRuleMapIndex(name)) ?? -1;
         var count = Math.Max(highestIndex + 1, PrometheusLayout.GetSmallest(names.Cluster).RuleMaps);
-        return [.. Enumerable.Range(0, count).Select(index => own.ConfigMaps.GetValueOrDefault(names.GetRuleMap(index)))];
+        return [.. Enumerable.Range(0, count).Select(index => objects.ConfigMaps.GetValueOrDefault(names.GetRuleMap(index)))];
     }
 }

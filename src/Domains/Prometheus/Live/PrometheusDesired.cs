@@ -63,8 +63,15 @@ public sealed record PrometheusDesired(
     /// the targets. The pods of an agent shard are always deleted. The pods of a server shard can be retained for queries (see
     /// <see cref="ShardRetention"/>).
     /// </summary>
-    public override bool IsLeaving(ShardLive shard) =>
-        base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
+    public override bool IsLeaving(ShardLive shard)
+    {
+        if (!base.IsLeaving(shard))
+        {
+            return false;
+        }
+
+        return IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero;
+    }
 
     public Retention Retention => IsAgent ? Retention.None : Retention.FromSpec(Spec, ImplicitVersion);
 

@@ -68,10 +68,12 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     }
 
     /// <summary>Returns the texts that contain scrape jobs, without the job files that <c>except</c> also has.</summary>
-    public IEnumerable<string> ListJobTexts(PrometheusFiles? except = null) =>
-        Jobs.ExceptBy(except?.Jobs.Select(file => file.Digest) ?? [], file => file.Digest)
-            .Select(file => file.Text)
-            .Prepend(Shards[0].Text);
+    public IEnumerable<string> ListJobTexts(PrometheusFiles? except = null)
+    {
+        var excludedDigests = except?.Jobs.Select(file => file.Digest) ?? [];
+        var jobFiles = Jobs.ExceptBy(excludedDigests, file => file.Digest);
+        return jobFiles.Select(file => file.Text).Prepend(Shards[0].Text);
+    }
 
     /// <summary>
     /// Returns true if a shard was just added. Such a shard already uses the new shard count, while the first shard still uses the old
@@ -123,9 +125,17 @@ public sealed record MarkedText(string Digest, string Text)
     /// <summary>
     /// True if the configuration has a section for scrape jobs. False for a shard that is retained only for its data after a scale-down.
     /// </summary>
-    public bool Scrapes =>
-        (Text.Contains("scrape_configs:", StringComparison.Ordinal) || Text.Contains("scrape_config_files:", StringComparison.Ordinal))
-        && !Text.Contains(PrometheusMarkers.FormatConfiguration(Digest, scrapingShards: 0), StringComparison.Ordinal);
+    public bool Scrapes
+    {
+        get
+        {
+            var hasJobSection =
+                Text.Contains("scrape_configs:", StringComparison.Ordinal)
+                || Text.Contains("scrape_config_files:", StringComparison.Ordinal);
+            return hasJobSection
+                && !Text.Contains(PrometheusMarkers.FormatConfiguration(Digest, scrapingShards: 0), StringComparison.Ordinal);
+        }
+    }
 
     /// <summary>The number of shards that share the targets, or 0 if this shard scrapes no targets.</summary>
     public int ScrapingShards => PrometheusMarkers.ParseShardCount(Text, Digest);
@@ -170,23 +180,24 @@ public static class Digests
         foreach (var part in parts)
         {
             // Prefix each part with its length, so that moving text between parts changes the digest.
-            Append(string.Create(CultureInfo.InvariantCulture, $"{part.Length}:"));
-            Append(part);
-            Append("\n");
+            AppendUtf8(hash, string.Create(CultureInfo.InvariantCulture, $"{part.Length}:"), buffer);
+            AppendUtf8(hash, part, buffer);
+            AppendUtf8(hash, "\n", buffer);
         }
 
         ArrayPool<byte>.Shared.Return(buffer);
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..Length];
+    }
 
-        void Append(ReadOnlySpan<char> text)
+    private static void AppendUtf8(IncrementalHash hash, ReadOnlySpan<char> text, byte[] buffer)
+    {
+        while (!text.IsEmpty)
         {
-            while (!text.IsEmpty)
-            {
-                var splitsSurrogatePair = text.Length > ChunkLength && char.IsHighSurrogate(text[ChunkLength - 1]);
-                var end = splitsSurrogatePair ? ChunkLength - 1 : Math.Min(text.Length, ChunkLength);
-                hash.AppendData(buffer, 0, Encoding.UTF8.GetBytes(text[..end], buffer));
-                text = text[end..];
-            }
+            var splitsSurrogatePair = text.Length > ChunkLength && char.IsHighSurrogate(text[ChunkLength - 1]);
+            var chunkEnd = splitsSurrogatePair ? ChunkLength - 1 : Math.Min(text.Length, ChunkLength);
+            var byteCount = Encoding.UTF8.GetBytes(text[..chunkEnd], buffer);
+            hash.AppendData(buffer, 0, byteCount);
+            text = text[chunkEnd..];
         }
     }
 }

@@ -44,7 +44,7 @@ public static class PrometheusLayout
         return live
             .Shards.Select(shard => shard.Set?.Layout)
             .OfType<FileLayout>()
-            .Aggregate(layout, (merged, next) => merged.GrowToFit(next));
+            .Aggregate(layout, (mergedLayout, shardLayout) => mergedLayout.GrowToFit(shardLayout));
     }
 
     /// <summary>
@@ -59,32 +59,32 @@ public static class PrometheusLayout
             : new(layouts.Min(layout => layout.RuleMaps), layouts.Min(layout => layout.JobSecrets));
     }
 
-    public static FileLayout FromPod(V1PodSpec? pod, PrometheusNames names) =>
-        new(
-            pod?.Volumes?.Count(volume => names.IsRuleVolume(volume.Name)) ?? 0,
-            pod?.Volumes?.FirstOrDefault(volume => volume.Name == JobVolume)?.Projected?.Sources.Count ?? 0
-        )
-        {
-            UsesSeparateFileNames = names.UsesSeparateFileNames,
-        };
+    public static FileLayout FromPod(V1PodSpec? pod, PrometheusNames names)
+    {
+        var volumes = pod?.Volumes ?? [];
+        var ruleMapCount = volumes.Count(volume => names.IsRuleVolume(volume.Name));
+        var jobVolume = volumes.FirstOrDefault(volume => volume.Name == JobVolume);
+        var jobSecretCount = jobVolume?.Projected?.Sources.Count ?? 0;
+        return new(ruleMapCount, jobSecretCount) { UsesSeparateFileNames = names.UsesSeparateFileNames };
+    }
 
     /// <summary>New and adopted pods mount spare Secrets. Existing pods keep their mounts, because a change would restart them.</summary>
     private static int CountJobSecrets(PrometheusLive live) =>
         live
-            .Shards.SelectMany(ListOwnLayouts)
+            .Shards.SelectMany(ListManagedLayouts)
             .Select(layout => layout?.JobSecrets ?? FirstJobSecrets)
             .DefaultIfEmpty(FirstJobSecrets)
             .Max();
 
-    private static IEnumerable<FileLayout?> ListOwnLayouts(ShardLive shard) =>
+    private static IEnumerable<FileLayout?> ListManagedLayouts(ShardLive shard) =>
         shard.Set is { IsUpstream: false } set
             ? [set.Layout]
             : shard.Replicas.Where(replica => replica.TemplateHash is not null).Select(replica => replica.Layout);
 
-    private static FileLayout GrowToFit(this FileLayout layout, FileLayout other)
+    private static FileLayout GrowToFit(this FileLayout layout, FileLayout requiredLayout)
     {
         var ruleMapCount = layout.RuleMaps;
-        while (ruleMapCount < other.RuleMaps)
+        while (ruleMapCount < requiredLayout.RuleMaps)
         {
             ruleMapCount *= GrowthFactor;
         }
@@ -92,7 +92,7 @@ public static class PrometheusLayout
         return layout with
         {
             RuleMaps = ruleMapCount,
-            JobSecrets = Math.Max(layout.JobSecrets, other.JobSecrets),
+            JobSecrets = Math.Max(layout.JobSecrets, requiredLayout.JobSecrets),
         };
     }
 }

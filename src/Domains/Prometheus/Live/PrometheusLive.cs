@@ -48,13 +48,23 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>
     /// The version of the current replicas, or the last recorded version if no replicas exist. Null if the version is unknown.
     /// </summary>
-    public PrometheusVersion? Version =>
-        Shards
-            .Select(shard => shard.Set?.Version)
-            .Concat(Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Server?.Version))
-            .Select(text => PrometheusVersion.TryParse(text, out var version) ? version : (PrometheusVersion?)null)
-            .FirstOrDefault(version => version is not null)
-        ?? KeptHistory?.Version;
+    public PrometheusVersion? Version
+    {
+        get
+        {
+            var workloadVersions = Shards.Select(shard => shard.Set?.Version);
+            var processVersions = Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Server?.Version);
+            foreach (var versionText in workloadVersions.Concat(processVersions))
+            {
+                if (PrometheusVersion.TryParse(versionText, out var version))
+                {
+                    return version;
+                }
+            }
+
+            return KeptHistory?.Version;
+        }
+    }
 
     /// <summary>
     /// The last Prometheus version that was fully rolled out, or null for a new Prometheus. This version is used if the manifest specifies
@@ -67,7 +77,7 @@ public sealed record PrometheusLive : ServersLive
     /// configuration for this old version. As soon as a new pod starts, this property becomes null and the operator renders the
     /// configuration for the new version. The old pods keep the configuration that they have already loaded.
     /// </summary>
-    public PrometheusVersion? VersionStillServing => VersionWithoutFiles is null ? OldestServing : null;
+    public PrometheusVersion? VersionStillServing => VersionWithoutFiles is null ? OldestVersionInStuckRollout : null;
 
     /// <summary>
     /// The old Prometheus version that is still serving during a stuck upgrade. This property is null unless rendering a configuration for
@@ -76,23 +86,23 @@ public sealed record PrometheusLive : ServersLive
     /// configuration at any time.
     /// </summary>
     public PrometheusVersion? VersionWithoutFiles =>
-        HasRetentionInFiles && OldestServing is { } version && !ReadsRetention(version) ? version : null;
+        HasRetentionInFiles && OldestVersionInStuckRollout is { } version && !ReadsRetention(version) ? version : null;
 
     /// <summary>
     /// The oldest version that is still serving during a stuck rollout, or null if the rollout is not stuck. A rollout is stuck if no pod
     /// with the newest template can start, for example because the image is missing.
     /// </summary>
-    private PrometheusVersion? OldestServing
+    private PrometheusVersion? OldestVersionInStuckRollout
     {
         get
         {
-            var replicas =
-                from shard in Shards
-                where shard.Set is not null
-                from replica in shard.Replicas
-                select (Replica: replica, IsNewest: replica.TemplateHash == shard.Set!.TemplateHash);
-            var newReplicas = replicas.Where(entry => entry.IsNewest).Select(entry => entry.Replica).ToList();
-            var oldReplicas = replicas.Where(entry => !entry.IsNewest).Select(entry => entry.Replica);
+            var newReplicas = new List<ReplicaLive>();
+            var oldReplicas = new List<ReplicaLive>();
+            foreach (var shard in Shards.Where(shard => shard.Set is not null))
+            {
+                newReplicas.AddRange(shard.Replicas.Where(replica => replica.TemplateHash == shard.Set!.TemplateHash));
+                oldReplicas.AddRange(shard.Replicas.Where(replica => replica.TemplateHash != shard.Set!.TemplateHash));
+            }
             var hasRolloutStarted = newReplicas.Count > 0 || Shards.Any(shard => shard.Set?.PodRefusal is not null);
             var isStuck = hasRolloutStarted && newReplicas.TrueForAll(replica => replica.CannotStart);
             return isStuck ? oldReplicas.Select(replica => replica.GetProcess()?.Release).Min() : null;
@@ -138,13 +148,32 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
     public int? FindShardWithoutTargets(int shards)
     {
-        var oldCount = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
-        var newShards = Enumerable.Range(oldCount, oldCount == 0 ? 0 : Math.Max(0, shards - oldCount));
-        return newShards.Where(index => FindShard(index)?.RetainedReplicas.Any(HasTargets) != true).Min(index => (int?)index);
+        var confirmedShardCount = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
+        if (confirmedShardCount == 0)
+        {
+            return null;
+        }
 
-        bool HasTargets(ReplicaLive replica) =>
-            replica is { Terminating: false, Server: PrometheusProcess { Ready: true, HasSettled: true } server }
-            && (server.IsAssumed || server.ScrapingShards == shards);
+        for (var shardIndex = confirmedShardCount; shardIndex < shards; shardIndex++)
+        {
+            var replicas = FindShard(shardIndex)?.RetainedReplicas ?? [];
+            if (!replicas.Any(replica => HasDiscoveredTargets(replica, shards)))
+            {
+                return shardIndex;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool HasDiscoveredTargets(ReplicaLive replica, int shardCount)
+    {
+        if (replica is { Terminating: false, Server: PrometheusProcess { Ready: true, HasSettled: true } process })
+        {
+            return process.IsAssumed || process.ScrapingShards == shardCount;
+        }
+
+        return false;
     }
 }
 

@@ -32,7 +32,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
             ? UpstreamSets.DescribeOperator("v1alpha1", "PrometheusAgent", "prometheusagents")
             : UpstreamSets.DescribeOperator("v1", "Prometheus", "prometheuses");
 
-    private string Base => $"{Mode.Prefix}-{Cluster.Name}";
+    private string BaseName => $"{Mode.Prefix}-{Cluster.Name}";
 
     public override string GetShardName(int index) => ShardNames.GetStatefulSetName(Cluster, index);
 
@@ -52,28 +52,28 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     public string GetJobSecret(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{GetShardName(shard)}-jobs-{index}");
 
     /// <summary>The name of the Secret that stores the last known good files.</summary>
-    public override string ConfirmedSecret => $"{Base}-confirmed";
+    public override string ConfirmedSecret => $"{BaseName}-confirmed";
 
-    public string GetRuleMap(int index) => UsesSeparateFileNames ? WithIndex($"{Base}-rules-", index) : GetRuleFolder(index);
+    public string GetRuleMap(int index) => UsesSeparateFileNames ? WithIndex($"{BaseName}-rules-", index) : GetRuleFolder(index);
 
     /// <summary>Returns the index for the name of a rule ConfigMap, or null if the name does not match.</summary>
-    public int? ParseRuleMapIndex(string name) => ParseIndex(name, UsesSeparateFileNames ? $"{Base}-rules-" : $"{Base}-rulefiles-");
+    public int? ParseRuleMapIndex(string name) => ParseIndex(name, UsesSeparateFileNames ? $"{BaseName}-rules-" : $"{BaseName}-rulefiles-");
 
     /// <summary>
     /// Returns the mount folder of a rule ConfigMap. Prometheus tracks alert state by path, so the folder is the same even if the ConfigMap
     /// has an alternative name.
     /// </summary>
-    public string GetRuleFolder(int index) => WithIndex($"{Base}-rulefiles-", index);
+    public string GetRuleFolder(int index) => WithIndex($"{BaseName}-rulefiles-", index);
 
     public string GetRuleVolume(int index) =>
         GetRuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : WithIndex(ShortRuleVolume, index);
 
     public bool IsRuleVolume(string volume) =>
-        ParseIndex(volume, $"{Base}-rulefiles-") is not null || ParseIndex(volume, ShortRuleVolume) is not null;
+        ParseIndex(volume, $"{BaseName}-rulefiles-") is not null || ParseIndex(volume, ShortRuleVolume) is not null;
 
     public override string Application => Mode.Application;
 
-    public override string ClaimTemplate => $"{Base}-db";
+    public override string ClaimTemplate => $"{BaseName}-db";
 
     /// <summary>
     /// Returns true if a PVC could belong to a replica. The name of such a PVC consists of an arbitrary template name followed by the pod
@@ -90,20 +90,27 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
 
     public override int? ParseShardIndex(string name)
     {
-        if (name == Base)
+        if (name == BaseName)
         {
             return 0;
         }
 
-        return ParseIndex(name, $"{Base}-shard-") is int index && index > 0 && name == GetShardName(index) ? index : null;
+        var index = ParseIndex(name, $"{BaseName}-shard-");
+        var isAdditionalShard = index > 0 && name == GetShardName(index.Value);
+        return isAdditionalShard ? index : null;
     }
 
     private static string WithIndex(string prefix, int index) => string.Create(CultureInfo.InvariantCulture, $"{prefix}{index}");
 
-    private static int? ParseIndex(string name, string prefix) =>
-        name.StartsWith(prefix, StringComparison.Ordinal)
-        && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && name == WithIndex(prefix, index)
-            ? index
-            : null;
+    private static int? ParseIndex(string name, string prefix)
+    {
+        if (!name.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var isNumber = int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index);
+        var isCanonicalName = isNumber && name == WithIndex(prefix, index);
+        return isCanonicalName ? index : null;
+    }
 }

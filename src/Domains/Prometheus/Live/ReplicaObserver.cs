@@ -28,7 +28,7 @@ internal sealed class ReplicaObserver(
     private static readonly TimeSpan MaxScrapeWait = TimeSpan.FromMinutes(2);
 
     /// <summary>The time at which each pod was first observed with its current configuration, keyed by pod UID.</summary>
-    private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _loadTimes = [];
+    private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _loadsByPodUid = [];
 
     public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
         await endpoints.GetStatusAsync(server, cancellationToken);
@@ -42,18 +42,28 @@ internal sealed class ReplicaObserver(
         DateTime? filesWrittenAt,
         Func<V1Pod, ReplicaLive, ServerLive?> inferStatus,
         CancellationToken cancellationToken
-    ) => await WithTargetsAsync(await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken), cancellationToken);
+    )
+    {
+        var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
+        return await AddTargetCountsIfVersionsDifferAsync(replicas, cancellationToken);
+    }
 
     /// <summary>
     /// Queries the target counts if the replicas run different versions. The counts show whether the new version scrapes as successfully as
     /// the old version.
     /// </summary>
-    private Task<ReplicaLive[]> WithTargetsAsync(ReplicaLive[] replicas, CancellationToken cancellationToken) =>
-        replicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct().Count() < 2
-            ? Task.FromResult(replicas)
-            : Task.WhenAll(replicas.Select(replica => WithTargetsAsync(replica, cancellationToken)));
+    private Task<ReplicaLive[]> AddTargetCountsIfVersionsDifferAsync(ReplicaLive[] replicas, CancellationToken cancellationToken)
+    {
+        var versionCount = replicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct().Count();
+        if (versionCount < 2)
+        {
+            return Task.FromResult(replicas);
+        }
 
-    private async Task<ReplicaLive> WithTargetsAsync(ReplicaLive replica, CancellationToken cancellationToken)
+        return Task.WhenAll(replicas.Select(replica => AddTargetCountsAsync(replica, cancellationToken)));
+    }
+
+    private async Task<ReplicaLive> AddTargetCountsAsync(ReplicaLive replica, CancellationToken cancellationToken)
     {
         if (replica is not { Server: PrometheusProcess server, Address: { } address })
         {
@@ -78,9 +88,9 @@ internal sealed class ReplicaObserver(
             return null;
         }
 
-        var loadedAt = TrackLoadTime(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
+        var loadedAt = GetOrRecordLoadTimestamp(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
         var scrapeWait = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
-        var requiredWait = SharesTargets(desired) ? SettleTime + scrapeWait : SettleTime;
+        var requiredWait = CanTargetsMoveBetweenShards(desired) ? SettleTime + scrapeWait : SettleTime;
         server = server with { HasSettled = Time.GetElapsedTime(loadedAt) >= requiredWait };
 
         var shortensRetention = server.Retention is { } retention && ((PrometheusDesired)desired).Retention.IsShorterThan(retention);
@@ -91,25 +101,28 @@ internal sealed class ReplicaObserver(
     /// Returns true if targets can move between shards. To avoid a gap in a series, the receiving shard must scrape a target before the old
     /// shard drops it.
     /// </summary>
-    private bool SharesTargets(ServersDesired desired) => desired.Shards > 1 || HasSecondShard(desired);
+    private bool CanTargetsMoveBetweenShards(ServersDesired desired) => desired.Shards > 1 || HasSecondShard(desired);
 
     private bool HasSecondShard(ServersDesired desired) =>
         View.StatefulSets.Find(desired.Cluster.Namespace, desired.Names.GetShardName(1)) is { } secondShard
         && !ShardSets.BelongsToOtherCluster(desired, secondShard);
 
-    private long TrackLoadTime(string podUid, string? mark)
+    private long GetOrRecordLoadTimestamp(string podUid, string? mark)
     {
-        if (!_loadTimes.ContainsKey(podUid))
+        if (!_loadsByPodUid.ContainsKey(podUid))
         {
             var liveUids = View.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-            foreach (var deletedUid in _loadTimes.Keys.Where(uid => !liveUids.Contains(uid)))
+            foreach (var deletedUid in _loadsByPodUid.Keys.Where(uid => !liveUids.Contains(uid)))
             {
-                _loadTimes.TryRemove(deletedUid, out _);
+                _loadsByPodUid.TryRemove(deletedUid, out _);
             }
         }
 
-        return _loadTimes
-            .AddOrUpdate(podUid, _ => (mark, Time.GetTimestamp()), (_, entry) => entry.Mark == mark ? entry : (mark, Time.GetTimestamp()))
-            .Since;
+        var (_, loadedAt) = _loadsByPodUid.AddOrUpdate(
+            podUid,
+            addValueFactory: _ => (mark, Time.GetTimestamp()),
+            updateValueFactory: (_, previousLoad) => previousLoad.Mark == mark ? previousLoad : (mark, Time.GetTimestamp())
+        );
+        return loadedAt;
     }
 }

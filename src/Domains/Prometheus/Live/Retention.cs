@@ -41,9 +41,10 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     {
         var time = spec["retention"].NonEmptyText;
         var size = spec["retentionSize"].NonEmptyText;
-        version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specified) ? specified : null;
+        version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specifiedVersion) ? specifiedVersion : null;
         var supportsPercentage = version is { } release && PrometheusLive.ReadsRetention(release);
-        double? percentage = supportsPercentage && spec["retentionPercentage"].Quantity is > 0 and var percent ? percent : null;
+        double? specifiedPercentage = supportsPercentage ? spec["retentionPercentage"].Quantity : null;
+        var percentage = specifiedPercentage > 0 ? specifiedPercentage : null;
         var defaultTime = size is null && percentage is null ? DefaultTime : null;
         return Parse(time ?? defaultTime, size, percentage);
     }
@@ -52,25 +53,23 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public static Retention? FromArguments(IEnumerable<string> arguments)
     {
         var flags = arguments.ToArray();
-        var time = FindFlagValue("time");
-        var size = FindFlagValue("size");
+        var time = FindFlagValue(flags, "--storage.tsdb.retention.time=");
+        var size = FindFlagValue(flags, "--storage.tsdb.retention.size=");
         return time is null && size is null ? null : Parse(time, size);
-
-        string? FindFlagValue(string flag) =>
-            flags
-                .FirstOrDefault(argument => argument.StartsWith($"--storage.tsdb.retention.{flag}=", StringComparison.Ordinal))
-                ?.Split('=', 2)[1];
     }
+
+    private static string? FindFlagValue(string[] flags, string prefix) =>
+        flags.FirstOrDefault(flag => flag.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
 
     /// <summary>
     /// Parses the <c>storageRetention</c> field of <c>/api/v1/status/runtimeinfo</c>. Returns null if the field is empty or invalid.
     /// </summary>
-    public static Retention? FromRuntimeInfo(string? reported)
+    public static Retention? FromRuntimeInfo(string? storageRetention)
     {
         string? time = null;
         string? size = null;
         double? percentage = null;
-        foreach (var limit in (reported ?? "").Split(Separator))
+        foreach (var limit in (storageRetention ?? "").Split(Separator))
         {
             if (time is null && PrometheusDuration.TryParse(limit, out _))
             {
@@ -98,8 +97,16 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public bool IsShorterThan(Retention current) =>
         Exceeds(current.Time, Time) || Exceeds(current.Bytes, Bytes) || Exceeds(current.Percentage, Percentage);
 
-    private static bool Exceeds<T>(T? current, T? desired)
-        where T : struct, IComparable<T> => desired is { } bound && (current is not { } before || before.CompareTo(bound) > 0);
+    private static bool Exceeds<T>(T? currentLimit, T? desiredLimit)
+        where T : struct, IComparable<T>
+    {
+        if (desiredLimit is null)
+        {
+            return false;
+        }
+
+        return currentLimit is null || currentLimit.Value.CompareTo(desiredLimit.Value) > 0;
+    }
 
     private static Retention Parse(string? time, string? size, double? percentage = null)
     {

@@ -33,8 +33,8 @@ public sealed record ShardRetention(TimeSpan? Period)
         return policy["whenScaled"].Text switch
         {
             "Delete" => new(TimeSpan.Zero),
-            "Retain" when policy["retain"].Exists => hasPeriod ? new(period) : Forever,
-            "Retain" => new(Retention.FromSpec(spec).Time),
+            "Retain" when !policy["retain"].Exists => new(Retention.FromSpec(spec).Time),
+            "Retain" when hasPeriod => new(period),
             _ => Forever,
         };
     }
@@ -42,25 +42,25 @@ public sealed record ShardRetention(TimeSpan? Period)
     /// <summary>Parses the times in the annotation, keyed by shard index.</summary>
     public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation)
     {
-        var times = new Dictionary<int, DateTimeOffset>();
-        foreach (var entry in (annotation ?? "").Split(' '))
+        var removalTimeByShard = new Dictionary<int, DateTimeOffset>();
+        foreach (var removal in (annotation ?? "").Split(' '))
         {
             if (
-                entry.Split('=', 2) is [var index, var timestamp]
-                && int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
+                removal.Split('=', 2) is [var indexText, var timestamp]
+                && int.TryParse(indexText, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
                 && DateTimeOffset.TryParse(timestamp, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var removedAt)
             )
             {
-                times.TryAdd(shard, removedAt);
+                removalTimeByShard.TryAdd(shard, removedAt);
             }
         }
 
-        return times.ToImmutableSortedDictionary();
+        return removalTimeByShard.ToImmutableSortedDictionary();
     }
 
     public static string Write(ImmutableSortedDictionary<int, DateTimeOffset> removedShards) =>
         string.Join(
             ' ',
-            removedShards.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key}={entry.Value.UtcDateTime:s}Z"))
+            removedShards.Select(removal => string.Create(CultureInfo.InvariantCulture, $"{removal.Key}={removal.Value.UtcDateTime:s}Z"))
         );
 }

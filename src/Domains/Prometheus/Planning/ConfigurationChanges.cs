@@ -18,25 +18,32 @@ public static partial class ConfigurationChanges
         var rulesAfter = GetRuleFiles(desired);
         var changedRules = rulesAfter.Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value);
         var hasChangedSettings = previous.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter);
-        return
+        List<string> changes =
         [
             .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job added: {job}"),
             .. jobsBefore.Except(jobsAfter).Order(StringComparer.Ordinal).Select(job => $"job removed: {job}"),
             .. rulesAfter.Keys.Except(rulesBefore.Keys).Order(StringComparer.Ordinal).Select(file => $"rules added: {file}"),
             .. rulesBefore.Keys.Except(rulesAfter.Keys).Order(StringComparer.Ordinal).Select(file => $"rules removed: {file}"),
             .. changedRules.Select(file => $"rules changed: {file.Key}"),
-            .. previous.Shards.Length != desired.Shards.Length
-                ? new[] { $"shards {previous.Shards.Length} -> {desired.Shards.Length}" }
-                : [],
-            .. hasChangedSettings ? new[] { "job settings or global settings changed" } : [],
         ];
+        if (previous.Shards.Length != desired.Shards.Length)
+        {
+            changes.Add($"shards {previous.Shards.Length} -> {desired.Shards.Length}");
+        }
+
+        if (hasChangedSettings)
+        {
+            changes.Add("job settings or global settings changed");
+        }
+
+        return [.. changes];
     }
 
     private static HashSet<string> ListJobNames(PrometheusFiles files, PrometheusFiles except) =>
         [
             .. files
                 .ListJobTexts(except)
-                .SelectMany(text => JobName().Matches(text))
+                .SelectMany(text => JobNameRegex().Matches(text))
                 .Select(match => match.Groups[1].Value)
                 .Where(job => !job.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),
         ];
@@ -55,5 +62,5 @@ public static partial class ConfigurationChanges
     }
 
     [GeneratedRegex("^- job_name: (.+)$", RegexOptions.Multiline)]
-    private static partial Regex JobName();
+    private static partial Regex JobNameRegex();
 }

@@ -12,46 +12,60 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// </summary>
 internal static class ConfigurationDiff
 {
-    private const string Jobs = "scrape_configs";
-    private const string JobName = "job_name";
+    private const string JobsKey = "scrape_configs";
+    private const string JobNameKey = "job_name";
     private const int ContextLines = 3;
 
     /// <summary>Returns the diffs. If either configuration text is unavailable, only the rule files are compared.</summary>
-    public static ImmutableArray<TextDiff> ComputeDiffs(PrometheusFiles previous, PrometheusFiles desired) =>
-        [
-            .. previous.RedactedText != desired.RedactedText
-            && RenderSections(previous, except: desired) is { } before
-            && RenderSections(desired, except: previous) is { } after
-                ? ComputeDiffs(before, after)
-                : [],
-            .. ComputeDiffs(RenderRuleFiles(previous, except: desired), RenderRuleFiles(desired, except: previous)),
-        ];
+    public static ImmutableArray<TextDiff> ComputeDiffs(PrometheusFiles previous, PrometheusFiles desired)
+    {
+        var diffs = new List<TextDiff>();
+        if (
+            previous.RedactedText != desired.RedactedText
+            && RenderSections(previous, except: desired) is { } oldSections
+            && RenderSections(desired, except: previous) is { } newSections
+        )
+        {
+            diffs.AddRange(DiffSections(oldSections, newSections));
+        }
 
-    private static ImmutableArray<TextDiff> ComputeDiffs(
-        OrderedDictionary<string, string> before,
-        OrderedDictionary<string, string> after
-    ) =>
-        [
-            .. after
-                .Keys.Concat(before.Keys)
-                .Distinct()
-                .Select(title => (Title: title, Before: before.GetValueOrDefault(title, ""), After: after.GetValueOrDefault(title, "")))
-                .Where(section => section.Before != section.After)
-                .Select(section => new TextDiff(section.Title, ComputeDiffLines(section.Before, section.After))),
-        ];
+        var oldRuleFiles = RenderRuleFiles(previous, except: desired);
+        var newRuleFiles = RenderRuleFiles(desired, except: previous);
+        diffs.AddRange(DiffSections(oldRuleFiles, newRuleFiles));
+        return [.. diffs];
+    }
+
+    private static IEnumerable<TextDiff> DiffSections(
+        OrderedDictionary<string, string> oldTextByTitle,
+        OrderedDictionary<string, string> newTextByTitle
+    )
+    {
+        foreach (var title in newTextByTitle.Keys.Union(oldTextByTitle.Keys))
+        {
+            var oldText = oldTextByTitle.GetValueOrDefault(title, "");
+            var newText = newTextByTitle.GetValueOrDefault(title, "");
+            if (oldText != newText)
+            {
+                yield return new TextDiff(title, ComputeDiffLines(oldText, newText));
+            }
+        }
+    }
 
     /// <summary>
     /// Returns the text of each rule file, keyed by title. promtool has already validated the files, so they are expected to parse.
     /// </summary>
-    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files, PrometheusFiles except) =>
-        new(
-            ConfigurationChanges
-                .GetRuleFiles(files)
-                .Except(ConfigurationChanges.GetRuleFiles(except))
-                .Select(file =>
-                    KeyValuePair.Create($"rules {file.Key}", ConfigReader.Read(file.Value) is ConfigMapping rules ? WriteMasked(rules) : "")
-                )
-        );
+    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files, PrometheusFiles except)
+    {
+        var changedFiles = ConfigurationChanges.GetRuleFiles(files).Except(ConfigurationChanges.GetRuleFiles(except));
+        var textByTitle = new OrderedDictionary<string, string>();
+        foreach (var (fileName, content) in changedFiles)
+        {
+            var maskedText = ConfigReader.Read(content) is ConfigMapping rules ? WriteMasked(rules) : "";
+            textByTitle.Add($"rules {fileName}", maskedText);
+        }
+
+        return textByTitle;
+    }
 
     /// <summary>
     /// Returns the text of each job and of each other section, keyed by title. Returns null if the configuration is unavailable or invalid.
@@ -59,49 +73,54 @@ internal static class ConfigurationDiff
     private static OrderedDictionary<string, string>? RenderSections(PrometheusFiles files, PrometheusFiles except)
     {
         var unchangedJobs = ConfigReader.SplitJobs(except.RedactedText ?? "").ToHashSet();
-        if (
-            files.RedactedText is null
-            || ConfigReader.ReadWithoutJobs(files.RedactedText, unchangedJobs.Contains) is not ConfigMapping configuration
-        )
+        if (files.RedactedText is null)
         {
             return null;
         }
 
-        var sections = new OrderedDictionary<string, string>();
-        foreach (var (key, value) in configuration)
+        if (ConfigReader.ReadWithoutJobs(files.RedactedText, unchangedJobs.Contains) is not ConfigMapping configuration)
         {
-            if (key == Jobs)
+            return null;
+        }
+
+        var textByTitle = new OrderedDictionary<string, string>();
+        foreach (var (key, section) in configuration)
+        {
+            if (key == JobsKey)
             {
-                foreach (var job in ConfigReader.ListItems(configuration, Jobs))
+                foreach (var job in ConfigReader.ListItems(configuration, JobsKey))
                 {
-                    sections[$"job {(job[JobName] as ConfigScalar)?.Text}"] = WriteMasked(job);
+                    textByTitle[$"job {(job[JobNameKey] as ConfigScalar)?.Text}"] = WriteMasked(job);
                 }
             }
             else
             {
-                sections[key] = WriteMasked(new ConfigMapping { { key, value } });
+                textByTitle[key] = WriteMasked(new ConfigMapping { { key, section } });
             }
         }
 
-        return sections;
+        return textByTitle;
     }
 
     private static string WriteMasked(ConfigMapping section) => ConfigWriter.Write((ConfigMapping)ConfigurationSecrets.Mask(section));
 
-    private static ImmutableArray<string> ComputeDiffLines(string previous, string desired) =>
-        (previous, desired) switch
+    private static ImmutableArray<string> ComputeDiffLines(string oldText, string newText)
+    {
+        if (oldText.Length == 0)
         {
-            ("", _) => [.. SplitLines(desired).Select(line => "+" + line)],
-            (_, "") => [.. SplitLines(previous).Select(line => "-" + line)],
+            return [.. SplitLines(newText).Select(line => "+" + line)];
+        }
 
-            // Skip the two header lines of the diff, which would contain file names.
-            _ =>
-            [
-                .. SplitLines(UnidiffRenderer.GenerateUnidiff(previous, desired, contextLines: ContextLines))
-                    .Skip(2)
-                    .Where(line => line.Length > 0),
-            ],
-        };
+        if (newText.Length == 0)
+        {
+            return [.. SplitLines(oldText).Select(line => "-" + line)];
+        }
+
+        // The header lines of the diff would contain file names.
+        const int HeaderLineCount = 2;
+        var unifiedDiff = UnidiffRenderer.GenerateUnidiff(oldText, newText, contextLines: ContextLines);
+        return [.. SplitLines(unifiedDiff).Skip(HeaderLineCount).Where(line => line.Length > 0)];
+    }
 
     private static string[] SplitLines(string text) => text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n');
 }

@@ -11,10 +11,13 @@ internal static class EditRules
     /// </summary>
     public static Act? RepublishAfterEdit(PrometheusComparison context)
     {
-        if (
-            context.FilePlan.ToLoad is not { } files
-            || !context.Pods.CurrentReplicas.Any(entry => context.Processes.HasLoadedEdit(entry.Shard, entry.Replica))
-        )
+        if (context.FilePlan.ToLoad is not { } files)
+        {
+            return null;
+        }
+
+        var hasLoadedEdit = context.Pods.CurrentReplicas.Any(pod => context.Processes.HasLoadedEdit(pod.Shard, pod.Replica));
+        if (!hasLoadedEdit)
         {
             return null;
         }

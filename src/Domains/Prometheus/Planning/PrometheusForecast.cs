@@ -12,20 +12,29 @@ public static class PrometheusForecast
     public static PlanForecast ComputeForecast(PrometheusDesired desired, PrometheusLive live) =>
         ComputeForecast(desired, live, PrometheusHashes.Rendered);
 
-    internal static PlanForecast ComputeForecast(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>
-        Create(desired, live, hashes)
-            .ComputePlan(
-                desired.Kind,
-                () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
-                steps =>
-                    [
-                        .. UpgradeAdvice.ListWarnings(desired, live),
-                        .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
-                        .. RestartAdvice.ListWarnings(desired, live, steps),
-                        .. ThanosAdvice.ListWarnings(desired, live),
-                        .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
-                    ]
-            );
+    internal static PlanForecast ComputeForecast(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes)
+    {
+        var forecast = CreateServerForecast(desired, live, hashes);
+        return forecast.ComputePlan(
+            desired.Kind,
+            () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
+            steps => ListWarnings(desired, live, hashes, steps)
+        );
+    }
+
+    private static List<string> ListWarnings(
+        PrometheusDesired desired,
+        PrometheusLive live,
+        PrometheusHashes hashes,
+        IEnumerable<ServerStep> steps
+    ) =>
+        [
+            .. UpgradeAdvice.ListWarnings(desired, live),
+            .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
+            .. RestartAdvice.ListWarnings(desired, live, steps),
+            .. ThanosAdvice.ListWarnings(desired, live),
+            .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
+        ];
 
     public static PlanForecast AddDiffs(PlanForecast plan, PrometheusLive live) =>
         live is { Confirmed: { } confirmed, Rendered.Files: { } files }
@@ -36,12 +45,15 @@ public static class PrometheusForecast
             : plan;
 
     internal static ServerFacts CaptureFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
-        Create(desired, live, PrometheusHashes.Rendered)
-            .CaptureFacts(decision, replica => replica.GetProcess()!.ConfigurationDigest, DescribeRules);
+        CreateServerForecast(desired, live, PrometheusHashes.Rendered)
+            .CaptureFacts(decision, replica => replica.GetProcess()!.ConfigurationDigest, FormatRuleDigests);
 
-    private static ServerForecast<PrometheusLive> Create(PrometheusDesired desired, PrometheusLive start, PrometheusHashes hashes) =>
-        new(new PrometheusModel(desired, hashes), start, live => PrometheusPlanner.Decide(desired, live, hashes).Decision);
+    private static ServerForecast<PrometheusLive> CreateServerForecast(
+        PrometheusDesired desired,
+        PrometheusLive initialLive,
+        PrometheusHashes hashes
+    ) => new(new PrometheusModel(desired, hashes), initialLive, live => PrometheusPlanner.Decide(desired, live, hashes).Decision);
 
-    private static string? DescribeRules(PrometheusLive live) =>
+    private static string? FormatRuleDigests(PrometheusLive live) =>
         live.RuleDigests.Any(digest => digest is not null) ? string.Join(' ', live.RuleDigests.Select(digest => digest ?? "-")) : null;
 }

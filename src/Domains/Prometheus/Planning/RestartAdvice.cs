@@ -9,20 +9,24 @@ internal static class RestartAdvice
     public static IEnumerable<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, IEnumerable<ServerStep> steps)
     {
         var restartedUids = steps.OfType<ServerStep.Restart>().Select(step => step.PodUid).ToHashSet();
-        var replicas = live.Shards.SelectMany(shard => shard.Replicas).Where(replica => restartedUids.Contains(replica.PodUid)).ToList();
-        if (!replicas.Exists(ProcessComparison.IsServing) || live.Rendered.Files is not { } files)
+        var restartedReplicas = live
+            .Shards.SelectMany(shard => shard.Replicas)
+            .Where(replica => restartedUids.Contains(replica.PodUid))
+            .ToList();
+        var files = live.Rendered.Files;
+        if (!restartedReplicas.Exists(ProcessComparison.IsServing) || files is null)
         {
             yield break;
         }
 
-        var delays = ListFiringDelays(desired, files, hasVolumes: !replicas.Exists(replica => replica.DataInPod));
-        var seconds = (long)Math.Ceiling(delays.DefaultIfEmpty().Max().TotalSeconds);
-        var keepsFiring = desired.Replicas >= 2 && (desired.Spec["minReadySeconds"].WholeNumber ?? 0) >= seconds;
-        if (seconds > 0 && !keepsFiring)
+        var delays = ListFiringDelays(desired, files, hasVolumes: !restartedReplicas.Exists(replica => replica.DataInPod));
+        var maxDelaySeconds = (long)Math.Ceiling(delays.DefaultIfEmpty().Max().TotalSeconds);
+        var keepsFiring = desired.Replicas >= 2 && (desired.Spec["minReadySeconds"].WholeNumber ?? 0) >= maxDelaySeconds;
+        if (maxDelaySeconds > 0 && !keepsFiring)
         {
-            yield return $"the restart can resolve firing alerts, because a restarted replica needs up to {seconds} seconds to fire them "
-                + $"again. To keep them firing, {(desired.Replicas < 2 ? "run two replicas and " : "")}set spec.minReadySeconds to "
-                + $"{seconds} or more";
+            var replicaAdvice = desired.Replicas < 2 ? "run two replicas and " : "";
+            yield return $"the restart can resolve firing alerts, because a restarted replica needs up to {maxDelaySeconds} seconds "
+                + $"to fire them again. To keep them firing, {replicaAdvice}set spec.minReadySeconds to {maxDelaySeconds} or more";
         }
     }
 
@@ -32,15 +36,21 @@ internal static class RestartAdvice
     /// </summary>
     private static IEnumerable<TimeSpan> ListFiringDelays(PrometheusDesired desired, PrometheusFiles files, bool hasVolumes)
     {
-        var grace = ParseDuration(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
-        var interval = ParseDuration(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
-        return from text in ConfigurationChanges.GetRuleFiles(files).Values
-            from ruleGroup in ListItems(ConfigParser.Parse(text), "groups")
-            from rule in ListItems(ruleGroup, "rules")
-            where rule["alert"] is not null
-            let pendingPeriod = ParseDuration((rule["for"] as ConfigScalar)?.Text) ?? TimeSpan.Zero
-            let evaluation = ParseDuration((ruleGroup["interval"] as ConfigScalar)?.Text) ?? interval
-            select (hasVolumes && pendingPeriod >= grace ? TimeSpan.Zero : pendingPeriod) + (2 * evaluation);
+        const int EvaluationsUntilRestored = 2;
+        var gracePeriod = ParseDuration(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
+        var defaultInterval = ParseDuration(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
+        var ruleGroups = ConfigurationChanges.GetRuleFiles(files).Values.SelectMany(text => ListItems(ConfigParser.Parse(text), "groups"));
+        foreach (var ruleGroup in ruleGroups)
+        {
+            foreach (var alertingRule in ListItems(ruleGroup, "rules").Where(rule => rule["alert"] is not null))
+            {
+                var pendingPeriod = ParseDuration((alertingRule["for"] as ConfigScalar)?.Text) ?? TimeSpan.Zero;
+                var interval = ParseDuration((ruleGroup["interval"] as ConfigScalar)?.Text) ?? defaultInterval;
+                var isStateRestored = hasVolumes && pendingPeriod >= gracePeriod;
+                var repeatedPendingPeriod = isStateRestored ? TimeSpan.Zero : pendingPeriod;
+                yield return repeatedPendingPeriod + (EvaluationsUntilRestored * interval);
+            }
+        }
     }
 
     private static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>

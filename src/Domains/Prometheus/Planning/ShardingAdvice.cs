@@ -14,9 +14,9 @@ internal static class ShardingAdvice
     {
         // Scaling from or to a single shard causes no gap in scraping, because that shard scrapes all targets during the transition.
         if (
-            live.Confirmed is { Settings: { } before, Shards: [{ ScrapingShards: > 1 }, ..] }
+            live.Confirmed is { Settings: { } confirmedSettings, Shards: [{ ScrapingShards: > 1 }, ..] }
             && desired.Shards > 1
-            && !GetZones(before.Spec).SequenceEqual(GetZones(desired.Spec))
+            && !GetZones(confirmedSettings.Spec).SequenceEqual(GetZones(desired.Spec))
         )
         {
             yield return "the change to spec.shardingStrategy moves targets between shards, and the shards reload one at a time. "

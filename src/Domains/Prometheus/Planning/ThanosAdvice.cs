@@ -12,24 +12,28 @@ internal static class ThanosAdvice
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToArray();
         var willUpload = ThanosBlocks.AreUploaded(desired.Spec);
-        var wasUploading = replicas.Any(replica => IsUploading(replica));
-        if (!willUpload && wasUploading)
-        {
-            yield return "this change stops Thanos uploads, so the most recent data (two to three hours or more) will not be uploaded. "
-                + (
-                    replicas.All(replica => replica.DataInPod)
-                        ? "The replicas have no persistent volumes, so this data is lost when they restart"
-                        : $"This data exists only on the replicas' volumes and is deleted after {desired.Retention.Text}. "
-                            + "Increase spec.retention to keep it longer"
-                );
-        }
-
+        var wasUploading = replicas.Any(IsUploading);
         if (!willUpload)
         {
-            yield break;
+            return wasUploading ? [DescribeStoppedUploads(desired, replicas)] : [];
         }
 
-        if (!wasUploading && replicas.Length > 0)
+        return ListUploadWarnings(desired, startsUploading: !wasUploading && replicas.Length > 0);
+    }
+
+    private static string DescribeStoppedUploads(PrometheusDesired desired, ReplicaLive[] replicas)
+    {
+        var consequence = replicas.All(replica => replica.DataInPod)
+            ? "The replicas have no persistent volumes, so this data is lost when they restart"
+            : $"This data exists only on the replicas' volumes and is deleted after {desired.Retention.Text}. "
+                + "Increase spec.retention to keep it longer";
+        return "this change stops Thanos uploads, so the most recent data (two to three hours or more) will not be uploaded. "
+            + consequence;
+    }
+
+    private static IEnumerable<string> ListUploadWarnings(PrometheusDesired desired, bool startsUploading)
+    {
+        if (startsUploading)
         {
             yield return ThanosBlocks.GetCompaction(desired.Spec) == Compaction.Never
                 ? "enabling Thanos uploads disables local compaction, so long-range queries read more blocks. Previously compacted blocks "
@@ -39,13 +43,13 @@ internal static class ThanosAdvice
 
         var blockSize = desired.Spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
         if (
-            Spec.PrometheusDuration.TryParse(blockSize, out var length)
+            Spec.PrometheusDuration.TryParse(blockSize, out var blockDuration)
             && desired.Retention.Time is { } retention
-            && retention < MinBlocks * length
+            && retention < MinBlocks * blockDuration
         )
         {
             yield return $"with a retention of {desired.Retention.Text}, an object storage outage can cause blocks to be deleted before "
-                + $"they are uploaded. Set spec.retention to at least {MinBlocks * length.TotalHours:0.#}h";
+                + $"they are uploaded. Set spec.retention to at least {MinBlocks * blockDuration.TotalHours:0.#}h";
         }
 
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })

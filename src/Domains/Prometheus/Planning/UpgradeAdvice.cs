@@ -35,50 +35,54 @@ internal static partial class UpgradeAdvice
 
     public static ImmutableArray<string> ListWarnings(PrometheusDesired desired, PrometheusLive live)
     {
-        var runningVersions = live
-            .Shards.SelectMany(shard => shard.Replicas)
-            .Select(replica => PrometheusVersion.TryParse(replica.Server?.Version, out var version) ? version : (PrometheusVersion?)null)
-            .OfType<PrometheusVersion>()
-            .ToArray();
+        var replicas = live.Shards.SelectMany(shard => shard.Replicas);
+        var runningVersions = replicas.Select(replica => replica.GetProcess()?.Release).OfType<PrometheusVersion>().ToArray();
         var targetVersion = PrometheusRendering.GetVersion(desired);
         if (runningVersions.Length == 0)
         {
             return [];
         }
 
+        var oldestVersion = runningVersions.Min();
         ImmutableArray<string> histogramWarnings =
         [
-            .. ListNativeHistogramWarnings(desired.Manifest.Prometheus, runningVersions.Min(), targetVersion),
+            .. ListNativeHistogramWarnings(desired.Manifest.Prometheus, oldestVersion, targetVersion),
         ];
-        if (runningVersions.Min().Major != 2 || targetVersion.Major != 3)
+        var isUpgradeToVersion3 = oldestVersion.Major == 2 && targetVersion.Major == 3;
+        if (!isUpgradeToVersion3)
         {
             return histogramWarnings;
         }
 
-        var selectedNames = live
-            .Rendered.Selection.Where(item => item.IsIncluded)
-            .Select(item => item.Name)
-            .ToHashSet(StringComparer.Ordinal);
-        var rules = desired.Manifest.Objects.Where(item =>
-            item.Kind == MonitoringKind.PrometheusRule.Name && selectedNames.Contains($"{item.Kind} {item.Key.Namespace}/{item.Key.Name}")
-        );
+        var releaseWarnings = desired.IsAgent ? [] : ListReleaseWarnings(oldestVersion);
         return
         [
-            .. desired.IsAgent ? [] : ListReleaseWarnings(runningVersions.Min()),
+            .. releaseWarnings,
             .. ListSpecWarnings(desired.Manifest.Prometheus),
-            .. rules.SelectMany(ListRuleWarnings),
+            .. ListSelectedRules(desired, live).SelectMany(ListRuleWarnings),
             .. ListTargetWarnings(desired),
             .. histogramWarnings,
         ];
     }
 
+    private static IEnumerable<MonitoringManifest> ListSelectedRules(PrometheusDesired desired, PrometheusLive live)
+    {
+        var selectedNames = live
+            .Rendered.Selection.Where(resource => resource.IsIncluded)
+            .Select(resource => resource.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        return desired
+            .Manifest.Objects.Where(manifest => manifest.Kind == MonitoringKind.PrometheusRule.Name)
+            .Where(rule => selectedNames.Contains($"{rule.Kind} {rule.Key.Namespace}/{rule.Key.Name}"));
+    }
+
     private static IEnumerable<string> ListNativeHistogramWarnings(
         MonitoringManifest prometheus,
-        PrometheusVersion running,
+        PrometheusVersion runningVersion,
         PrometheusVersion targetVersion
     )
     {
-        var losesFeatureFlag = running < NativeHistogramsSince && targetVersion >= NativeHistogramsSince;
+        var losesFeatureFlag = runningVersion < NativeHistogramsSince && targetVersion >= NativeHistogramsSince;
         if (
             losesFeatureFlag
             && prometheus.Spec["enableFeatures"].Texts.Contains("native-histograms")
@@ -94,12 +98,12 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListReleaseWarnings(PrometheusVersion running)
+    private static IEnumerable<string> ListReleaseWarnings(PrometheusVersion runningVersion)
     {
-        if (running.Minor < 55)
+        if (runningVersion.Minor < 55)
         {
-            yield return $"upgrade from {running} to 2.55 first and verify that it works. You can roll back from Prometheus 3 only to "
-                + "2.55, because earlier releases cannot read the new data format";
+            yield return $"upgrade from {runningVersion} to 2.55 first and verify that it works. You can roll back from Prometheus 3 "
+                + "only to 2.55, because earlier releases cannot read the new data format";
         }
     }
 
@@ -115,7 +119,7 @@ internal static partial class UpgradeAdvice
             );
         }
 
-        foreach (var (index, _) in spec["remoteWrite"].Items.Index().Where(entry => !entry.Item["enableHTTP2"].Exists))
+        foreach (var (index, _) in spec["remoteWrite"].Items.Index().Where(remoteWrite => !remoteWrite.Item["enableHTTP2"].Exists))
         {
             yield return FormatWarning(prometheus, $"spec.remoteWrite[{index}]", "Prometheus 3 uses HTTP/2 only if enableHTTP2 is true");
         }
@@ -130,66 +134,54 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest rule)
+    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest manifest)
     {
-        foreach (var (groupIndex, group) in rule.Spec["groups"].Items.Index())
+        foreach (var (groupIndex, group) in manifest.Spec["groups"].Items.Index())
         {
-            foreach (var (index, groupRule) in group["rules"].Items.Index())
+            foreach (var (ruleIndex, rule) in group["rules"].Items.Index())
             {
-                var expression = groupRule["expr"].ScalarText ?? "";
-                var field = $"spec.groups[{groupIndex}].rules[{index}].expr";
-                var phrases = ListPhrases(expression);
-                var matchers = phrases.Where(phrase => phrase.Value is not null).ToList();
-                var bounds = matchers.Where(matcher => matcher.First is "le" or "quantile").ToList();
-                if (phrases.Any(phrase => phrase is { First: "holt_winters", Second: "(" }))
+                foreach (var warning in ListExpressionWarnings(rule["expr"].ScalarText ?? ""))
                 {
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
-                            + "promql-experimental-functions feature flag"
-                    );
-                }
-
-                foreach (var bound in bounds.Where(matcher => matcher.Second == "=" && IsInteger(matcher.Value!)))
-                {
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Text} does not match newly scraped series. "
-                            + $"Use {bound.First}=\"{bound.Value}.0\""
-                    );
-                }
-
-                foreach (var bound in bounds.Where(matcher => matcher.IsRegex && FindInteger(matcher.Value!) is not null))
-                {
-                    var integer = FindInteger(bound.Value!);
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Text} does not match those values. Use "
-                            + $"{integer}(\\.0)? instead of {integer}"
-                    );
-                }
-
-                foreach (var subquery in phrases.Where(phrase => phrase.IsSingleStepSubquery))
-                {
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        $"{subquery.Text} returns one fewer sample in Prometheus 3, because ranges now exclude their start time"
-                    );
-                }
-
-                if (matchers.Any(matcher => matcher.IsRegex && UnescapedDot().IsMatch(matcher.Value!)))
-                {
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines"
-                    );
+                    yield return FormatWarning(manifest, $"spec.groups[{groupIndex}].rules[{ruleIndex}].expr", warning);
                 }
             }
+        }
+    }
+
+    private static IEnumerable<string> ListExpressionWarnings(string expression)
+    {
+        var phrases = ListPhrases(expression);
+        var matchers = phrases.Where(phrase => phrase.Value is not null).ToList();
+        var boundMatchers = matchers.Where(matcher => matcher.First is "le" or "quantile").ToList();
+        if (phrases.Any(phrase => phrase is { First: "holt_winters", Second: "(" }))
+        {
+            yield return "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
+                + "promql-experimental-functions feature flag";
+        }
+
+        foreach (var matcher in boundMatchers.Where(matcher => matcher.Second == "=" && IsInteger(matcher.Value!)))
+        {
+            yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match newly scraped "
+                + $"series. Use {matcher.First}=\"{matcher.Value}.0\"";
+        }
+
+        foreach (var matcher in boundMatchers.Where(matcher => matcher.IsRegex))
+        {
+            if (FindIntegerAlternative(matcher.Value!) is { } integer)
+            {
+                yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match those values. "
+                    + $"Use {integer}(\\.0)? instead of {integer}";
+            }
+        }
+
+        foreach (var subquery in phrases.Where(phrase => phrase.IsSingleStepSubquery))
+        {
+            yield return $"{subquery.Text} returns one fewer sample in Prometheus 3, because ranges now exclude their start time";
+        }
+
+        if (matchers.Any(matcher => matcher.IsRegex && UnescapedDotRegex().IsMatch(matcher.Value!)))
+        {
+            yield return "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines";
         }
     }
 
@@ -208,33 +200,56 @@ internal static partial class UpgradeAdvice
 
     private static List<Phrase> ListPhrases(string expression)
     {
-        List<(PromqlToken Kind, int Start, int End, string Text)> tokens = [];
-        for (var start = 0; start < expression.Length; start = tokens[^1].End)
+        var tokens = ReadNonBlankTokens(expression);
+        var phrases = new List<Phrase>();
+        for (var index = 0; index + 2 < tokens.Count; index++)
         {
-            var (kind, end) = PromqlTokenizer.Read(expression, start);
-            tokens.Add((kind, start, end, expression[start..end]));
+            var firstToken = tokens[index];
+            var lastIndex = index + 2;
+            if (firstToken.Text == "[")
+            {
+                var closingBracketIndex = tokens.FindIndex(index, token => token.Text == "]");
+                lastIndex = closingBracketIndex < 0 ? index : closingBracketIndex;
+            }
+
+            var lastToken = tokens[lastIndex];
+            var unquotedValue = lastToken.Kind == PromqlToken.Quoted ? lastToken.Text[1..^1] : null;
+            phrases.Add(new(firstToken.Text, tokens[index + 1].Text, unquotedValue, expression[firstToken.Start..lastToken.End]));
         }
 
-        tokens.RemoveAll(token => token.Kind == PromqlToken.Blank);
-        return
-        [
-            .. from index in Enumerable.Range(0, Math.Max(0, tokens.Count - 2))
-            let first = tokens[index]
-            let last = tokens[first.Text == "[" ? Math.Max(index, tokens.FindIndex(index, token => token.Text == "]")) : index + 2]
-            let content = last.Kind == PromqlToken.Quoted ? last.Text[1..^1] : null
-            select new Phrase(first.Text, tokens[index + 1].Text, content, expression[first.Start..last.End]),
-        ];
+        return phrases;
+    }
+
+    private static List<Token> ReadNonBlankTokens(string expression)
+    {
+        var tokens = new List<Token>();
+        var start = 0;
+        while (start < expression.Length)
+        {
+            var (kind, end) = PromqlTokenizer.Read(expression, start);
+            if (kind != PromqlToken.Blank)
+            {
+                tokens.Add(new(kind, start, end, expression[start..end]));
+            }
+
+            start = end;
+        }
+
+        return tokens;
     }
 
     private static bool IsInteger(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 
     /// <summary>Finds an integer among the alternatives of a regex, such as the <c>1</c> in <c>0.1|1</c>.</summary>
-    private static string? FindInteger(string regex) => regex.Split('|').Select(part => part.Trim('(', ')')).LastOrDefault(IsInteger);
+    private static string? FindIntegerAlternative(string regex) =>
+        regex.Split('|').Select(part => part.Trim('(', ')')).LastOrDefault(IsInteger);
 
     [GeneratedRegex(@"(?<!\\)\.")]
-    private static partial Regex UnescapedDot();
+    private static partial Regex UnescapedDotRegex();
 
-    /// <summary>Three consecutive tokens, or a range in brackets. <c>Value</c> is the content of a string at the end.</summary>
+    private sealed record Token(PromqlToken Kind, int Start, int End, string Text);
+
+    /// <summary>Three consecutive tokens, or a range in brackets. The value is the content of a string at the end.</summary>
     private sealed record Phrase(string First, string Second, string? Value, string Text)
     {
         public bool IsRegex => Second is "=~" or "!~";

@@ -14,13 +14,18 @@ internal static class UpgradeRules
             return null;
         }
 
-        if (CanaryComparison.Evaluate(context, shard) is { } canary)
+        if (CanaryComparison.Evaluate(context, shard) is { } canaryDecision)
         {
-            return canary;
+            return canaryDecision;
         }
 
         var decision = ReplicaRules.RestartOutdated(context);
-        return decision is Act ? decision : StuckUpgrade.Find(context) ?? decision;
+        if (decision is Act)
+        {
+            return decision;
+        }
+
+        return StuckUpgrade.Find(context) ?? decision;
     }
 
     /// <summary>
@@ -28,7 +33,7 @@ internal static class UpgradeRules
     /// and the operator cannot exempt a replica.
     /// </summary>
     public static Refused? RefuseUnsafeDowngrade(PrometheusComparison context) =>
-        ListDowngraded(context).Any(replica => replica.Server!.IsAssumed)
+        ListReplicasEndangeredByDowngrade(context).Any(replica => replica.Server!.IsAssumed)
             ? new(
                 PrometheusBlockers.RenderingRefused,
                 $"cannot downgrade to Prometheus {context.Pods.DesiredVersion} while the replicas use spec.listenLocal: their sidecar "
@@ -39,7 +44,7 @@ internal static class UpgradeRules
 
     public static IEnumerable<string> ListDowngradeWarnings(PrometheusComparison context)
     {
-        if (ListDowngraded(context).Any())
+        if (ListReplicasEndangeredByDowngrade(context).Any())
         {
             yield return $"Prometheus {context.Pods.DesiredVersion} needs a configuration without the retention. The operator replaces the "
                 + "newer replicas without reloading them. If one of their containers restarts or is reloaded manually before then, it "
@@ -48,8 +53,8 @@ internal static class UpgradeRules
     }
 
     /// <summary>Returns the replicas that would delete data if they loaded the files for the desired version.</summary>
-    private static IEnumerable<ReplicaLive> ListDowngraded(PrometheusComparison context) =>
+    private static IEnumerable<ReplicaLive> ListReplicasEndangeredByDowngrade(PrometheusComparison context) =>
         context.Live.Rendered.Files is { SetsRetention: false } && context.Desired.Retention.ExceedsPrometheusDefault()
-            ? context.Pods.ManagedReplicas.Select(entry => entry.Replica).Where(context.Live.NeedsRetentionInFiles)
+            ? context.Pods.ManagedReplicas.Select(pod => pod.Replica).Where(context.Live.NeedsRetentionInFiles)
             : [];
 }

@@ -22,10 +22,10 @@ public static class PrometheusReport
             Spec = SummarizeSpec(desired),
             Conditions =
             [
-                ComputeReady(context),
+                CreateReadyCondition(context),
                 ServerConditions.CreateDegraded(context),
                 ServerConditions.CreateConfirmed(context),
-                ComputeSelected(context),
+                CreateSelectedCondition(context),
             ],
             Health = new(desired, live, PrometheusHealth.ListChecks(desired)),
             GetRole = shard => shard.Index < desired.Shards ? "scraping" : removedRole,
@@ -52,53 +52,76 @@ public static class PrometheusReport
         };
         foreach (var field in (string[])["retention", "retentionSize"])
         {
-            if (desired.Spec[field].NonEmptyText is { } text)
+            if (desired.Spec[field].NonEmptyText is { } limit)
             {
-                summary[field] = text;
+                summary[field] = limit;
             }
         }
 
         return summary;
     }
 
-    private static Condition ComputeReady(PrometheusComparison context)
+    private static Condition CreateReadyCondition(PrometheusComparison context)
     {
-        var activity = context.Desired.IsAgent ? "sends samples" : "serves queries";
-        var downShards = ListShardsWithout(replica => ProcessComparison.GetAvailability(replica) != Availability.Down);
-        if (downShards.Count > 0)
+        var downShardNames = ListShardsLackingReplica(context, replica => ProcessComparison.GetAvailability(replica) != Availability.Down);
+        if (downShardNames.Count > 0)
         {
-            return new("Ready", false, "ShardsDown", $"No replica is serving in {string.Join(", ", downShards)}");
+            return new("Ready", false, "ShardsDown", $"No replica is serving in {string.Join(", ", downShardNames)}");
         }
 
-        return ListShardsWithout(ProcessComparison.IsServing).Count == 0
-            ? new("Ready", true, "EveryShardServes", $"Every shard has a replica that scrapes targets and {activity}")
-            : ServerConditions.ReadyUnknown;
+        if (ListShardsLackingReplica(context, ProcessComparison.IsServing).Count > 0)
+        {
+            return ServerConditions.ReadyUnknown;
+        }
 
-        List<string> ListShardsWithout(Func<ReplicaLive, bool> matches) =>
-            [
-                .. context
-                    .Pods.ActiveShards.Where(shard => context.Live.FindShard(shard)?.Replicas.Any(matches) != true)
-                    .Select(context.Names.GetShardName),
-            ];
+        var activity = context.Desired.IsAgent ? "sends samples" : "serves queries";
+        return new("Ready", true, "EveryShardServes", $"Every shard has a replica that scrapes targets and {activity}");
     }
 
-    private static Condition ComputeSelected(PrometheusComparison context)
+    private static List<string> ListShardsLackingReplica(PrometheusComparison context, Func<ReplicaLive, bool> isWanted)
+    {
+        var shardNames = new List<string>();
+        foreach (var shardIndex in context.Pods.ActiveShards)
+        {
+            var replicas = context.Live.FindShard(shardIndex)?.Replicas ?? [];
+            if (!replicas.Any(isWanted))
+            {
+                shardNames.Add(context.Names.GetShardName(shardIndex));
+            }
+        }
+
+        return shardNames;
+    }
+
+    private static Condition CreateSelectedCondition(PrometheusComparison context)
     {
         var rendered = context.Live.Rendered;
-        var count = rendered.Selection.Count(item => item.IsIncluded);
-        var reason = count > 0 ? "Selected" : "NothingSelected";
-        var countText = $"{count} of {rendered.Selection.Length} {(context.Desired.IsAgent ? "monitors" : "monitors and rules")}";
-        return ServerConditions.DescribeInvalidResources(rendered) is { } errorMessage
-            ? new("Selected", false, "ObjectsWithFaults", errorMessage)
-            : new("Selected", count > 0, reason, $"{countText} are selected");
+        if (ServerConditions.DescribeInvalidResources(rendered) is { } errorMessage)
+        {
+            return new("Selected", false, "ObjectsWithFaults", errorMessage);
+        }
+
+        var selectedCount = rendered.Selection.Count(resource => resource.IsIncluded);
+        var reason = selectedCount > 0 ? "Selected" : "NothingSelected";
+        var resourceNoun = context.Desired.IsAgent ? "monitors" : "monitors and rules";
+        return new("Selected", selectedCount > 0, reason, $"{selectedCount} of {rendered.Selection.Length} {resourceNoun} are selected");
     }
 
-    private static string DescribeProcess(PrometheusComparison context, ShardLive shard, ReplicaLive replica) =>
-        replica.GetProcess()! switch
+    private static string DescribeProcess(PrometheusComparison context, ShardLive shard, ReplicaLive replica)
+    {
+        var process = replica.GetProcess()!;
+        if (!process.Ready)
         {
-            { Ready: false } => context.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log",
-            _ when context.Processes.HasLoadedEdit(shard, replica) => "runs a manually edited configuration",
-            _ when context.Desired.IsAgent => "runs the published configuration",
-            { RuleGroups: var groups } => $"runs the published configuration, {Plural.Format(groups, "rule group")}",
-        };
+            return context.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log";
+        }
+
+        if (context.Processes.HasLoadedEdit(shard, replica))
+        {
+            return "runs a manually edited configuration";
+        }
+
+        return context.Desired.IsAgent
+            ? "runs the published configuration"
+            : $"runs the published configuration, {Plural.Format(process.RuleGroups, "rule group")}";
+    }
 }

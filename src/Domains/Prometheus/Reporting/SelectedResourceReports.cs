@@ -13,43 +13,68 @@ internal static partial class SelectedResourceReports
 
     public static IEnumerable<SelectedResourceReport> CreateReports(PrometheusDesired desired, PrometheusLive live)
     {
-        var activeFiles = live.Confirmed;
-        var files = live.Rendered.Files;
-        var isAllActive = activeFiles is not null && activeFiles.Digest == files?.Digest;
-        var isFallbackActive = activeFiles is not null && activeFiles.Digest == live.Rendered.Fallback?.Digest;
-        var isChanging = activeFiles is not null && !isAllActive;
-        var activeTexts = isChanging ? IndexTexts(activeFiles!, except: isFallbackActive ? null : files) : null;
-        var desiredTexts = isChanging && files is not null ? IndexTexts(files, except: activeFiles) : null;
-        foreach (var item in live.Rendered.Selection)
+        var isResourceLoaded = CreateLoadedPredicate(live);
+        foreach (var resource in live.Rendered.Selection)
         {
-            var isLoaded = isAllActive || HasCurrentText(item);
-            var isActive = isLoaded && item is { IsIncluded: true, Error: null };
-            yield return new(item.Name, item.Location, isActive, DescribeState(desired, item, isLoaded));
-        }
-
-        bool HasCurrentText(SelectedObject item)
-        {
-            if (FindText(activeTexts, item) is { Length: > 0 } text)
-            {
-                return isFallbackActive || text == FindText(desiredTexts, item);
-            }
-
-            // A monitor in an unchanged job file is in neither index.
-            var isInNeitherIndex = desiredTexts is not null && !isFallbackActive && FindText(desiredTexts, item) is null;
-            return isInNeitherIndex && activeFiles?.Sources?.ContainsKey(item.Name) != false;
+            var isLoaded = isResourceLoaded(resource);
+            var isActive = isLoaded && resource is { IsIncluded: true, Error: null };
+            yield return new(resource.Name, resource.Location, isActive, DescribeState(desired, resource, isLoaded));
         }
     }
 
-    private static string DescribeState(PrometheusDesired desired, SelectedObject item, bool isLoaded)
+    private static Func<SelectedObject, bool> CreateLoadedPredicate(PrometheusLive live)
     {
-        if (!item.IsIncluded)
+        if (live.Confirmed is not { } activeFiles)
         {
-            return $"{(item.Error is null ? "not selected" : "skipped")}: {item.Reason}";
+            return _ => false;
         }
 
-        if (item.Error is not null)
+        var desiredFiles = live.Rendered.Files;
+        if (activeFiles.Digest == desiredFiles?.Digest)
         {
-            return item.Reason;
+            return _ => true;
+        }
+
+        var isFallbackActive = activeFiles.Digest == live.Rendered.Fallback?.Digest;
+        if (isFallbackActive)
+        {
+            var fallbackTexts = IndexRenderedTexts(activeFiles, except: null);
+            return resource => FindRenderedText(fallbackTexts, resource) is { Length: > 0 };
+        }
+
+        var activeTexts = IndexRenderedTexts(activeFiles, except: desiredFiles);
+        var desiredTexts = desiredFiles is null ? null : IndexRenderedTexts(desiredFiles, except: activeFiles);
+        return resource => IsDesiredTextActive(resource, activeFiles, activeTexts, desiredTexts);
+    }
+
+    private static bool IsDesiredTextActive(
+        SelectedObject resource,
+        PrometheusFiles activeFiles,
+        Dictionary<string, string> activeTexts,
+        Dictionary<string, string>? desiredTexts
+    )
+    {
+        if (FindRenderedText(activeTexts, resource) is { Length: > 0 } activeText)
+        {
+            return activeText == FindRenderedText(desiredTexts, resource);
+        }
+
+        // A monitor in an unchanged job file is in neither index.
+        var isInUnchangedJobFile = desiredTexts is not null && FindRenderedText(desiredTexts, resource) is null;
+        var mayBeInActiveFiles = activeFiles.Sources is null || activeFiles.Sources.ContainsKey(resource.Name);
+        return isInUnchangedJobFile && mayBeInActiveFiles;
+    }
+
+    private static string DescribeState(PrometheusDesired desired, SelectedObject resource, bool isLoaded)
+    {
+        if (!resource.IsIncluded)
+        {
+            return resource.Error is null ? $"not selected: {resource.Reason}" : $"skipped: {resource.Reason}";
+        }
+
+        if (resource.Error is not null)
+        {
+            return resource.Reason;
         }
 
         if (!isLoaded)
@@ -57,7 +82,7 @@ internal static partial class SelectedResourceReports
             return "not loaded yet";
         }
 
-        return desired.ResourceCommits.GetValueOrDefault(GetPath(item.Location)) is { } commit
+        return desired.ResourceCommits.GetValueOrDefault(GetPath(resource.Location)) is { } commit
             ? $"active since {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
             : "active";
     }
@@ -69,34 +94,42 @@ internal static partial class SelectedResourceReports
     /// Returns the rendered text of a monitor or rule. A rule file gets a different name if its normal name collides with another file, so
     /// the lookup tries both names (see <see cref="RuleFile.AssignFileNames"/>).
     /// </summary>
-    private static string? FindText(Dictionary<string, string>? texts, SelectedObject item) =>
-        item.Name.Split(' ', '/') is [var kind, var namespaceName, var name] && kind == MonitoringKind.PrometheusRule.Name
-            ? texts?.GetValueOrDefault($"{namespaceName}-{name}.yaml") + texts?.GetValueOrDefault($"{namespaceName}_{name}.yaml")
-            : texts?.GetValueOrDefault(item.Name);
+    private static string? FindRenderedText(Dictionary<string, string>? textsByName, SelectedObject resource)
+    {
+        if (resource.Name.Split(' ', '/') is [var kind, var namespaceName, var name] && kind == MonitoringKind.PrometheusRule.Name)
+        {
+            var textUnderNormalName = textsByName?.GetValueOrDefault($"{namespaceName}-{name}.yaml");
+            var textUnderCollisionName = textsByName?.GetValueOrDefault($"{namespaceName}_{name}.yaml");
+            return string.Concat(textUnderNormalName, textUnderCollisionName);
+        }
+
+        return textsByName?.GetValueOrDefault(resource.Name);
+    }
 
     /// <summary>Returns the rendered jobs keyed by monitor, and the rule files keyed by file name.</summary>
-    private static Dictionary<string, string> IndexTexts(PrometheusFiles files, PrometheusFiles? except)
+    private static Dictionary<string, string> IndexRenderedTexts(PrometheusFiles files, PrometheusFiles? except)
     {
-        var texts = files
+        var textsByName = files
             .Rules.SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        foreach (var job in files.ListJobTexts(except).SelectMany(text => JobStart().Split(text).Skip(1)))
+        foreach (var job in files.ListJobTexts(except).SelectMany(text => JobStartRegex().Split(text).Skip(1)))
         {
             var jobName = job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))];
             if (RenderingWithValues.FindMonitor(jobName) is { } monitor)
             {
-                texts[monitor] = texts.GetValueOrDefault(monitor) + NextSection().Split(job)[0].TrimEnd('\n');
+                var jobWithoutLaterSections = NextSectionRegex().Split(job)[0].TrimEnd('\n');
+                textsByName[monitor] = textsByName.GetValueOrDefault(monitor) + jobWithoutLaterSections;
             }
         }
 
-        return texts;
+        return textsByName;
     }
 
     /// <summary>Matches the start of the top-level section that follows the last job.</summary>
     [GeneratedRegex("\n(?=[a-z])", RegexOptions.CultureInvariant)]
-    private static partial Regex NextSection();
+    private static partial Regex NextSectionRegex();
 
     [GeneratedRegex("^- job_name: ", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
-    private static partial Regex JobStart();
+    private static partial Regex JobStartRegex();
 }

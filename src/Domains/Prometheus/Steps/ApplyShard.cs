@@ -19,7 +19,7 @@ public static partial class PrometheusStep
             var isAgent = ((PrometheusLive)before).Names.Mode.IsAgent;
             if (!IsNew)
             {
-                return Replicas == 0 && !isAgent ? DescribeStop(before.FindShard(Shard)!) : "";
+                return Replicas == 0 && !isAgent ? DescribeStopImpact(before.FindShard(Shard)!) : "";
             }
 
             if (HasPods(before))
@@ -32,7 +32,7 @@ public static partial class PrometheusStep
             return isAgent || hasRunBefore ? ClientImpact.None : ClientImpact.NoneBecause("the new replicas start without historical data");
         }
 
-        private string DescribeStop(ShardLive shard)
+        private string DescribeStopImpact(ShardLive shard)
         {
             if (shard.Set!.Claim is null)
             {

@@ -14,7 +14,7 @@ internal static class CanaryComparison
     /// The minimum target count of the upgraded replica, as a fraction of the old replica's count. The counts do not have to be equal,
     /// because some targets are always down and each replica sees different failures.
     /// </summary>
-    private const double MinShare = 0.9;
+    private const double MinTargetRatio = 0.9;
 
     /// <summary>Returns a decision that pauses or blocks the upgrade, or null if the remaining replicas can be restarted.</summary>
     public static Decision<ServerStep>? Evaluate(PrometheusComparison context, ShardLive shard)
@@ -23,13 +23,15 @@ internal static class CanaryComparison
         var reportingReplicas = shard.Replicas.Where(HasReportedTargets).ToList();
         var oldReplica = reportingReplicas.Find(replica => !IsUpdated(replica));
         var canary = reportingReplicas.Find(replica => IsUpdated(replica) && replica.Server!.Version != oldReplica?.Server!.Version);
-        if (
-            oldReplica?.GetProcess() is not { Targets: { } oldTargets } oldProcess
-            || canary?.GetProcess() is not { Targets: { } newTargets } newProcess
-        )
+        if (oldReplica is null || canary is null)
         {
             return null;
         }
+
+        var oldProcess = oldReplica.GetProcess()!;
+        var newProcess = canary.GetProcess()!;
+        var oldTargets = oldProcess.Targets!;
+        var newTargets = newProcess.Targets!;
 
         // Skip the comparison during a rollback. A replica of the faulty version must not block the return to the last known good version.
         if (newProcess.Release is { } release && release == context.Live.KeptHistory?.Version)
@@ -37,24 +39,29 @@ internal static class CanaryComparison
             return null;
         }
 
-        var newName = $"{context.GetPodName(shard, canary)} (version {newProcess.Version})";
-        var oldName = $"{context.GetPodName(shard, oldReplica)} (version {oldProcess.Version})";
+        var canaryLabel = $"{context.GetPodName(shard, canary)} (version {newProcess.Version})";
+        var oldReplicaLabel = $"{context.GetPodName(shard, oldReplica)} (version {oldProcess.Version})";
         if (IsStillDiscovering(newTargets, oldTargets))
         {
-            return new Progress($"{newName} to scrape as many targets as {oldName}: {newTargets.Known} of {oldTargets.Known} so far");
+            return new Progress(
+                $"{canaryLabel} to scrape as many targets as {oldReplicaLabel}: {newTargets.Known} of {oldTargets.Known} so far"
+            );
         }
 
-        return newTargets.Up < oldTargets.Up * MinShare
-            ? BlockRollout($"{newName} has fewer healthy targets than {oldName}: {newTargets.Up} compared with {oldTargets.Up}")
+        return newTargets.Up < oldTargets.Up * MinTargetRatio
+            ? CreateRolloutBlock(
+                $"{canaryLabel} has fewer healthy targets than {oldReplicaLabel}: {newTargets.Up} compared with {oldTargets.Up}"
+            )
             : null;
     }
 
     /// <summary>Returns whether a replica has scraped too few targets to be compared with another replica.</summary>
-    public static bool IsStillDiscovering(ScrapedTargets targets, ScrapedTargets baseline) => targets.Known < baseline.Known * MinShare;
+    public static bool IsStillDiscovering(ScrapedTargets targets, ScrapedTargets baseline) =>
+        targets.Known < baseline.Known * MinTargetRatio;
 
     private static bool HasReportedTargets(ReplicaLive replica) => replica.GetProcess() is { Targets: not null };
 
-    private static Blocked BlockRollout(string reason) =>
+    private static Blocked CreateRolloutBlock(string reason) =>
         new(
             ServerBlockers.CanaryWorse,
             $"{reason}. The operator has paused the rollout",

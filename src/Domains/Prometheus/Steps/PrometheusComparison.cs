@@ -32,8 +32,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     protected override bool HasUnstoredState =>
         live.Confirmed is { Sources: null } or { Settings: null }
-        || Processes.ReportedDigests.Any(entry =>
-            live.ReportedDigests.GetValueOrDefault(entry.Key)?.InputDigest != entry.Value.InputDigest
+        || Processes.ReportedDigests.Any(podDigest =>
+            live.ReportedDigests.GetValueOrDefault(podDigest.Key)?.InputDigest != podDigest.Value.InputDigest
         );
 
     public override PrometheusLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)

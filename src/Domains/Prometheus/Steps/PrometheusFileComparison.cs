@@ -10,7 +10,7 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     private PrometheusLive Live => context.Live;
 
     public override FileVariants Variants =>
-        new(Live.Rendered.Files, Live.Rendered.ForRunningPods, ChooseVariant(), Live.Rendered.Fallback);
+        new(Live.Rendered.Files, Live.Rendered.ForRunningPods, ChooseLoadableFiles(), Live.Rendered.Fallback);
 
     public override (string Reason, string Remediation)? RenderingError =>
         Live.Rendered.Files is null
@@ -29,8 +29,8 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     {
         var rules = ((PrometheusFiles)files).Rules;
         var publishedShards = Live.Shards.Where(shard => shard.ConfigurationDigest is not null).Select(shard => shard.Index);
-        bool IsOtherRuleMap(string? digest, int index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest;
-        return !ListChangedShards(files, publishedShards).IsEmpty || Live.RuleDigests.Where(IsOtherRuleMap).Any();
+        bool HasDifferentRuleDigest(string? digest, int index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest;
+        return !ListChangedShards(files, publishedShards).IsEmpty || Live.RuleDigests.Where(HasDifferentRuleDigest).Any();
     }
 
     /// <summary>
@@ -56,27 +56,33 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     public override ImmutableArray<ConfiguredItem> ListItems(ServerFiles files) => RenderedItems.List((PrometheusFiles)files);
 
     /// <summary>True if the manifest shortens the retention and the resulting data loss has not been approved.</summary>
-    private bool KeepsHistory =>
+    private bool HasUnapprovedRetentionCut =>
         !Live.Approval.Effects.Contains(context.Desired.Retention.Effect) && PrometheusLosses.ShortensRetention(context);
 
-    private PrometheusFiles? ChooseVariant()
+    private PrometheusFiles? ChooseLoadableFiles()
     {
-        var keepsHistory = KeepsHistory;
+        var hasUnapprovedRetentionCut = HasUnapprovedRetentionCut;
         var readsRetention = VersionGates.Storage.Retention.Supports(PrometheusRendering.GetVersion(context.Desired));
-        if (keepsHistory && readsRetention && Live.Rendered.ForRunningPods is null)
+        if (hasUnapprovedRetentionCut && readsRetention && Live.Rendered.ForRunningPods is null)
         {
             // The files from Git contain the shorter retention, so they must not be published yet.
             return null;
         }
 
-        var mustWait =
+        var mustSuitRunningPods =
             context.WaitsForShards
-            || keepsHistory
+            || hasUnapprovedRetentionCut
             || Live.VersionStillServing is not null
             || !context.Pods.Active.All(context.Pods.IsTemplateAsDesired);
-        var files = mustWait ? Live.Rendered.ForRunningPods ?? Live.Rendered.Files : Live.Rendered.Files ?? Live.Rendered.ForRunningPods;
-        var fitsAllShards =
-            files is not null && context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout));
+        var preferredFiles = mustSuitRunningPods ? Live.Rendered.ForRunningPods : Live.Rendered.Files;
+        var alternativeFiles = mustSuitRunningPods ? Live.Rendered.Files : Live.Rendered.ForRunningPods;
+        var files = preferredFiles ?? alternativeFiles;
+        if (files is null)
+        {
+            return null;
+        }
+
+        var fitsAllShards = context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout));
         return fitsAllShards ? files : null;
     }
 }

@@ -29,11 +29,13 @@ internal static class PrometheusLosses
 
     private static IEnumerable<DataEffect> FindRetentionLosses(PrometheusComparison context)
     {
-        var desired = context.Desired.Retention;
-        var longerRetentions = context
-            .Live.Shards.SelectMany(shard => ListRetentions(context, shard))
-            .Concat(ListOrphanedHistory(context).Select(volume => (volume.Name, volume.Kept.Retention, History: (HistoryLive?)null)))
-            .Where(entry => desired.IsShorterThan(entry.Retention))
+        var desiredRetention = context.Desired.Retention;
+        var liveRetentions = context.Live.Shards.SelectMany(shard => ListRetentionsInUse(context, shard));
+        var orphanedRetentions = ListOrphanedHistory(context)
+            .Select(shard => new RetentionInUse(shard.ShardName, shard.History.Retention, History: null));
+        var longerRetentions = liveRetentions
+            .Concat(orphanedRetentions)
+            .Where(usage => desiredRetention.IsShorterThan(usage.Retention))
             .ToArray();
         if (longerRetentions.Length == 0)
         {
@@ -43,30 +45,31 @@ internal static class PrometheusLosses
         // Compare with the longest retention in use, so that the reported data loss does not change until the last process has applied the
         // new retention.
         var oldRetention = longerRetentions
-            .Select(entry => entry.Retention)
+            .Select(usage => usage.Retention)
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
         var estimates = longerRetentions
-            .Where(entry => entry.History is not null && desired.Percentage is null)
-            .Select(entry => DescribeHistory(entry.Name, entry.History!, desired))
+            .Where(usage => usage.History is not null && desiredRetention.Percentage is null)
+            .Select(usage => DescribeEstimatedLoss(usage.Name, usage.History!, desiredRetention))
             .Distinct()
             .ToArray();
         var verb = oldRetention == Live.Retention.Unknown ? "changing" : "reducing";
         var details = estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "";
-        var message = $"{verb} the retention from {oldRetention.Text} to {desired.Text} deletes all data beyond the new limit{details}";
-        yield return new(desired.Effect, oldRetention.Text, message);
+        var message =
+            $"{verb} the retention from {oldRetention.Text} to {desiredRetention.Text} deletes all data beyond the new limit{details}";
+        yield return new(desiredRetention.Effect, oldRetention.Text, message);
     }
 
     /// <summary>
     /// Estimates how much data would be deleted. The estimate assumes a constant size per day and ignores that Prometheus deletes whole
     /// blocks.
     /// </summary>
-    private static string DescribeHistory(string replica, HistoryLive history, Retention desired)
+    private static string DescribeEstimatedLoss(string podName, HistoryLive history, Retention desiredRetention)
     {
-        var excessAge = desired.Time is { } time && history.Age > time ? history.Age - time : TimeSpan.Zero;
+        var excessAge = desiredRetention.Time is { } time && history.Age > time ? history.Age - time : TimeSpan.Zero;
         var expiredBytes = (long)(history.Bytes * (excessAge / history.Age));
-        var excessBytes = desired.Bytes is { } maxBytes ? history.Bytes - maxBytes : 0;
+        var excessBytes = desiredRetention.Bytes is { } maxBytes ? history.Bytes - maxBytes : 0;
         var bytes = Math.Max(expiredBytes, excessBytes);
-        return $"{replica} stores {FormatAge(history.Age)} of data ({FormatSize(history.Bytes)}) and {DescribeLoss(excessAge, bytes)}";
+        return $"{podName} stores {FormatAge(history.Age)} of data ({FormatSize(history.Bytes)}) and {DescribeLoss(excessAge, bytes)}";
     }
 
     private static string DescribeLoss(TimeSpan time, long bytes)
@@ -79,52 +82,78 @@ internal static class PrometheusLosses
         return bytes > 0 ? $"would lose about {FormatSize(bytes)}" : "would not lose any data yet";
     }
 
-    private static (string Name, Retention Retention, HistoryLive? History)[] ListRetentions(PrometheusComparison context, ShardLive shard)
+    private static RetentionInUse[] ListRetentionsInUse(PrometheusComparison context, ShardLive shard)
     {
-        var reportedRetentions = shard
-            .Replicas.Where(replica => replica.GetProcess()?.Retention is not null)
-            .Select(replica => (context.GetPodName(shard, replica), replica.GetProcess()!.Retention!, replica.GetProcess()!.History))
-            .ToArray();
-        if (reportedRetentions.Length > 0)
+        var reportedRetentions = new List<RetentionInUse>();
+        foreach (var replica in shard.Replicas)
         {
-            return reportedRetentions;
+            if (replica.GetProcess() is { Retention: { } reportedRetention } process)
+            {
+                reportedRetentions.Add(new(context.GetPodName(shard, replica), reportedRetention, process.History));
+            }
         }
 
-        var retention =
-            FindTemplateRetention(context, shard)
-            ?? FindRecordedHistory(context, shard)?.Retention
-            ?? (HasUnknownHistory(shard) ? Live.Retention.Unknown : null);
-        return retention is null || !MayHaveData(shard) ? [] : [(context.Names.GetShardName(shard.Index), retention, null)];
+        if (reportedRetentions.Count > 0)
+        {
+            return [.. reportedRetentions];
+        }
+
+        var retention = FindTemplateRetention(context, shard) ?? FindRecordedHistory(context, shard)?.Retention;
+        if (retention is null && HasUnknownHistory(shard))
+        {
+            retention = Live.Retention.Unknown;
+        }
+
+        if (retention is null || !MayHaveData(shard))
+        {
+            return [];
+        }
+
+        return [new(context.Names.GetShardName(shard.Index), retention, History: null)];
     }
 
     /// <summary>Returns the retention in the template's flags, unless it is an increase with which no replica has served.</summary>
     private static Retention? FindTemplateRetention(PrometheusComparison context, ShardLive shard)
     {
-        var retention = Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
-        var recorded = context.Live.KeptHistory?.Retention;
-        if (retention is null || recorded is null || shard.Set!.IsUpstream || !recorded.IsShorterThan(retention))
+        var templateRetention = Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
+        var recordedRetention = context.Live.KeptHistory?.Retention;
+        if (templateRetention is null || recordedRetention is null)
         {
-            return retention;
+            return templateRetention;
         }
 
-        // The operator records the retention when all replicas serve. One of several replicas can serve long before that, so its pod
-        // must show a failure. Otherwise, an eviction would remove the need for an approval.
-        var isOnlyReplica = context.Live.Shards.Sum(other => other.Set?.Replicas) == 1;
-        var mayLackEvictedPod = !isOnlyReplica && shard.Set.PodRefusal is null && shard.Replicas.Length < shard.Set.Replicas;
-        return !mayLackEvictedPod && shard.Replicas.All(replica => HasNotServed(replica) || RunsRecorded(replica)) ? null : retention;
-
-        bool HasNotServed(ReplicaLive replica) =>
-            isOnlyReplica ? replica.HasNeverStarted || replica.CannotStart : replica.HasNeverStarted && replica.CannotStart;
-
-        bool RunsRecorded(ReplicaLive replica) => Live.Retention.FromArguments(replica.Arguments) == recorded;
+        var isOwnIncrease = !shard.Set!.IsUpstream && recordedRetention.IsShorterThan(templateRetention);
+        return isOwnIncrease && HasServedOnlyWithRetention(context, shard, recordedRetention) ? null : templateRetention;
     }
+
+    /// <summary>
+    /// The operator records the retention when all replicas serve. One of several replicas can serve long before that, so its pod must
+    /// show a failure. Otherwise, an eviction would remove the need for an approval.
+    /// </summary>
+    private static bool HasServedOnlyWithRetention(PrometheusComparison context, ShardLive shard, Retention retention)
+    {
+        var isOnlyReplica = context.Live.Shards.Sum(liveShard => liveShard.Set?.Replicas) == 1;
+        var mayLackEvictedPod = !isOnlyReplica && shard.Set!.PodRefusal is null && shard.Replicas.Length < shard.Set.Replicas;
+        if (mayLackEvictedPod)
+        {
+            return false;
+        }
+
+        return shard.Replicas.All(replica =>
+            HasNeverServed(replica, isOnlyReplica) || Live.Retention.FromArguments(replica.Arguments) == retention
+        );
+    }
+
+    private static bool HasNeverServed(ReplicaLive replica, bool isOnlyReplica) =>
+        isOnlyReplica ? replica.HasNeverStarted || replica.CannotStart : replica.HasNeverStarted && replica.CannotStart;
 
     /// <summary>A takeover needs no approval for a replica that is merely unreachable, because it waits for that replica.</summary>
     private static bool HasUnknownHistory(ShardLive shard)
     {
         var isAnyReady = shard.Replicas.Any(replica => replica.Server is { Ready: true, IsAssumed: false });
         var isAnyUnresponsive = shard.Replicas.Any(replica => ProcessComparison.GetAvailability(replica) == Availability.Unresponsive);
-        return isAnyReady || (shard.Set is { IsUpstream: true } && !isAnyUnresponsive);
+        var isReachableUpstreamShard = shard.Set is { IsUpstream: true } && !isAnyUnresponsive;
+        return isAnyReady || isReachableUpstreamShard;
     }
 
     /// <summary>Returns the recorded version and retention of a shard's data, or null if the shard has no data.</summary>
@@ -136,19 +165,22 @@ internal static class PrometheusLosses
         shard.Set?.Claim is not null || shard.Replicas.Any(replica => !replica.HasNeverStarted || !replica.DataInPod);
 
     /// <summary>Returns the recorded version and retention for shards that have no pod or StatefulSet but may still have volumes.</summary>
-    private static IEnumerable<(string Name, KeptHistory Kept)> ListOrphanedHistory(PrometheusComparison context)
+    private static IEnumerable<OrphanedHistory> ListOrphanedHistory(PrometheusComparison context)
     {
-        if (
-            context.Live is not { KeptHistory: { } history, Confirmed: { } confirmed }
-            || ServerObjects.GetClaimTemplate(context.Desired) is null
-        )
+        if (context.Live is not { KeptHistory: { } history, Confirmed: { } confirmedFiles })
         {
             return [];
         }
 
-        bool IsDeleted(int shard) => context.Live.FindShard(shard) is null or { Set: null, Replicas.IsEmpty: true };
-        var deletedShards = context.Pods.ActiveShards.Where(shard => shard < confirmed.Shards.Length && IsDeleted(shard));
-        return deletedShards.Select(shard => (context.Names.GetShardName(shard), history));
+        if (ServerObjects.GetClaimTemplate(context.Desired) is null)
+        {
+            return [];
+        }
+
+        return context
+            .Pods.ActiveShards.Where(shardIndex => shardIndex < confirmedFiles.Shards.Length)
+            .Where(shardIndex => context.Live.FindShard(shardIndex) is null or { Set: null, Replicas.IsEmpty: true })
+            .Select(shardIndex => new OrphanedHistory(context.Names.GetShardName(shardIndex), history));
     }
 
     /// <summary>
@@ -222,11 +254,11 @@ internal static class PrometheusLosses
                 var cause = shard.Set.Claim is null
                     ? "the replicas have no persistent volumes"
                     : "persistentVolumeClaimRetentionPolicy.whenScaled is Delete";
-                var names = string.Join(", ", removedOrdinals.Select(ordinal => context.Names.GetPodName(shard.Index, ordinal)));
+                var podNames = string.Join(", ", removedOrdinals.Select(ordinal => context.Names.GetPodName(shard.Index, ordinal)));
                 yield return new(
                     $"replicas of {context.Names.GetShardName(shard.Index)} {context.Desired.Replicas}",
                     "more",
-                    $"scaling down deletes the data on {names}, because {cause}"
+                    $"scaling down deletes the data on {podNames}, because {cause}"
                 );
             }
         }
@@ -236,41 +268,51 @@ internal static class PrometheusLosses
     private static bool MayHaveData(ShardLive shard, int ordinal)
     {
         var pod = shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal);
-        var mayHaveStarted = pod is null ? ordinal < shard.Set!.Replicas && shard.Set.PodRefusal is null : !pod.HasNeverStarted;
-        return (shard.Set!.Claim is not null && !shard.HasUnboundClaim(ordinal)) || mayHaveStarted;
+        var isPodExpected = ordinal < shard.Set!.Replicas && shard.Set.PodRefusal is null;
+        var mayHaveStarted = pod is null ? isPodExpected : !pod.HasNeverStarted;
+        var mayHaveBoundVolume = shard.Set.Claim is not null && !shard.HasUnboundClaim(ordinal);
+        return mayHaveBoundVolume || mayHaveStarted;
     }
 
     private static IEnumerable<DataEffect> FindDowngradeLosses(PrometheusComparison context)
     {
         // Compare only major and minor versions, because patch releases do not change the storage format.
-        var desired = PrometheusRendering.GetVersion(context.Desired);
+        var desiredVersion = PrometheusRendering.GetVersion(context.Desired);
         var unresponsiveShards = context.Live.Shards.Where(shard => shard.Replicas.All(replica => replica.Server is null));
-        var newerVersions = context
-            .Live.Shards.SelectMany(shard => shard.Replicas)
-            .Select(replica => PrometheusVersion.TryParse(replica.Server?.Version, out var version) ? version : desired)
-            .Concat(ListOrphanedHistory(context).Select(volume => volume.Kept.Version))
-            .Concat(unresponsiveShards.Select(shard => FindRecordedHistory(context, shard)?.Version ?? desired))
-            .Where(version => (version.Major, version.Minor).CompareTo((desired.Major, desired.Minor)) > 0)
+        var replicas = context.Live.Shards.SelectMany(shard => shard.Replicas);
+        var runningVersions = replicas.Select(replica => replica.GetProcess()?.Release ?? desiredVersion);
+        var orphanedVersions = ListOrphanedHistory(context).Select(shard => shard.History.Version);
+        var recordedVersions = unresponsiveShards.Select(shard => FindRecordedHistory(context, shard)?.Version ?? desiredVersion);
+        var newerVersions = runningVersions
+            .Concat(orphanedVersions)
+            .Concat(recordedVersions)
+            .Where(version => (version.Major, version.Minor).CompareTo((desiredVersion.Major, desiredVersion.Minor)) > 0)
             .ToArray();
         if (newerVersions.Length > 0)
         {
             yield return new(
-                $"version {desired}",
+                $"version {desiredVersion}",
                 newerVersions.Max().ToString(),
-                $"Prometheus {desired} may be unable to read the data written by version {newerVersions.Max()} and could fail to start"
+                $"Prometheus {desiredVersion} may be unable to read the data written by version {newerVersions.Max()} "
+                    + "and could fail to start"
             );
         }
     }
 
-    private static string FormatAge(TimeSpan history) =>
-        history < TimeSpan.FromDays(2)
-            ? string.Create(CultureInfo.InvariantCulture, $"{(int)history.TotalHours} h")
-            : string.Create(CultureInfo.InvariantCulture, $"{(int)history.TotalDays} d");
+    private static string FormatAge(TimeSpan age) =>
+        age < TimeSpan.FromDays(2)
+            ? string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalHours} h")
+            : string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalDays} d");
 
     private static string FormatSize(long bytes)
     {
         string[] units = ["B", "KiB", "MiB", "GiB", "TiB"];
-        var unit = bytes < 1024 ? 0 : Math.Min(units.Length - 1, (int)Math.Log(bytes, 1024));
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {units[unit]}");
+        var unitIndex = bytes < 1024 ? 0 : Math.Min(units.Length - 1, (int)Math.Log(bytes, 1024));
+        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unitIndex):0.#} {units[unitIndex]}");
     }
+
+    /// <param name="Name">The name of the pod, or of the shard if no process reports a retention.</param>
+    private sealed record RetentionInUse(string Name, Retention Retention, HistoryLive? History);
+
+    private sealed record OrphanedHistory(string ShardName, KeptHistory History);
 }

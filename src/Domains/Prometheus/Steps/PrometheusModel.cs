@@ -12,25 +12,31 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
 
     public override PrometheusLive SimulatePublish(ServersLive live, ServerStep.Publish step)
     {
-        var before = (PrometheusLive)live;
+        var originalLive = (PrometheusLive)live;
         var files = (PrometheusFiles)step.Files;
-        var after = step.Shards.Aggregate(before, (state, index) => WithShardFiles(state, index, files, step));
+        var updatedLive = originalLive;
+        foreach (var shardIndex in step.Shards)
+        {
+            updatedLive = WithShardFiles(updatedLive, shardIndex, files, step);
+        }
+
         if (step.Reason == PublishReason.NewShards)
         {
-            return after;
+            return updatedLive;
         }
 
         var ruleMapCount = Math.Max(files.Rules.Length, PrometheusLayout.GetSmallest(live.Cluster).RuleMaps);
-        return after with
+        return updatedLive with
         {
             RuleDigests = [.. Enumerable.Range(0, ruleMapCount).Select(index => files.Rules.ElementAtOrDefault(index)?.Digest)],
-            RuleGenerations = [.. Enumerable.Range(0, files.Rules.Length).Select(PredictRuleGeneration)],
+            RuleGenerations = [.. files.Rules.Select((rules, index) => PredictRuleGeneration(originalLive, step, rules, index))],
         };
+    }
 
-        string? PredictRuleGeneration(int index) =>
-            step.NeedsWrite(before.RuleDigests.ElementAtOrDefault(index), files.Rules[index].Digest)
-                ? GetNextGeneration(before)
-                : before.RuleGenerations.ElementAtOrDefault(index);
+    private static string? PredictRuleGeneration(PrometheusLive live, ServerStep.Publish step, MarkedRules rules, int index)
+    {
+        var needsWrite = step.NeedsWrite(live.RuleDigests.ElementAtOrDefault(index), rules.Digest);
+        return needsWrite ? GetNextGeneration(live) : live.RuleGenerations.ElementAtOrDefault(index);
     }
 
     public override PrometheusLive WithNextGeneration(ServersLive live, string target) =>
@@ -59,15 +65,15 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     /// </summary>
     protected override PrometheusProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
-        var before = replica.GetProcess()!;
+        var oldProcess = replica.GetProcess()!;
         var readsRetention =
-            PrometheusVersion.TryParse(before.Version, out var version)
+            PrometheusVersion.TryParse(oldProcess.Version, out var version)
             && VersionGates.Storage.Retention.Supports(version)
             && Compare(live).FilePlan.ToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
         return SimulateStatus(live, shard, replica) with
         {
-            Version = before.Version,
-            Retention = readsRetention ? desired.Retention : before.Retention,
+            Version = oldProcess.Version,
+            Retention = readsRetention ? desired.Retention : oldProcess.Retention,
         };
     }
 
@@ -75,15 +81,17 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
         var maxTargets = replicas.Select(replica => replica.GetProcess()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
-        return replicas.Select(FinishDiscovery);
+        return maxTargets is null ? replicas : replicas.Select(replica => SimulateFinishedDiscovery(replica, maxTargets));
+    }
 
-        ReplicaLive FinishDiscovery(ReplicaLive replica) =>
-            replica.GetProcess() is { Targets: { } targets } server && CanaryComparison.IsStillDiscovering(targets, maxTargets!)
-                ? replica with
-                {
-                    Server = server with { Targets = maxTargets },
-                }
-                : replica;
+    private static ReplicaLive SimulateFinishedDiscovery(ReplicaLive replica, ScrapedTargets allTargets)
+    {
+        if (replica.GetProcess() is { Targets: { } targets } process && CanaryComparison.IsStillDiscovering(targets, allTargets))
+        {
+            return replica with { Server = process with { Targets = allTargets } };
+        }
+
+        return replica;
     }
 
     private static PrometheusLive WithShardFiles(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
@@ -111,13 +119,21 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         ImmutableArray<MarkedJobs> jobs,
         ServerStep.Publish step,
         string? generation
-    ) =>
-        jobs.Select(
-            (file, index) =>
-                shard.AdditionalFiles.ElementAtOrDefault(index) is { } published && !step.NeedsWrite(published.Digest, file.Digest)
-                    ? published
-                    : new AdditionalFilesLive(file.Digest, generation)
-        );
+    )
+    {
+        foreach (var (index, file) in jobs.Index())
+        {
+            var publishedFile = shard.AdditionalFiles.ElementAtOrDefault(index);
+            if (publishedFile is null || step.NeedsWrite(publishedFile.Digest, file.Digest))
+            {
+                yield return new AdditionalFilesLive(file.Digest, generation);
+            }
+            else
+            {
+                yield return publishedFile;
+            }
+        }
+    }
 
     private static int CountScrapingShards(PrometheusLive live, ShardLive shard) =>
         live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard.Index))

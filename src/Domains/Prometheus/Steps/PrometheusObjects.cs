@@ -18,62 +18,72 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret)
     {
-        var state = (PrometheusLive)live;
-        if (state.Confirmed is { } files)
+        var prometheusLive = (PrometheusLive)live;
+        if (prometheusLive.Confirmed is { } files)
         {
             OnStoring?.Invoke(files);
         }
 
-        return ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, state), ConfirmedFiles.FilesKey, findSecret);
+        return ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, prometheusLive), ConfirmedFiles.FilesKey, findSecret);
     }
 
     public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
         WrittenFiles.RenderConfiguration(desired, live, shard, generation);
 
     public override IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) =>
-        [
-            .. from shard in live.Shards
-            from jobs in shard.AdditionalFiles.Index()
-            select new MountedFiles(
+        [.. live.Shards.SelectMany(ListJobSecrets), .. configurations, .. ListRuleMaps()];
+
+    private IEnumerable<MountedFiles> ListJobSecrets(ShardLive shard)
+    {
+        foreach (var (index, jobFile) in shard.AdditionalFiles.Index())
+        {
+            yield return new MountedFiles(
                 V1Secret.KubeKind,
-                desired.Names.GetJobSecret(shard.Index, jobs.Index),
-                jobs.Item.Digest,
-                generation => WrittenFiles.RenderJobs(desired, live, shard, jobs.Index, generation)
+                desired.Names.GetJobSecret(shard.Index, index),
+                jobFile.Digest,
+                generation => WrittenFiles.RenderJobs(desired, live, shard, index, generation)
             )
             {
-                Inputs = WrittenFiles.FindJobInputs(live, shard, jobs.Index),
-            },
-            .. configurations,
-            .. from digest in live.RuleDigests.Index()
-            select new MountedFiles(
+                Inputs = WrittenFiles.FindJobInputs(live, shard, index),
+            };
+        }
+    }
+
+    private IEnumerable<MountedFiles> ListRuleMaps()
+    {
+        foreach (var (index, digest) in live.RuleDigests.Index())
+        {
+            var requiredMapCount = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
+            yield return new MountedFiles(
                 V1ConfigMap.KubeKind,
-                desired.Names.GetRuleMap(digest.Index),
-                digest.Item,
-                generation => WrittenFiles.RenderRules(desired, live, digest.Index, generation),
-                IsRequired: digest.Index < Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length)
-            ),
-        ];
+                desired.Names.GetRuleMap(index),
+                digest,
+                generation => WrittenFiles.RenderRules(desired, live, index, generation),
+                IsRequired: index < requiredMapCount
+            );
+        }
+    }
 
     public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard)
     {
         const string Promtool = "/bin/promtool";
-        var configuration = $"{PrometheusPod.ConfigurationFolder}/{PrometheusNames.ConfigurationKey}";
-        var published = (PrometheusFiles)files;
+        var configurationPath = $"{PrometheusPod.ConfigurationFolder}/{PrometheusNames.ConfigurationKey}";
+        var publishedFiles = (PrometheusFiles)files;
 
         // A syntax check does not follow scrape_config_files.
-        var jobCount = shard < published.ShardCount ? published.GetJobs(shard).Length : 0;
-        var jobFiles = Enumerable.Range(0, jobCount).Select(index => $"{JobFiles.Folder}/{JobFiles.GetFileName(index, jobCount)}");
-        yield return [Promtool, .. PromtoolCheck.BuildConfigurationCheckArguments(desired.IsAgent), configuration, .. jobFiles];
+        var jobCount = shard < publishedFiles.ShardCount ? publishedFiles.GetJobs(shard).Length : 0;
+        var jobFilePaths = Enumerable.Range(0, jobCount).Select(index => $"{JobFiles.Folder}/{JobFiles.GetFileName(index, jobCount)}");
+        yield return [Promtool, .. PromtoolCheck.BuildConfigurationCheckArguments(desired.IsAgent), configurationPath, .. jobFilePaths];
 
-        string[] ruleFiles =
+        string[] ruleFilePaths =
         [
-            .. from map in published.Rules.Index()
+            .. from map in publishedFiles.Rules.Index()
             from name in map.Item.Files.Keys
             select $"{PrometheusPod.RuleFolder}/{desired.Names.GetRuleFolder(map.Index)}/{name}",
         ];
-        if (ruleFiles.Length > 0)
+        if (ruleFilePaths.Length > 0)
         {
-            yield return [Promtool, .. PromtoolCheck.BuildRuleCheckArguments(desired.Spec["enableFeatures"].Texts), .. ruleFiles];
+            yield return [Promtool, .. PromtoolCheck.BuildRuleCheckArguments(desired.Spec["enableFeatures"].Texts), .. ruleFilePaths];
         }
     }
 

@@ -8,21 +8,30 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only after it has
     /// loaded the files that the operator last wrote.
     /// </summary>
-    public ImmutableSortedDictionary<string, ReplicaReportedDigest> ReportedDigests =>
-        context
-            .Pods.CurrentReplicas.Select(entry =>
-                (Name: context.GetPodName(entry.Shard, entry.Replica), Digest: FindReportedDigest(entry.Shard, entry.Replica))
-            )
-            .Where(entry => entry.Digest is not null)
-            .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Digest!, StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, ReplicaReportedDigest> ReportedDigests
+    {
+        get
+        {
+            var digestsByPodName = ImmutableSortedDictionary.CreateBuilder<string, ReplicaReportedDigest>(StringComparer.Ordinal);
+            foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+            {
+                if (FindReportedDigest(shard, replica) is { } digest)
+                {
+                    digestsByPodName.Add(context.GetPodName(shard, replica), digest);
+                }
+            }
+
+            return digestsByPodName.ToImmutable();
+        }
+    }
 
     public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { ReloadSucceeded: true, Ready: true } server
-        && HasLoadedPublished(shard, server)
+        && HasPublishedMarks(shard, server)
         && server.JobMarks.SetEquals(shard.ListJobMarks());
 
     public override bool IsLoading(ShardLive shard, ReplicaLive replica) =>
-        replica.GetProcess() is { } server && HasLoadedPublished(shard, server);
+        replica.GetProcess() is { } server && HasPublishedMarks(shard, server);
 
     /// <summary>Prometheus 3.11 and later fall back to 15 days if they reload files without a retention, and delete older data.</summary>
     public override bool CanLoadSafely(ReplicaLive replica, ServerFiles files) =>
@@ -44,22 +53,38 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     /// Returns true if a process has loaded a manual edit that was undone before the operator observed it. Such a process reports the
     /// expected digest markers, but the configuration or rules that it reports have changed.
     /// </summary>
-    public bool HasLoadedEdit(ShardLive shard, ReplicaLive replica) =>
-        FindReportedDigest(shard, replica) is { } currentDigest
-        && context.Live.ReportedDigests.GetValueOrDefault(context.GetPodName(shard, replica)) is { } storedDigest
-        && storedDigest.InputDigest == currentDigest.InputDigest
-        && storedDigest.Digest != currentDigest.Digest;
+    public bool HasLoadedEdit(ShardLive shard, ReplicaLive replica)
+    {
+        if (FindReportedDigest(shard, replica) is not { } currentDigest)
+        {
+            return false;
+        }
 
-    private bool HasLoadedPublished(ShardLive shard, PrometheusProcess server) =>
+        var storedDigest = context.Live.ReportedDigests.GetValueOrDefault(context.GetPodName(shard, replica));
+        return storedDigest is not null
+            && storedDigest.InputDigest == currentDigest.InputDigest
+            && storedDigest.Digest != currentDigest.Digest;
+    }
+
+    private bool HasPublishedMarks(ShardLive shard, PrometheusProcess server) =>
         shard.GetConfigurationMark() is { } publishedMark
         && server.ConfigurationMark == publishedMark
         && server.RuleMarks.SetEquals(context.Live.RuleMarks);
 
-    private ReplicaReportedDigest? FindReportedDigest(ShardLive shard, ReplicaLive replica) =>
-        replica.GetProcess() is { ReportedDigest: { } digest } server && RunsPublished(shard, replica)
-            ? new(
-                Digests.Combine([shard.GetConfigurationMark()!, .. context.Live.RuleMarks, replica.TemplateHash ?? "", server.Version]),
-                digest
-            )
-            : null;
+    private ReplicaReportedDigest? FindReportedDigest(ShardLive shard, ReplicaLive replica)
+    {
+        var process = replica.GetProcess();
+        if (process?.ReportedDigest is null || !RunsPublished(shard, replica))
+        {
+            return null;
+        }
+
+        var inputDigest = Digests.Combine([
+            shard.GetConfigurationMark()!,
+            .. context.Live.RuleMarks,
+            replica.TemplateHash ?? "",
+            process.Version,
+        ]);
+        return new(inputDigest, process.ReportedDigest);
+    }
 }

@@ -26,11 +26,14 @@ public static partial class PrometheusStep
             var objects = execution.Objects;
             var key = execution.GetKey(Other.Name);
             var owner = execution.Desired.Owner;
-            await (
-                Other.Kind == NodeSet.Kind
-                    ? objects.DeleteAsync(objects.Kinds.DaemonSets, key, owner, Other.Uid, cancellationToken)
-                    : objects.DeleteAsync(objects.Kinds.StatefulSets, key, owner, Other.Uid, cancellationToken)
-            );
+            if (Other.Kind == NodeSet.Kind)
+            {
+                await objects.DeleteAsync(objects.Kinds.DaemonSets, key, owner, Other.Uid, cancellationToken);
+            }
+            else
+            {
+                await objects.DeleteAsync(objects.Kinds.StatefulSets, key, owner, Other.Uid, cancellationToken);
+            }
             return Done;
         }
 

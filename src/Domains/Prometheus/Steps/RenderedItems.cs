@@ -11,15 +11,21 @@ internal static class RenderedItems
     private static readonly ConditionalWeakTable<PrometheusFiles, StrongBox<ImmutableArray<ConfiguredItem>>> Cache = [];
 
     public static ImmutableArray<ConfiguredItem> List(PrometheusFiles files) =>
-        Cache.GetValue(files, key => new([.. ListJobs(key), .. ListGroups(key)])).Value;
+        Cache.GetValue(files, uncachedFiles => new([.. ListJobs(uncachedFiles), .. ListGroups(uncachedFiles)])).Value;
 
     private static IEnumerable<ConfiguredItem> ListJobs(PrometheusFiles files) => files.ListJobTexts().SelectMany(PrometheusItems.ReadJobs);
 
-    private static IEnumerable<ConfiguredItem> ListGroups(PrometheusFiles files) =>
-        from file in files.Rules.SelectMany(map => map.Files)
-        from ruleGroup in ListMappings(ConfigReader.Read(file.Value), "groups")
-        let rules = ListMappings(ruleGroup, "rules").Select(rule => GetText(rule["alert"]) + GetText(rule["record"]))
-        select PrometheusItems.CreateGroup(file.Key, GetText(ruleGroup["name"]), rules);
+    private static IEnumerable<ConfiguredItem> ListGroups(PrometheusFiles files)
+    {
+        foreach (var (fileName, content) in files.Rules.SelectMany(ruleMap => ruleMap.Files))
+        {
+            foreach (var ruleGroup in ListMappings(ConfigReader.Read(content), "groups"))
+            {
+                var ruleNames = ListMappings(ruleGroup, "rules").Select(rule => GetText(rule["alert"]) + GetText(rule["record"]));
+                yield return PrometheusItems.CreateGroup(fileName, GetText(ruleGroup["name"]), ruleNames);
+            }
+        }
+    }
 
     private static IEnumerable<ConfigMapping> ListMappings(ConfigNode? parent, string key) =>
         (parent as ConfigMapping)?[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];

@@ -19,8 +19,8 @@ public static partial class PrometheusStep
                 return "the targets on this agent's node are not scraped until the agent is ready";
             }
 
-            var peerState = GetPeerAvailability(before);
-            var gap = peerState switch
+            var peerAvailability = GetPeerAvailability(before);
+            var scrapeImpact = peerAvailability switch
             {
                 null => "the shard's targets are not scraped while its only replica restarts",
                 Availability.Down => "the shard's targets are not scraped until a replica is ready, because the other replicas are down",
@@ -29,10 +29,10 @@ public static partial class PrometheusStep
             };
             if (LosesHistory(before))
             {
-                return $"{gap}. The replica loses its data, because it has no persistent volume";
+                return $"{scrapeImpact}. The replica loses its data, because it has no persistent volume";
             }
 
-            return peerState == Availability.Serving ? $"{gap}, but this replica's data will have a gap" : gap;
+            return peerAvailability == Availability.Serving ? $"{scrapeImpact}, but this replica's data will have a gap" : scrapeImpact;
         }
 
         protected override RiskClass GetRisk(ServersLive before)

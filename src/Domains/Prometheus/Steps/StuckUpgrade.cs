@@ -28,8 +28,8 @@ internal static class StuckUpgrade
 
     private static string? DescribeCause(PrometheusComparison context) =>
         context
-            .Pods.CurrentReplicas.Where(entry => entry.Replica.CannotStart)
-            .Select(entry => $"{context.GetPodName(entry.Shard, entry.Replica)}: {entry.Replica.NotReadyReason}")
+            .Pods.CurrentReplicas.Where(pod => pod.Replica.CannotStart)
+            .Select(pod => $"{context.GetPodName(pod.Shard, pod.Replica)}: {pod.Replica.NotReadyReason}")
             .Concat(context.Pods.RunningShards.Select(shard => shard.Set!.PodRefusal).OfType<string>())
             .FirstOrDefault("the new pod is not ready");
 }

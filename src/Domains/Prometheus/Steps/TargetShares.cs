@@ -40,7 +40,12 @@ internal static class TargetShares
             .Append(nextShare)
             .Where(share => share.Count > 0)
             .Aggregate(1L, (multiple, share) => ComputeLeastCommonMultiple(multiple, share.Count));
-        for (var remainder = 0L; remainder < modulus && modulus <= MaxModulus; remainder++)
+        if (modulus > MaxModulus)
+        {
+            return true;
+        }
+
+        for (var remainder = 0L; remainder < modulus; remainder++)
         {
             var isDropped = currentShare.Contains(remainder) && !nextShare.Contains(remainder);
             if (isDropped && !otherShares.Any(share => share.Contains(remainder)))
@@ -54,7 +59,7 @@ internal static class TargetShares
 
     /// <summary>Returns the share of targets that a replica scrapes. An unresponsive replica is assumed to scrape all targets.</summary>
     private static Share GetShare(ShardLive shard, ReplicaLive replica) =>
-        replica.GetProcess() is { } server ? new(shard.Index, server.ScrapingShards) : new(0, 1);
+        replica.GetProcess() is { } server ? new(shard.Index, server.ScrapingShards) : new(Index: 0, Count: 1);
 
     private static long ComputeLeastCommonMultiple(long left, long right)
     {

@@ -21,28 +21,32 @@ public sealed partial record LoadedWork(
     /// <param name="groups">The rule groups, without the operator's marker group.</param>
     internal static LoadedWork Read(string configuration, IEnumerable<string> pools, IEnumerable<JsonElement> groups)
     {
-        var rules = groups
-            .SelectMany(group => group.GetProperty("rules").EnumerateArray(), (group, rule) => (Group: group, Rule: rule))
-            .ToList();
-        var jobs = JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools);
-        var unhealthyRules =
-            from entry in rules
-            let health = GetText(entry.Rule, "health")
-            where health is "err" or "unknown"
-            select new UnhealthyRule(
-                Path.GetFileName(GetText(entry.Group, "file")),
-                GetText(entry.Group, "name"),
-                GetText(entry.Rule, "name"),
-                health == "err" ? ClassifyError(GetText(entry.Rule, "lastError")) : null
-            );
-        var hasActiveAlerts = rules.Exists(entry => GetText(entry.Rule, "state") is "pending" or "firing");
-        return new([.. jobs], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], hasActiveAlerts);
+        var unhealthyRules = new List<UnhealthyRule>();
+        var rules = new List<JsonElement>();
+        foreach (var group in groups)
+        {
+            foreach (var rule in group.GetProperty("rules").EnumerateArray())
+            {
+                rules.Add(rule);
+                var health = GetText(rule, "health");
+                if (health is "err" or "unknown")
+                {
+                    var errorKind = health == "err" ? ClassifyError(GetText(rule, "lastError")) : null;
+                    var fileName = Path.GetFileName(GetText(group, "file"));
+                    unhealthyRules.Add(new(fileName, GetText(group, "name"), GetText(rule, "name"), errorKind));
+                }
+            }
+        }
+
+        var jobNames = JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools);
+        var hasActiveAlerts = rules.Exists(rule => GetText(rule, "state") is "pending" or "firing");
+        return new([.. jobNames], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], hasActiveAlerts);
     }
 
     /// <summary>Prometheus quotes series in its errors. Their labels may be confidential, so only the kind of error is kept.</summary>
     private static string ClassifyError(string error)
     {
-        (string Fragment, string Kind)[] kinds =
+        (string Fragment, string Kind)[] knownErrors =
         [
             ("many-to-many", "many-to-many matching"),
             ("multiple matches for labels", "ambiguous vector matching"),
@@ -51,7 +55,8 @@ public sealed partial record LoadedWork(
             ("timed out", "query timeout"),
             ("exceeded limit", "the group's limit is exceeded"),
         ];
-        return Array.Find(kinds, entry => error.Contains(entry.Fragment, StringComparison.Ordinal)).Kind ?? "evaluation error";
+        return Array.Find(knownErrors, knownError => error.Contains(knownError.Fragment, StringComparison.Ordinal)).Kind
+            ?? "evaluation error";
     }
 
     private static string GetText(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";

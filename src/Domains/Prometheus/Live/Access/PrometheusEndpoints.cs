@@ -45,45 +45,50 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// Returns the number of scraped targets and the number of healthy targets, or null if the request fails. For a server, the counts come
     /// from the <c>up</c> series. For an agent, they come from the target list.
     /// </summary>
-    public Task<ScrapedTargets?> CountTargetsAsync(ServerAddress server, CancellationToken cancellationToken)
-    {
-        return _client.QueryAsync<ScrapedTargets>(
-            server,
-            async (session, token) =>
-                areAgents
-                    ? CountAgentTargets(await GetAsync(session, "api/v1/targets?state=active", token))
-                    : new(await QueryValueAsync(session, "count(up)", token), await QueryValueAsync(session, "sum(up)", token)),
-            cancellationToken
-        );
+    public Task<ScrapedTargets?> CountTargetsAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        _client.QueryAsync<ScrapedTargets>(server, QueryTargetCountsAsync, cancellationToken);
 
-        // The query returns an empty result if no series exist, which counts as 0.
-        static async Task<int> QueryValueAsync(ServerSession session, string query, CancellationToken cancellationToken)
+    private async Task<ScrapedTargets?> QueryTargetCountsAsync(ServerSession session, CancellationToken cancellationToken)
+    {
+        if (areAgents)
         {
-            var data = await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken);
-            var values = data.GetProperty("result").EnumerateArray().Select(sample => sample.GetProperty("value")[1].GetString());
-            return int.TryParse(values.FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : 0;
+            return CountAgentTargets(await GetAsync(session, "api/v1/targets?state=active", cancellationToken));
         }
+
+        var targetCount = await QueryCountAsync(session, "count(up)", cancellationToken);
+        var healthyCount = await QueryCountAsync(session, "sum(up)", cancellationToken);
+        return new(targetCount, healthyCount);
+    }
+
+    /// <summary>The query returns an empty result if no series exist, which counts as 0.</summary>
+    private static async Task<int> QueryCountAsync(ServerSession session, string query, CancellationToken cancellationToken)
+    {
+        var response = await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken);
+        var sampleValues = response.GetProperty("result").EnumerateArray().Select(sample => sample.GetProperty("value")[1].GetString());
+        return int.TryParse(sampleValues.FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
 
     /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
     public Task<HistoryLive?> GetHistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryAsync<HistoryLive>(
-            server,
-            async (session, token) =>
-            {
-                // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
-                var metrics = await session.ReadMetricsAsync([OldestSampleMetric, BlockBytesMetric], token);
-                if (metrics[OldestSampleMetric] is not { } seconds || !IsPlausibleUnixTime(seconds))
-                {
-                    return null;
-                }
+        _client.QueryAsync<HistoryLive>(server, ReadHistoryAsync, cancellationToken);
 
-                var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds((long)seconds);
-                var blockBytes = metrics[BlockBytesMetric] is { } bytes and >= 0 and < 1e18 ? (long)bytes : 0;
-                return age > TimeSpan.Zero ? new(age, blockBytes) : null;
-            },
-            cancellationToken
-        );
+    private async Task<HistoryLive?> ReadHistoryAsync(ServerSession session, CancellationToken cancellationToken)
+    {
+        const double MaxPlausibleBytes = 1e18;
+
+        // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
+        var metrics = await session.ReadMetricsAsync([OldestSampleMetric, BlockBytesMetric], cancellationToken);
+        var oldestSampleSeconds = metrics[OldestSampleMetric];
+        if (oldestSampleSeconds is null || !IsPlausibleUnixTime(oldestSampleSeconds.Value))
+        {
+            return null;
+        }
+
+        var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds((long)oldestSampleSeconds.Value);
+        var reportedBytes = metrics[BlockBytesMetric];
+        var blockBytes = reportedBytes is >= 0 and < MaxPlausibleBytes ? (long)reportedBytes.Value : 0;
+        return age > TimeSpan.Zero ? new(age, blockBytes) : null;
+    }
 
     /// <inheritdoc cref="ServerClient.ReloadAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
@@ -105,12 +110,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             .Select(ReadMarker)
             .OfType<string>()
             .ToImmutableSortedSet(StringComparer.Ordinal);
-        var text = GetText(configuration, "yaml") ?? "";
-        var pools = text.Contains("scrape_config_files:", StringComparison.Ordinal) ? await ListPoolsAsync(session, cancellationToken) : [];
+        var configurationYaml = GetText(configuration, "yaml") ?? "";
+        var pools = configurationYaml.Contains("scrape_config_files:", StringComparison.Ordinal)
+            ? await ListScrapePoolsAsync(session, cancellationToken)
+            : [];
 
         // Search only the configuration section in which the operator places the digest marker. Other sections may contain markers too, if
         // a user copied a monitor from a running configuration.
-        var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(text).Value;
+        var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(configurationYaml).Value;
         var marker = ConfigurationMarkerRegex().Match(markerSection);
         var generation = GenerationRegex().Match(markerSection);
         var digest = marker.Success ? marker.Groups[1].Value : null;
@@ -119,11 +126,11 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         return new(GetText(build, "version") ?? "unknown", ready, digest, ruleMarks, reloadSucceeded, groupCount)
         {
             Retention = Retention.FromRuntimeInfo(GetText(runtime, "storageRetention")),
-            Work = LoadedWork.Read(text, pools, groups.Where(group => !IsMarker(group))),
+            Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarker(group))),
             ConfigurationGeneration = generation.Success ? generation.Groups[1].Value : null,
             JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
-            Items = marker.Success ? [] : PrometheusItems.Read(text, groups),
-            ScrapeInterval = FindMaxInterval(text),
+            Items = marker.Success ? [] : PrometheusItems.Read(configurationYaml, groups),
+            ScrapeInterval = FindMaxScrapeInterval(configurationYaml),
             ReportedDigest = ready ? ReportedFilesDigest.Compute(configuration, groups) : null,
             ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
         };
@@ -134,7 +141,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// configuration API omits the content of those files. A successful reload does not prove that the files were loaded, because
     /// Prometheus accepts a file pattern that matches no files.
     /// </summary>
-    private static async Task<List<string>> ListPoolsAsync(ServerSession session, CancellationToken cancellationToken) =>
+    private static async Task<List<string>> ListScrapePoolsAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
             .. (await GetAsync(session, "api/v1/scrape_pools", cancellationToken))
                 .GetProperty("scrapePools")
@@ -144,7 +151,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private static bool IsPlausibleUnixTime(double seconds) => seconds is > 0 and < 1e11;
 
-    private static TimeSpan FindMaxInterval(string configuration)
+    private static TimeSpan FindMaxScrapeInterval(string configuration)
     {
         var intervals = ScrapeIntervalRegex()
             .Matches(configuration)
@@ -159,12 +166,12 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private static ScrapedTargets CountAgentTargets(JsonElement targets)
     {
-        var health = targets
+        var targetsByHealth = targets
             .GetProperty("activeTargets")
             .EnumerateArray()
             .Select(target => GetText(target, "health"))
             .ToLookup(text => text);
-        return new(health["up"].Count() + health["down"].Count(), health["up"].Count());
+        return new(targetsByHealth["up"].Count() + targetsByHealth["down"].Count(), targetsByHealth["up"].Count());
     }
 
     private static List<JsonElement> GetGroups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];

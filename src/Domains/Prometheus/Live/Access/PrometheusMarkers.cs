@@ -56,9 +56,9 @@ public static class PrometheusMarkers
             return 0;
         }
 
-        var number = text.AsSpan(position + marker.Length);
-        var end = number.IndexOfAnyExceptInRange('0', '9');
-        return int.Parse(end < 0 ? number : number[..end], NumberStyles.None, CultureInfo.InvariantCulture);
+        var textAfterMarker = text.AsSpan(position + marker.Length);
+        var digitCount = textAfterMarker.IndexOfAnyExceptInRange('0', '9');
+        return int.Parse(digitCount < 0 ? textAfterMarker : textAfterMarker[..digitCount], NumberStyles.None, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Returns the name of the dummy job that marks a scrape job file. The name contains the file's digest.</summary>
@@ -84,14 +84,18 @@ public static class PrometheusMarkers
             throw new ArgumentException($"The file does not contain its digest {digest}", nameof(text));
         }
 
-        var start = text.LastIndexOf('\n', position) + 1;
-        var end = text.IndexOf('\n', position) + 1;
-        var line = text[start..end];
-        var folder = line.IndexOf(ConfigurationPrefix, StringComparison.Ordinal);
-        var isRuleFile = folder < 0;
-        var generationLine = isRuleFile
-            ? line.Replace(RuleLabel, GenerationLabel, StringComparison.Ordinal).Replace(digest, generation, StringComparison.Ordinal)
-            : $"{line[..folder]}{GenerationPrefix}{generation}{line[line.IndexOf('/', folder)..]}";
-        return text.Insert(end, generationLine);
+        var lineStart = text.LastIndexOf('\n', position) + 1;
+        var lineEnd = text.IndexOf('\n', position) + 1;
+        var digestLine = text[lineStart..lineEnd];
+        var folderStart = digestLine.IndexOf(ConfigurationPrefix, StringComparison.Ordinal);
+        var isRuleFile = folderStart < 0;
+        if (isRuleFile)
+        {
+            var labelLine = digestLine.Replace(RuleLabel, GenerationLabel, StringComparison.Ordinal);
+            return text.Insert(lineEnd, labelLine.Replace(digest, generation, StringComparison.Ordinal));
+        }
+
+        var folderEnd = digestLine.IndexOf('/', folderStart);
+        return text.Insert(lineEnd, $"{digestLine[..folderStart]}{GenerationPrefix}{generation}{digestLine[folderEnd..]}");
     }
 }

@@ -29,32 +29,28 @@ internal static class ReportedFilesDigest
     public static string Compute(JsonElement configuration, IEnumerable<JsonElement> groups)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        HashField(configuration, "yaml");
+        AppendFields(hash, configuration, "yaml");
         foreach (var group in groups)
         {
-            foreach (var field in GroupFields)
-            {
-                HashField(group, field);
-            }
-
+            AppendFields(hash, group, GroupFields);
             foreach (var rule in group.GetProperty("rules").EnumerateArray())
             {
-                foreach (var field in RuleFields)
-                {
-                    HashField(rule, field);
-                }
+                AppendFields(hash, rule, RuleFields);
             }
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..Digests.Length];
+    }
 
-        // Hash the raw JSON. A closing quote or bracket delimits each value, so no separator is needed.
-        void HashField(JsonElement element, string field)
+    /// <summary>Hashes the raw JSON. A closing quote or bracket delimits each value, so no separator is needed.</summary>
+    private static void AppendFields(IncrementalHash hash, JsonElement element, params ReadOnlySpan<string> fieldNames)
+    {
+        foreach (var fieldName in fieldNames)
         {
-            if (element.TryGetProperty(field, out var value))
+            if (element.TryGetProperty(fieldName, out var fieldValue))
             {
-                hash.AppendData(Encoding.ASCII.GetBytes(field));
-                hash.AppendData(JsonMarshal.GetRawUtf8Value(value));
+                hash.AppendData(Encoding.ASCII.GetBytes(fieldName));
+                hash.AppendData(JsonMarshal.GetRawUtf8Value(fieldValue));
             }
         }
     }
