@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Selection;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -21,10 +22,14 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
 
     private async Task<ConfigRendering> RenderUnexpandedAsync(AlertmanagerConfigManifest config, CancellationToken cancellationToken)
     {
-        var unresolved = ConfigRendering.Render(config, version, NoObjects, new());
-        return unresolved.References.Count == 0
-            ? unresolved
-            : ConfigRendering.Render(config, version, await contents.ReadAsync(unresolved.References, cancellationToken), contents.Files);
+        var unresolvedRendering = ConfigRendering.Render(config, version, NoObjects, new());
+        if (unresolvedRendering.References.Count == 0)
+        {
+            return unresolvedRendering;
+        }
+
+        var referencedObjects = await contents.ReadAsync(unresolvedRendering.References, cancellationToken);
+        return ConfigRendering.Render(config, version, referencedObjects, contents.Files);
     }
 
     /// <param name="baseResource">The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, if it exists.</param>
@@ -48,27 +53,39 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
     private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? baseResource, CancellationToken cancellationToken)
     {
         var baseSpec = manifest.Spec["alertmanagerConfiguration"];
-        var name = $"{manifest.Key.Namespace}/{baseSpec["name"].Text}";
+        var configName = $"{manifest.Key.Namespace}/{baseSpec["name"].Text}";
         if (baseResource?.Manifest is not AlertmanagerConfigManifest config)
         {
             var problem = baseResource is null ? "not found" : $"({baseResource.Location}) is invalid: {baseResource.Error}";
-            throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {name} {problem}");
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {configName} {problem}");
         }
 
-        var requestedEntries = new ReferencedEntries(NoObjects, manifest.Key.Namespace, new());
-        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, NoObjects, new()), baseSpec, version, requestedEntries);
+        var requestedEntries = DiscoverRequestedEntries(config, baseSpec);
         var referencedObjects = await contents.RequireAsync(requestedEntries.References, cancellationToken);
         var entries = new ReferencedEntries(referencedObjects, manifest.Key.Namespace, contents.Files);
         var rendered = await RenderUnexpandedAsync(config, cancellationToken);
-        if (contents.FindReadError(rendered.References) is { } refusal)
+        if (contents.FindReadError(rendered.References) is { } readError)
         {
-            throw new InvalidDataException($"spec.alertmanagerConfiguration: {refusal}");
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: {readError}");
         }
 
         var @base = BaseConfiguration.FromConfig(rendered, baseSpec, version, entries);
-        string[] missing = [.. rendered.Missing, .. entries.Missing];
-        return missing.Length == 0
-            ? @base
-            : throw new InvalidDataException($"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missing.Distinct())}");
+        string[] missingReferences = [.. rendered.Missing, .. entries.Missing];
+        if (missingReferences.Length > 0)
+        {
+            throw new InvalidDataException(
+                $"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missingReferences.Distinct())}"
+            );
+        }
+
+        return @base;
+    }
+
+    /// <summary>Renders the base configuration without any objects, only to record which Secrets and ConfigMaps it requests.</summary>
+    private ReferencedEntries DiscoverRequestedEntries(AlertmanagerConfigManifest config, SpecNode baseSpec)
+    {
+        var requestRecorder = new ReferencedEntries(NoObjects, manifest.Key.Namespace, new());
+        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, NoObjects, new()), baseSpec, version, requestRecorder);
+        return requestRecorder;
     }
 }

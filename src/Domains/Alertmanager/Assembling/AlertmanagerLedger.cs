@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, ConfigurationFiles? confirmed, IncompleteResources incomplete)
     : ResourceLedger(manifest.Key, incomplete)
 {
-    private readonly Dictionary<string, ConfigRendering> _current = [];
-    private readonly RecoveredConfigs _recovered = new(manifest, confirmed);
+    private readonly Dictionary<string, ConfigRendering> _currentRenderingsByName = [];
+    private readonly RecoveredConfigs _recoveredConfigs = new(manifest, confirmed);
 
     /// <summary>The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, or null if there is none.</summary>
     public Candidate? Base => ListResources(Enum.GetValues<ResourceForm>()).FirstOrDefault(IsBase);
@@ -31,7 +31,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
             GitManifests = manifest.Configs,
             InvalidKeys = manifest.BrokenConfigs,
             Unread = manifest.Unread,
-            ListLoaded = () => _recovered.Paths,
+            ListLoaded = () => _recoveredConfigs.Paths,
             FindKind = key => key.Domain == AlertmanagerConfigKind.DomainName ? AlertmanagerConfigKind.KindName : null,
         };
 
@@ -48,7 +48,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
         foreach (var resource in ListConfigs(ResourceForm.Current))
         {
             var config = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
-            _current[resource.Name] = config;
+            _currentRenderingsByName[resource.Name] = config;
             RecordReferences(resource.Name, FindMissingReference(config, contents));
             if (config is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
             {
@@ -60,30 +60,41 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     /// <summary>Returns the AlertmanagerConfigs to merge into a base configuration, each in the form that is in use.</summary>
     public IReadOnlyList<ConfigRendering> ListMerged(BaseConfiguration @base)
     {
-        List<ConfigRendering> current = [.. ListConfigs(ResourceForm.Current).Select(resource => _current[resource.Name])];
-        return [.. current, .. _recovered.Read(ListConfigs(ResourceForm.LastKnownGood).Select(resource => resource.Key), @base, current)];
+        List<ConfigRendering> currentConfigs =
+        [
+            .. ListConfigs(ResourceForm.Current).Select(resource => _currentRenderingsByName[resource.Name]),
+        ];
+        var lastKnownGoodKeys = ListConfigs(ResourceForm.LastKnownGood).Select(resource => resource.Key);
+        return [.. currentConfigs, .. _recoveredConfigs.Read(lastKnownGoodKeys, @base, currentConfigs)];
     }
 
     /// <summary>Returns the last known good form of an AlertmanagerConfig, or null if it has none.</summary>
     public ConfigRendering? FindLastKnownGood(ConfigRendering config, BaseConfiguration @base) =>
-        _recovered.Paths.ContainsKey(config.Config.Key) ? _recovered.Read([config.Config.Key], @base, [])[0] : null;
+        _recoveredConfigs.Paths.ContainsKey(config.Config.Key) ? _recoveredConfigs.Read([config.Config.Key], @base, [])[0] : null;
 
-    public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> merged) =>
-        (
-            from config in merged
-            join resource in ListConfigs(ResourceForm.Current, ResourceForm.LastKnownGood) on config.Config.Key equals resource.Key
-            where resource.Path is not null
-            select KeyValuePair.Create(config.Config.Name, new ConfigSource(resource.Path!, config.Inhibitions.Length))
-        ).ToImmutableSortedDictionary(StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> merged)
+    {
+        var resourcesByKey = ListConfigs(ResourceForm.Current, ResourceForm.LastKnownGood).ToLookup(resource => resource.Key);
+        var sourcesByName = ImmutableSortedDictionary.CreateBuilder<string, ConfigSource>(StringComparer.Ordinal);
+        foreach (var rendering in merged)
+        {
+            foreach (var path in resourcesByKey[rendering.Config.Key].Select(resource => resource.Path).OfType<string>())
+            {
+                sourcesByName.Add(rendering.Config.Name, new ConfigSource(path, rendering.Inhibitions.Length));
+            }
+        }
+
+        return sourcesByName.ToImmutable();
+    }
 
     protected override bool HasLastKnownGood(Candidate resource) =>
-        IsBase(resource) ? confirmed is not null : _recovered.Paths.ContainsKey(resource.Key);
+        IsBase(resource) ? confirmed is not null : _recoveredConfigs.Paths.ContainsKey(resource.Key);
 
     private static MissingReference? FindMissingReference(ConfigRendering config, ReferencedContents contents)
     {
-        if (contents.FindReadError(config.References) is { } refusal)
+        if (contents.FindReadError(config.References) is { } readError)
         {
-            return new(refusal, IsMissing: false);
+            return new(readError, IsMissing: false);
         }
 
         return config.Missing.Count == 0 ? null : new($"cannot find {string.Join(", ", config.Missing.Distinct())}", IsMissing: true);

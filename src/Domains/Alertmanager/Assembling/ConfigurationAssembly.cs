@@ -22,7 +22,7 @@ internal sealed class ConfigurationAssembly(
     ISelectableObjects? cluster = null
 )
 {
-    private readonly IncompleteResources _incomplete = new(time);
+    private readonly IncompleteResources _incompleteResources = new(time);
 
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedConfiguration> RenderAsync(
@@ -41,7 +41,7 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await RenderAsync(manifest, manifest.Version, live, formerBase: null, cancellationToken);
+        var rendered = await RenderForVersionAsync(manifest, manifest.Version, live, lastKnownGoodBase: null, cancellationToken);
         if (live is null)
         {
             return rendered;
@@ -50,24 +50,25 @@ internal sealed class ConfigurationAssembly(
         var oldestVersion = FindOldestVersion(manifest, live);
         if (rendered.Files is not null && oldestVersion != manifest.Version)
         {
-            var olderFiles = (await RenderAsync(manifest, oldestVersion, live, formerBase: null, cancellationToken)).Files;
+            var olderRendering = await RenderForVersionAsync(manifest, oldestVersion, live, lastKnownGoodBase: null, cancellationToken);
+            var olderFiles = olderRendering.Files;
             rendered = rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
         }
 
         var fallback = IsBaseSuspect(rendered, live) ? await RenderFallbackAsync(manifest, live, cancellationToken) : null;
-        if (fallback is not { Files: { } files })
+        if (fallback is not { Files: { } fallbackFiles })
         {
             return rendered;
         }
 
         if (rendered.Files is null)
         {
-            return fallback with { Files = null, Refusal = rendered.Refusal, Fallback = files };
+            return fallback with { Files = null, Refusal = rendered.Refusal, Fallback = fallbackFiles };
         }
 
         return rendered with
         {
-            Fallback = files,
+            Fallback = fallbackFiles,
         };
     }
 
@@ -79,14 +80,17 @@ internal sealed class ConfigurationAssembly(
 
     private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live)
     {
-        if (live.Confirmed is not { } confirmed)
+        if (live.Confirmed is not { } confirmedFiles)
         {
             return false;
         }
 
-        return rendered.Files is null || live.HasRefusal || HasLostBase();
+        if (rendered.Files is null || live.HasRefusal)
+        {
+            return true;
+        }
 
-        bool HasLostBase() => rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed);
+        return rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmedFiles);
     }
 
     /// <summary>
@@ -99,65 +103,93 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        if (live.Confirmed is not { Spec: { } spec } confirmed || LastKnownGoodBase.Read(confirmed) is not { } @base)
+        if (live.Confirmed is not { Spec: { } spec } confirmedFiles)
+        {
+            return null;
+        }
+
+        if (LastKnownGoodBase.Read(confirmedFiles) is not { } @base)
         {
             return null;
         }
 
         var fallbackSpec = Selectors.CopyFromGit(spec, manifest.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
         var fallbackManifest = manifest with { Spec = fallbackSpec };
-        return await RenderAsync(fallbackManifest, FindOldestVersion(fallbackManifest, live), live, @base, cancellationToken);
+        return await RenderForVersionAsync(fallbackManifest, FindOldestVersion(fallbackManifest, live), live, @base, cancellationToken);
     }
 
     /// <param name="version">The Alertmanager version that will load the configuration.</param>
-    /// <param name="formerBase">
+    /// <param name="lastKnownGoodBase">
     /// The base configuration to merge into, or null to use the base configuration that the manifest specifies.
     /// </param>
-    private async Task<RenderedConfiguration> RenderAsync(
+    private async Task<RenderedConfiguration> RenderForVersionAsync(
         AlertmanagerManifest manifest,
         AlertmanagerVersion version,
         AlertmanagerLive? live,
-        BaseConfiguration? formerBase,
+        BaseConfiguration? lastKnownGoodBase,
         CancellationToken cancellationToken
     )
     {
         var contents = new ReferencedContents(referencedObjects);
         var rendering = new AlertmanagerConfigRendering(manifest, version, contents);
-        var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incomplete);
+        var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incompleteResources);
         await ledger.SelectAsync(cluster, rendering, contents, cancellationToken);
-        ToolResult? validation = null;
+
+        // The last text that the merge validates is the text that it returns.
+        ToolResult? lastValidation = null;
+        async Task<string?> ValidateAndRememberAsync(string text)
+        {
+            lastValidation = await ValidateWithAmtoolAsync(version, text, live, cancellationToken);
+            return (lastValidation as ToolResult.Invalid)?.Error;
+        }
+
         try
         {
-            var baseWithoutTemplates = formerBase ?? await RenderBaseAsync();
+            var baseWithoutTemplates = lastKnownGoodBase;
+            if (baseWithoutTemplates is null)
+            {
+                await RequireValidServingFilesAsync(manifest, contents, cancellationToken);
+                baseWithoutTemplates = await rendering.RenderBaseAsync(ledger.Base, cancellationToken);
+            }
+
             var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
-            var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAsync).MergeOrRejectConfigsAsync();
+            var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAndRememberAsync).MergeOrRejectConfigsAsync();
             ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
-            return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = validation };
+            return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = lastValidation };
         }
         catch (InvalidDataException exception)
         {
             return new(null, exception.Message, ledger.Selection, ledger.Notes);
         }
+    }
 
-        async Task<BaseConfiguration> RenderBaseAsync()
+    private static async Task RequireValidServingFilesAsync(
+        AlertmanagerManifest manifest,
+        ReferencedContents contents,
+        CancellationToken cancellationToken
+    )
+    {
+        var error = await ServingFileValidator.FindErrorAsync(manifest, objects => contents.RequireAsync(objects, cancellationToken));
+        if (error is not null)
         {
-            var error = await ServingFileValidator.FindErrorAsync(manifest, objects => contents.RequireAsync(objects, cancellationToken));
-            return error is null ? await rendering.RenderBaseAsync(ledger.Base, cancellationToken) : throw new InvalidDataException(error);
+            throw new InvalidDataException(error);
+        }
+    }
+
+    private async Task<ToolResult> ValidateWithAmtoolAsync(
+        AlertmanagerVersion version,
+        string text,
+        AlertmanagerLive? live,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await amtool.ValidateAsync(version, text, cancellationToken);
+        if (result is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
+        {
+            return new ToolResult.NotChecked($"amtool is older than Alertmanager, and also rejects the running configuration: {error}");
         }
 
-        // The last text that the merge validates is the text that it returns.
-        async Task<string?> ValidateAsync(string text)
-        {
-            validation = await amtool.ValidateAsync(version, text, cancellationToken);
-            if (validation is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
-            {
-                validation = new ToolResult.NotChecked(
-                    $"amtool is older than Alertmanager, and also rejects the running configuration: {error}"
-                );
-            }
-
-            return (validation as ToolResult.Invalid)?.Error;
-        }
+        return result;
     }
 
     /// <summary>A newer Alertmanager can accept more values than amtool, and not only more fields.</summary>
@@ -170,20 +202,20 @@ internal sealed class ConfigurationAssembly(
         && live?.Confirmed is { } runningFiles
         && await amtool.ValidateAsync(version, runningFiles.Text, cancellationToken) is ToolResult.Invalid;
 
-    private static List<string> ListWarnings(BaseConfiguration @base, IReadOnlyList<ConfigRendering> merged)
+    private static List<string> ListWarnings(BaseConfiguration @base, IReadOnlyList<ConfigRendering> mergedConfigs)
     {
         List<string> warnings =
         [
-            .. merged.SelectMany(config => config.Notes, (config, note) => $"{AlertmanagerLedger.GetName(config)}: {note}"),
+            .. mergedConfigs.SelectMany(config => config.Notes, (config, note) => $"{AlertmanagerLedger.GetName(config)}: {note}"),
             .. @base.Notes.Select(note => $"spec.alertmanagerConfiguration: {note}"),
             .. @base.Warnings.Select(note => $"base configuration: {note}"),
         ];
 
         // It is common to use AlertmanagerConfigs without a Secret for the base configuration, so that setup needs no warning.
-        var isBaseExpected = @base.HasSecret || merged.All(config => config.Route is null);
-        if (isBaseExpected && @base.Missing is { } missing)
+        var isBaseExpected = @base.HasSecret || mergedConfigs.All(config => config.Route is null);
+        if (isBaseExpected && @base.Missing is { } missingBaseMessage)
         {
-            warnings.Add($"{missing}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
+            warnings.Add($"{missingBaseMessage}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
         }
 
         return warnings;

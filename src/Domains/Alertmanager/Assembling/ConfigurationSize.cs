@@ -16,8 +16,8 @@ internal sealed class ConfigurationSize
 
     private readonly MergedConfiguration _merger;
     private readonly IReadOnlyDictionary<string, string> _baseFiles;
-    private readonly IReadOnlyList<ConfigRendering> _merged;
-    private readonly Dictionary<string, int> _referenceCounts;
+    private readonly IReadOnlyList<ConfigRendering> _mergedConfigs;
+    private readonly Dictionary<string, int> _referenceCountsByFileName;
 
     /// <param name="baseFiles">The files of the base configuration, which are always included.</param>
     public ConfigurationSize(
@@ -28,8 +28,11 @@ internal sealed class ConfigurationSize
     {
         _merger = merger;
         _baseFiles = baseFiles;
-        _merged = merged;
-        _referenceCounts = merged.SelectMany(config => config.Files.Keys).CountBy(file => file).ToDictionary(StringComparer.Ordinal);
+        _mergedConfigs = merged;
+        _referenceCountsByFileName = merged
+            .SelectMany(config => config.Files.Keys)
+            .CountBy(file => file)
+            .ToDictionary(StringComparer.Ordinal);
     }
 
     /// <summary>
@@ -44,29 +47,37 @@ internal sealed class ConfigurationSize
     /// </summary>
     public IReadOnlyList<(ConfigRendering Config, bool HasGrown)> ChooseToHoldBack(
         Func<ConfigRendering, ConfigRendering?> findLastKnownGood,
-        long excess
+        long excessBytes
     )
     {
-        var configs = _merged.ToDictionary(config => config.Config.Name);
-        var contributions = _merged
-            .Select(config => new Contribution(
-                config.Config.Name,
-                CountBytes(config),
-                findLastKnownGood(config) is { } lastKnownGood ? CountBytes(lastKnownGood) : 0
-            ))
-            .ToList();
-        return [.. SecretSpaceAllocation.ChooseToHoldBack(contributions, excess).Select(choice => (configs[choice.Name], choice.HasGrown))];
+        var configsByName = _mergedConfigs.ToDictionary(config => config.Config.Name);
+        var contributions = new List<Contribution>();
+        foreach (var config in _mergedConfigs)
+        {
+            var currentBytes = CountBytes(config);
+            var lastKnownGoodBytes = findLastKnownGood(config) is { } lastKnownGood ? CountBytes(lastKnownGood) : 0;
+            contributions.Add(new(config.Config.Name, currentBytes, lastKnownGoodBytes));
+        }
+
+        var choices = SecretSpaceAllocation.ChooseToHoldBack(contributions, excessBytes);
+        return [.. choices.Select(choice => (configsByName[choice.Name], choice.HasGrown))];
     }
 
     /// <summary>
     /// Returns the size of an AlertmanagerConfig's text plus the size of its referenced files. The size of a shared file is divided among
     /// the resources that use the file.
     /// </summary>
-    private long CountBytes(ConfigRendering config) =>
-        CountBytes(ConfigWriter.Write(_merger.Merge([], [config])))
-        + config
-            .Files.Where(file => !_baseFiles.ContainsKey(file.Key))
-            .Sum(file => CountBytes(file.Value) / Math.Max(1, _referenceCounts.GetValueOrDefault(file.Key)));
+    private long CountBytes(ConfigRendering config)
+    {
+        var totalBytes = CountBytes(ConfigWriter.Write(_merger.Merge([], [config])));
+        foreach (var (fileName, content) in config.Files.Where(file => !_baseFiles.ContainsKey(file.Key)))
+        {
+            var userCount = Math.Max(1, _referenceCountsByFileName.GetValueOrDefault(fileName));
+            totalBytes += CountBytes(content) / userCount;
+        }
+
+        return totalBytes;
+    }
 
     private static long CountBytes(string text) => Encoding.UTF8.GetByteCount(text);
 }

@@ -14,27 +14,21 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
     /// <exception cref="InvalidDataException">The configuration uses a variable whose value cannot be read.</exception>
     public async Task<BaseConfiguration> ExpandAsync(BaseConfiguration @base, CancellationToken cancellationToken)
     {
-        var (expansion, references, missing) = await PrepareExpansionAsync([@base.Root], allowSecrets: true, cancellationToken);
+        var (expansion, references, missingKeys) = await PrepareExpansionAsync([@base.Root], allowSecrets: true, cancellationToken);
         var root = expansion.Expand(@base.Root);
-        var missingError = missing.Length > 0 ? $"cannot find {string.Join(", ", missing)}" : null;
+        var missingError = missingKeys.Length > 0 ? $"cannot find {string.Join(", ", missingKeys)}" : null;
         var error = contents.FindReadError(references) ?? missingError ?? expansion.SizeError;
         if (error is not null)
         {
             throw new InvalidDataException($"cannot expand the variables in the base configuration: {error}");
         }
 
-        return @base with
-        {
-            Root = root,
-            Text = root == @base.Root ? @base.Text : ConfigWriter.Write(root),
-            Warnings =
-            [
-                .. expansion.Unexpanded.Select(name =>
-                    ReloaderVariables.DescribeProblem(name, _variables.FindProblem(name, "the Alertmanager manifest", allowSecrets: true)!)
-                ),
-            ],
-        };
+        var text = root == @base.Root ? @base.Text : ConfigWriter.Write(root);
+        return @base with { Root = root, Text = text, Warnings = [.. expansion.Unexpanded.Select(DescribeUnexpandedVariable)] };
     }
+
+    private string DescribeUnexpandedVariable(string name) =>
+        ReloaderVariables.DescribeProblem(name, _variables.FindProblem(name, "the Alertmanager manifest", allowSecrets: true)!);
 
     public async Task<ConfigRendering> ExpandAsync(ConfigRendering config, CancellationToken cancellationToken)
     {
@@ -44,34 +38,42 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
         }
 
         ConfigMapping[] sections = [config.Route ?? [], .. config.Receivers, .. config.Intervals, .. config.Inhibitions];
-        var (expansion, references, missing) = await PrepareExpansionAsync(sections, allowSecrets: false, cancellationToken);
-        var expanded = config with
+        var (expansion, references, missingKeys) = await PrepareExpansionAsync(sections, allowSecrets: false, cancellationToken);
+        var expandedConfig = config with
         {
             Route = config.Route is null ? null : expansion.Expand(config.Route),
             Receivers = [.. config.Receivers.Select(expansion.Expand)],
             Intervals = [.. config.Intervals.Select(expansion.Expand)],
             Inhibitions = [.. config.Inhibitions.Select(expansion.Expand)],
             References = config.References.Union(references).ToHashSet(),
-            Missing = [.. config.Missing, .. missing],
+            Missing = [.. config.Missing, .. missingKeys],
         };
-        return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expanded;
+        return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expandedConfig;
     }
 
-    private async Task<(VariableExpansion Expansion, ReferencedObject[] Needed, string[] Missing)> PrepareExpansionAsync(
+    private async Task<PreparedExpansion> PrepareExpansionAsync(
         ConfigMapping[] sections,
         bool allowSecrets,
         CancellationToken cancellationToken
     )
     {
-        var search = new VariableExpansion(_variables, _ => null, allowSecrets);
-        search.Expand(new ConfigSequence(sections));
-        var objects = await contents.ReadAsync(search.Sources.Select(ToReference), cancellationToken);
-        var missingSources = search.Sources.Where(source => ReadValue(source) is null);
-        var missing = missingSources.Select(source => $"{ToReference(source)}, key {source.Key}");
-        return (new VariableExpansion(_variables, ReadValue, allowSecrets), [.. objects.Keys], [.. missing]);
+        var sources = DiscoverVariableSources(sections, allowSecrets);
+        var entriesByObject = await contents.ReadAsync(sources.Select(ToReference), cancellationToken);
+        string? ReadValue(VariableSource source) => entriesByObject[ToReference(source)]?.GetValueOrDefault(source.Key);
 
-        string? ReadValue(VariableSource source) => objects[ToReference(source)]?.GetValueOrDefault(source.Key);
+        var missingSources = sources.Where(source => ReadValue(source) is null);
+        var missingKeys = missingSources.Select(source => $"{ToReference(source)}, key {source.Key}");
+        return new(new VariableExpansion(_variables, ReadValue, allowSecrets), [.. entriesByObject.Keys], [.. missingKeys]);
+    }
+
+    private List<VariableSource> DiscoverVariableSources(ConfigMapping[] sections, bool allowSecrets)
+    {
+        var dryRun = new VariableExpansion(_variables, _ => null, allowSecrets);
+        dryRun.Expand(new ConfigSequence(sections));
+        return [.. dryRun.Sources];
     }
 
     private ReferencedObject ToReference(VariableSource source) => new(source.IsSecret, manifest.Key.Namespace, source.Name);
+
+    private sealed record PreparedExpansion(VariableExpansion Expansion, ReferencedObject[] References, string[] MissingKeys);
 }

@@ -26,31 +26,30 @@ internal static class MountedTemplates
             .Select(pattern => new TemplatePattern(pattern.Text))
             .ToList();
         var templates = new List<MountedTemplate>();
-        var notes = new List<string>();
+        var warnings = new List<string>();
         var mounts = ListMounts(manifest).Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)));
-        foreach (var (source, folder, items) in mounts)
+        foreach (var (source, folder, keyToPathItems) in mounts)
         {
             var entries = (await contents.ReadAsync([source], cancellationToken))[source];
             if (entries is null)
             {
                 var reason = contents.FindReadError([source]) ?? "the object is missing";
-                notes.Add($"cannot detect edits of the templates in {source}: {reason}");
+                warnings.Add($"cannot detect edits of the templates in {source}: {reason}");
                 continue;
             }
 
-            templates.AddRange(
-                from entry in entries
-                from file in items.Count == 0 ? [entry.Key] : ListPaths(items, entry.Key)
-                let path = $"{folder}/{file}"
-                where patterns.Exists(pattern => pattern.Matches(path))
-                select new MountedTemplate(source, entry.Key, path, entry.Value)
-            );
+            foreach (var (key, content) in entries)
+            {
+                var mountedPaths = ListRelativePaths(keyToPathItems, key).Select(relativePath => $"{folder}/{relativePath}");
+                var loadedPaths = mountedPaths.Where(path => patterns.Exists(pattern => pattern.Matches(path)));
+                templates.AddRange(loadedPaths.Select(path => new MountedTemplate(source, key, path, content)));
+            }
         }
 
         return @base with
         {
             Templates = [.. templates.OrderBy(template => template.Path, StringComparer.Ordinal)],
-            Warnings = [.. @base.Warnings, .. notes],
+            Warnings = [.. @base.Warnings, .. warnings],
         };
     }
 
@@ -65,24 +64,20 @@ internal static class MountedTemplates
         [
             .. new[] { rendered.Files, rendered.ForRunningPods, rendered.Fallback }.OfType<ConfigurationFiles>(),
         ];
-        var replicas = live?.Replicas ?? [];
-        var refusingReplicas = replicas.Where(replica => variants.Any(files => files.Digest == replica.Refusal?.Digest));
-        IEnumerable<string?> reloadErrors = refusingReplicas.Select(replica => replica.Refusal!.Error);
-        var startErrors = replicas.Where(replica => !replica.Running).Select(replica => replica.StartError);
-        var errors = reloadErrors.Concat(startErrors).OfType<string>().ToList();
+        var replicaErrors = ListReloadAndStartErrors(live?.Replicas ?? [], variants);
         foreach (var template in variants.FirstOrDefault()?.Templates ?? [])
         {
             if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
             {
                 // The message can quote the template, so it is omitted for a Secret.
-                return $"invalid {template}, line {syntaxError.Line + 1}: "
-                    + $"{(template.Source.IsSecret ? "syntax error" : syntaxError.Message)}";
+                var safeMessage = template.Source.IsSecret ? "syntax error" : syntaxError.Message;
+                return $"invalid {template}, line {syntaxError.Line + 1}: {safeMessage}";
             }
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
-            var prefix = $"template: {template.FileName}:";
+            var parseErrorPrefix = $"template: {template.FileName}:";
             var isNameUnique = !variants[0].Others.ContainsKey(template.FileName);
-            if (isNameUnique && errors.Find(message => message.Contains(prefix, StringComparison.Ordinal)) is { } error)
+            if (isNameUnique && replicaErrors.Find(message => message.Contains(parseErrorPrefix, StringComparison.Ordinal)) is { } error)
             {
                 return $"invalid {template}: a replica rejected the template: {error}";
             }
@@ -91,28 +86,71 @@ internal static class MountedTemplates
         return null;
     }
 
+    private static List<string> ListReloadAndStartErrors(ImmutableArray<ReplicaLive> replicas, ConfigurationFiles[] variants)
+    {
+        var refusingReplicas = replicas.Where(replica => variants.Any(files => files.Digest == replica.Refusal?.Digest));
+        IEnumerable<string?> reloadErrors = refusingReplicas.Select(replica => replica.Refusal!.Error);
+        var startErrors = replicas.Where(replica => !replica.Running).Select(replica => replica.StartError);
+        return [.. reloadErrors.Concat(startErrors).OfType<string>()];
+    }
+
     /// <summary>Lists the mounted ConfigMaps and Secrets. The kubelet never updates a <c>subPath</c> mount, so those are omitted.</summary>
-    private static IEnumerable<(ReferencedObject Source, string Folder, SpecNode Items)> ListMounts(AlertmanagerManifest manifest)
+    private static IEnumerable<Mount> ListMounts(AlertmanagerManifest manifest)
     {
         var spec = manifest.Spec;
         var namespaceName = manifest.Key.Namespace;
-        var secrets = spec["secrets"]
-            .Texts.Select(name => (new ReferencedObject(true, namespaceName, name), $"/etc/alertmanager/secrets/{name}"));
-        var configMaps = spec["configMaps"]
-            .Texts.Select(name => (new ReferencedObject(false, namespaceName, name), $"/etc/alertmanager/configmaps/{name}"));
-        var volumes =
-            from mount in spec["volumeMounts"].Items
-            where mount["subPath"].NonEmptyText is null && mount["subPathExpr"].NonEmptyText is null
-            join volume in spec["volumes"].Items on mount["name"].Text equals volume["name"].Text
-            from source in volume["projected"]["sources"].Items.Prepend(volume)
-            let isSecret = source["secret"].Exists
-            let reference = source[isSecret ? "secret" : "configMap"]
-            let name = reference["secretName"].Text ?? reference["name"].Text
-            where name is not null
-            select (new ReferencedObject(isSecret, namespaceName, name), mount["mountPath"].Text ?? "", reference["items"]);
-        return secrets.Concat(configMaps).Distinct().Select(mount => (mount.Item1, mount.Item2, default(SpecNode))).Concat(volumes);
+        foreach (var secretName in spec["secrets"].Texts.Distinct())
+        {
+            yield return new(new(IsSecret: true, namespaceName, secretName), $"/etc/alertmanager/secrets/{secretName}");
+        }
+
+        foreach (var configMapName in spec["configMaps"].Texts.Distinct())
+        {
+            yield return new(new(IsSecret: false, namespaceName, configMapName), $"/etc/alertmanager/configmaps/{configMapName}");
+        }
+
+        foreach (var volumeMount in spec["volumeMounts"].Items)
+        {
+            var hasSubPath = volumeMount["subPath"].NonEmptyText is not null || volumeMount["subPathExpr"].NonEmptyText is not null;
+            var volumeName = volumeMount["name"].Text;
+            if (hasSubPath || volumeName is null)
+            {
+                continue;
+            }
+
+            var volumes = spec["volumes"].Items.Where(volume => volume["name"].Text == volumeName);
+            var mountPath = volumeMount["mountPath"].Text ?? "";
+            foreach (var mount in volumes.SelectMany(volume => ListVolumeSources(volume, mountPath, namespaceName)))
+            {
+                yield return mount;
+            }
+        }
     }
 
-    private static IEnumerable<string> ListPaths(SpecNode items, string key) =>
-        items.Items.Where(item => item["key"].Text == key).Select(item => item["path"].Text ?? key);
+    private static IEnumerable<Mount> ListVolumeSources(SpecNode volume, string mountPath, string namespaceName)
+    {
+        foreach (var source in volume["projected"]["sources"].Items.Prepend(volume))
+        {
+            var isSecret = source["secret"].Exists;
+            var reference = isSecret ? source["secret"] : source["configMap"];
+            var objectName = reference["secretName"].Text ?? reference["name"].Text;
+            if (objectName is not null)
+            {
+                yield return new(new(isSecret, namespaceName, objectName), mountPath, reference["items"]);
+            }
+        }
+    }
+
+    private static IEnumerable<string> ListRelativePaths(SpecNode keyToPathItems, string key)
+    {
+        var mountsAllKeys = keyToPathItems.Count == 0;
+        if (mountsAllKeys)
+        {
+            return [key];
+        }
+
+        return keyToPathItems.Items.Where(keyToPath => keyToPath["key"].Text == key).Select(keyToPath => keyToPath["path"].Text ?? key);
+    }
+
+    private sealed record Mount(ReferencedObject Source, string Folder, SpecNode KeyToPathItems = default);
 }

@@ -10,7 +10,7 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
 {
     /// <summary>The merged AlertmanagerConfigs with their files in Git. A file is null if an older release did not record it.</summary>
     public IReadOnlyDictionary<ClusterKey, string?> Paths =>
-        field ??= Receivers
+        field ??= ReceiversByOwner
             .Select(receivers => receivers.Key)
             .Union(confirmed?.Sources?.Keys ?? [])
             .Where(name => name != SuspectResources.ManifestKey && name != manifest.BaseConfig)
@@ -18,47 +18,58 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
 
     private ConfigMapping Root => field ??= (confirmed is null ? null : ConfigParser.Parse(confirmed.Text) as ConfigMapping) ?? [];
 
-    private ILookup<string, ConfigMapping> Receivers => field ??= GroupByOwner("receivers");
+    private ILookup<string, ConfigMapping> ReceiversByOwner => field ??= GroupByOwner("receivers");
 
-    private ILookup<string, ConfigMapping> Intervals => field ??= GroupByOwner("mute_time_intervals");
+    private ILookup<string, ConfigMapping> IntervalsByOwner => field ??= GroupByOwner("mute_time_intervals");
 
-    private ILookup<string, ConfigMapping> Routes =>
+    private ILookup<string, ConfigMapping> RoutesByOwner =>
         field ??= GetItems(Root["route"] as ConfigMapping ?? [], "routes")
             .SelectMany(ResourceDigests.ListReceivers, (route, receiver) => (Owner: ResourceDigests.GetOwner(receiver), Route: route))
-            .ToLookup(entry => entry.Owner, entry => entry.Route);
+            .ToLookup(ownedRoute => ownedRoute.Owner, ownedRoute => ownedRoute.Route);
 
     /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="Paths"/>.</param>
     public ImmutableArray<ConfigRendering> Read(IEnumerable<ClusterKey> keys, BaseConfiguration @base, IEnumerable<ConfigRendering> current)
     {
         var merger = MergedConfiguration.Create(manifest);
-        HashSet<ConfigMapping>? unclaimed = null;
-        return [.. keys.Select(CreateManifest).Select(config => Read(config, FindInhibitions(config.Name) ?? ClaimInhibitions(config)))];
-
-        // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
-        ImmutableArray<ConfigMapping> ClaimInhibitions(AlertmanagerConfigManifest config)
+        var recoveredConfigs = new List<ConfigRendering>();
+        HashSet<ConfigMapping>? unclaimedRules = null;
+        foreach (var config in keys.Select(CreateManifest))
         {
-            unclaimed ??= [.. GetItems(Root, "inhibit_rules").ExceptBy(ListOtherInhibitions(), ConfigWriter.Write)];
-            ImmutableArray<ConfigMapping> claimed = [.. unclaimed.Where(rule => merger.MayOwnInhibition(config, rule))];
-            unclaimed.ExceptWith(claimed);
-            return claimed;
+            if (FindRecordedInhibitions(config.Name) is { } recordedRules)
+            {
+                recoveredConfigs.Add(RecoverConfig(config, recordedRules));
+                continue;
+            }
+
+            // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
+            unclaimedRules ??= FindInhibitionsMissingFrom(merger.Merge(@base.Root, current));
+            ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Where(rule => merger.MayOwnInhibition(config, rule))];
+            unclaimedRules.ExceptWith(claimedRules);
+            recoveredConfigs.Add(RecoverConfig(config, claimedRules));
         }
 
-        IEnumerable<string> ListOtherInhibitions() =>
-            GetItems(merger.Merge(@base.Root, current), "inhibit_rules").Select(ConfigWriter.Write);
+        return [.. recoveredConfigs];
     }
 
-    private ConfigRendering Read(AlertmanagerConfigManifest config, ImmutableArray<ConfigMapping> inhibitions)
+    private HashSet<ConfigMapping> FindInhibitionsMissingFrom(ConfigMapping currentRoot)
     {
-        var text = string.Concat(Receivers[config.Name].Select(ConfigWriter.Write));
+        var currentRuleTexts = GetItems(currentRoot, "inhibit_rules").Select(ConfigWriter.Write);
+        return [.. GetItems(Root, "inhibit_rules").ExceptBy(currentRuleTexts, ConfigWriter.Write)];
+    }
+
+    private ConfigRendering RecoverConfig(AlertmanagerConfigManifest config, ImmutableArray<ConfigMapping> inhibitions)
+    {
+        var receiversText = string.Concat(ReceiversByOwner[config.Name].Select(ConfigWriter.Write));
+        var referencedFiles = confirmed!.Others.Where(file =>
+            receiversText.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal)
+        );
         return new(
             config,
-            Routes[config.Name].FirstOrDefault(),
-            [.. Receivers[config.Name]],
-            [.. Intervals[config.Name]],
+            RoutesByOwner[config.Name].FirstOrDefault(),
+            [.. ReceiversByOwner[config.Name]],
+            [.. IntervalsByOwner[config.Name]],
             inhibitions,
-            confirmed!
-                .Others.Where(file => text.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal))
-                .ToImmutableSortedDictionary(StringComparer.Ordinal),
+            referencedFiles.ToImmutableSortedDictionary(StringComparer.Ordinal),
             ImmutableHashSet<ReferencedObject>.Empty,
             [],
             []
@@ -69,9 +80,10 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     /// Returns the inhibition rules of one AlertmanagerConfig, or null if the number of its rules was not recorded. The rules of the base
     /// configuration come first, followed by the rules of each AlertmanagerConfig in name order.
     /// </summary>
-    private ImmutableArray<ConfigMapping>? FindInhibitions(string name)
+    private ImmutableArray<ConfigMapping>? FindRecordedInhibitions(string name)
     {
-        if (confirmed!.Sources is not { } sources || !sources.TryGetValue(name, out var configSource))
+        var sources = confirmed!.Sources;
+        if (sources is null || !sources.TryGetValue(name, out var configSource))
         {
             return null;
         }

@@ -55,7 +55,7 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
 
     /// <summary>Returns the first read error among the given objects, or null if no read failed.</summary>
     public string? FindReadError(IEnumerable<ReferencedObject> objects) =>
-        objects.Select(reference => _readErrors.GetValueOrDefault(reference)).FirstOrDefault(refusal => refusal is not null);
+        objects.Select(reference => _readErrors.GetValueOrDefault(reference)).FirstOrDefault(readError => readError is not null);
 
     private async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {

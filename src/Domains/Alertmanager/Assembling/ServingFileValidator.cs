@@ -29,7 +29,10 @@ internal static class ServingFileValidator
             }.OfType<PodFile>(),
         ];
         var references = files.SelectMany(file => file.Entries);
+        ReferencedObject ToReference(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
+
         var contents = await readObjects(references.Select(reference => ToReference(reference.Entry)).Distinct());
+        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(ToReference(entry))?.GetValueOrDefault(entry.Key);
         string[] errors =
         [
             .. references
@@ -38,9 +41,5 @@ internal static class ServingFileValidator
             .. files.Select(file => file.FindError(namespaceName, FindValue)).OfType<string>(),
         ];
         return errors.Length == 0 ? null : string.Join("; ", errors);
-
-        ReferencedObject ToReference(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
-
-        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(ToReference(entry))?.GetValueOrDefault(entry.Key);
     }
 }

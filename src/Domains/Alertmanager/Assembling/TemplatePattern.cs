@@ -8,27 +8,24 @@ internal sealed partial class TemplatePattern(string text)
 {
     private readonly List<string> _segments = SplitPath(text.StartsWith('/') ? text : $"{ConfigurationFiles.Folder}/{text}");
 
-    public bool Matches(string file) => SplitPath(file) is var path && _segments.Count == path.Count && StartsWith(path);
+    public bool Matches(string file)
+    {
+        var fileSegments = SplitPath(file);
+        return _segments.Count == fileSegments.Count && MatchesLeadingSegments(fileSegments);
+    }
 
-    public bool CanMatchBelow(string folder) => SplitPath(folder) is var path && _segments.Count > path.Count && StartsWith(path);
+    public bool CanMatchBelow(string folder)
+    {
+        var folderSegments = SplitPath(folder);
+        return _segments.Count > folderSegments.Count && MatchesLeadingSegments(folderSegments);
+    }
 
-    private bool StartsWith(List<string> path) => _segments.Zip(path, MatchesSegment).All(isMatch => isMatch);
+    private bool MatchesLeadingSegments(List<string> path) => _segments.Zip(path, MatchesSegment).All(isMatch => isMatch);
 
     /// <summary>Matches one path segment by the rules of Go's <c>filepath.Match</c>. A malformed pattern matches nothing.</summary>
     private static bool MatchesSegment(string pattern, string name)
     {
-        var expression = GlobTokenRegex()
-            .Replace(
-                pattern,
-                token =>
-                    token.Value switch
-                    {
-                        "*" => ".*",
-                        "?" => ".",
-                        ['[', _, ..] => token.Value,
-                        _ => Regex.Escape(token.Value[^1..]),
-                    }
-            );
+        var expression = GlobTokenRegex().Replace(pattern, token => ConvertGlobTokenToRegex(token.Value));
         try
         {
             return Regex.IsMatch(name, $@"\A{expression}\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
@@ -37,6 +34,19 @@ internal sealed partial class TemplatePattern(string text)
         {
             return false;
         }
+    }
+
+    private static string ConvertGlobTokenToRegex(string token)
+    {
+        var isCharacterClass = token.Length > 1 && token[0] == '[';
+        var unescapedCharacter = token[^1..];
+        return token switch
+        {
+            "*" => ".*",
+            "?" => ".",
+            _ when isCharacterClass => token,
+            _ => Regex.Escape(unescapedCharacter),
+        };
     }
 
     private static List<string> SplitPath(string path)

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// Merges AlertmanagerConfigs into a base configuration. A resource is rejected in the ledger if amtool or a replica rejects it, or if it
 /// does not fit into the Secret. If a change to the base configuration would remove a loaded resource, the base is rejected instead.
 /// </summary>
-/// <param name="validate">Returns amtool's error for a configuration, or null.</param>
+/// <param name="findAmtoolError">Returns amtool's error for a configuration, or null.</param>
 internal sealed class ValidatedMerge(
     AlertmanagerManifest manifest,
     AlertmanagerLedger ledger,
     BaseConfiguration @base,
     AlertmanagerLive? live,
-    Func<string, Task<string?>> validate
+    Func<string, Task<string?>> findAmtoolError
 )
 {
     private static readonly string SizeLimit = $"the Secret size limit of {ConfigurationSize.MaxBytes >> 10} KiB";
@@ -28,7 +28,7 @@ internal sealed class ValidatedMerge(
     /// <exception cref="InvalidDataException">The base configuration cannot be used.</exception>
     public async Task<ConfigurationFiles> MergeOrRejectConfigsAsync()
     {
-        if (await ValidateAsync([]) is { } error)
+        if (await FindMergeErrorAsync([]) is { } error)
         {
             throw new InvalidDataException($"amtool rejected the base configuration: {BaseSource}: {error}");
         }
@@ -43,49 +43,41 @@ internal sealed class ValidatedMerge(
     }
 
     /// <summary>Returns null after rejecting at least one resource in the ledger. The merge must then be repeated.</summary>
-    private async Task<ConfigurationFiles?> CreateFilesOrRejectAsync(IReadOnlyList<ConfigRendering> merged)
+    private async Task<ConfigurationFiles?> CreateFilesOrRejectAsync(IReadOnlyList<ConfigRendering> mergedConfigs)
     {
-        if (await ValidateAsync(merged) is { } mergeError)
+        if (await FindMergeErrorAsync(mergedConfigs) is { } mergeError)
         {
-            await RejectInvalidAsync(merged, mergeError);
+            await RejectInvalidConfigsAsync(mergedConfigs, mergeError);
             return null;
         }
 
-        var files = CreateFiles(merged);
+        var files = CreateFiles(mergedConfigs);
         var excessBytes = ConfigurationSize.ComputeExcessBytes(files);
         if (excessBytes > 0)
         {
-            RejectMostGrown(merged, excessBytes);
+            RejectMostGrownConfigs(mergedConfigs, excessBytes);
             return null;
         }
 
-        return TryRejectSuspects(merged, files) ? null : files;
+        return TryRejectSuspects(mergedConfigs, files) ? null : files;
     }
 
     /// <summary>Validates each resource separately, and rejects at least one resource or the base configuration.</summary>
-    private async Task RejectInvalidAsync(IReadOnlyList<ConfigRendering> merged, string mergeError)
+    private async Task RejectInvalidConfigsAsync(IReadOnlyList<ConfigRendering> mergedConfigs, string mergeError)
     {
-        var invalid = new List<(ConfigRendering Config, string Error, bool WasLoaded, string? LastKnownGoodError)>();
-        foreach (var config in merged)
-        {
-            if (await ValidateAsync([config]) is { } error)
-            {
-                var lastKnownGood = ledger.FindLastKnownGood(config, @base);
-                var lastKnownGoodError = lastKnownGood is null ? null : await ValidateAsync([lastKnownGood]);
-                invalid.Add((config, error, WasLoaded: lastKnownGood is not null, lastKnownGoodError));
-            }
-        }
+        var invalidConfigs = await FindInvalidConfigsAsync(mergedConfigs);
 
         // A last known good form that amtool accepts in the last known good configuration can fail only because the base has changed.
-        var brokenByBase = invalid.FindAll(entry => entry.LastKnownGoodError is not null);
-        if (brokenByBase.Count > 0 && await validate(live!.Confirmed!.Text) is null)
+        var configsBrokenByBase = invalidConfigs.FindAll(invalidConfig => invalidConfig.LastKnownGoodError is not null);
+        if (configsBrokenByBase.Count > 0 && await findAmtoolError(live!.Confirmed!.Text) is null)
         {
-            throw CreateBaseError(brokenByBase[0].Config, $"amtool validation failed: {brokenByBase[0].LastKnownGoodError}");
+            throw CreateBaseError(configsBrokenByBase[0].Config, $"amtool validation failed: {configsBrokenByBase[0].LastKnownGoodError}");
         }
 
-        var areAllLoadedBroken = brokenByBase.Count > 0 && brokenByBase.Count == invalid.Count(entry => entry.WasLoaded);
-        var areAllLost = invalid.Count == merged.Count && areAllLoadedBroken;
-        if (invalid.Count == 0 || areAllLost)
+        var areAllLoadedBroken =
+            configsBrokenByBase.Count > 0 && configsBrokenByBase.Count == invalidConfigs.Count(invalidConfig => invalidConfig.WasLoaded);
+        var areAllConfigsLost = invalidConfigs.Count == mergedConfigs.Count && areAllLoadedBroken;
+        if (invalidConfigs.Count == 0 || areAllConfigsLost)
         {
             throw new InvalidDataException(
                 $"the base configuration ({BaseSource}) is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: "
@@ -93,13 +85,32 @@ internal sealed class ValidatedMerge(
             );
         }
 
-        invalid.ForEach(entry => ledger.Reject(AlertmanagerLedger.GetName(entry.Config), $"amtool validation failed: {entry.Error}"));
+        foreach (var invalidConfig in invalidConfigs)
+        {
+            ledger.Reject(AlertmanagerLedger.GetName(invalidConfig.Config), $"amtool validation failed: {invalidConfig.Error}");
+        }
+    }
+
+    private async Task<List<InvalidConfig>> FindInvalidConfigsAsync(IReadOnlyList<ConfigRendering> mergedConfigs)
+    {
+        var invalidConfigs = new List<InvalidConfig>();
+        foreach (var config in mergedConfigs)
+        {
+            if (await FindMergeErrorAsync([config]) is { } error)
+            {
+                var lastKnownGood = ledger.FindLastKnownGood(config, @base);
+                var lastKnownGoodError = lastKnownGood is null ? null : await FindMergeErrorAsync([lastKnownGood]);
+                invalidConfigs.Add(new(config, error, WasLoaded: lastKnownGood is not null, lastKnownGoodError));
+            }
+        }
+
+        return invalidConfigs;
     }
 
     /// <summary>Rejects the resources that have grown the most. If none has grown, the base configuration is too large.</summary>
-    private void RejectMostGrown(IReadOnlyList<ConfigRendering> merged, long excessBytes)
+    private void RejectMostGrownConfigs(IReadOnlyList<ConfigRendering> mergedConfigs, long excessBytes)
     {
-        var size = new ConfigurationSize(MergedConfiguration.Create(manifest), @base.Files, merged);
+        var size = new ConfigurationSize(MergedConfiguration.Create(manifest), @base.Files, mergedConfigs);
         var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excessBytes);
         if (heldBackConfigs.Count == 0)
         {
@@ -121,7 +132,7 @@ internal sealed class ValidatedMerge(
     }
 
     /// <summary>Rejects the resources whose current form a running Alertmanager rejected. Returns false if there are none.</summary>
-    private bool TryRejectSuspects(IReadOnlyList<ConfigRendering> merged, ConfigurationFiles files)
+    private bool TryRejectSuspects(IReadOnlyList<ConfigRendering> mergedConfigs, ConfigurationFiles files)
     {
         if (live is null || live.Suspects.ByName.IsEmpty)
         {
@@ -130,7 +141,7 @@ internal sealed class ValidatedMerge(
 
         var digests = ResourceDigests.GetDigests(files);
         var isAnyRejected = false;
-        foreach (var config in merged.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
+        foreach (var config in mergedConfigs.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
         {
             var name = config.Config.Name;
             if (digests.TryGetValue(name, out var digest) && live.GetPostponementReason(name, digest) is { } reason)
@@ -151,16 +162,19 @@ internal sealed class ValidatedMerge(
         return new($"{cause}, which would remove {AlertmanagerLedger.GetName(config)} from the configuration: {error}");
     }
 
-    private Task<string?> ValidateAsync(IReadOnlyCollection<ConfigRendering> merged) => validate(@base.RenderMergedText(manifest, merged));
+    private Task<string?> FindMergeErrorAsync(IReadOnlyCollection<ConfigRendering> mergedConfigs) =>
+        findAmtoolError(@base.RenderMergedText(manifest, mergedConfigs));
 
-    private ConfigurationFiles CreateFiles(IReadOnlyList<ConfigRendering> merged) =>
+    private ConfigurationFiles CreateFiles(IReadOnlyList<ConfigRendering> mergedConfigs) =>
         ConfigurationFiles.Create(
-            @base.RenderMergedText(manifest, merged),
-            @base.Files.Concat(merged.SelectMany(config => config.Files)).DistinctBy(file => file.Key),
+            @base.RenderMergedText(manifest, mergedConfigs),
+            @base.Files.Concat(mergedConfigs.SelectMany(config => config.Files)).DistinctBy(file => file.Key),
             @base.Templates
         ) with
         {
             Spec = manifest.Spec,
-            Sources = ledger.ListSources(merged),
+            Sources = ledger.ListSources(mergedConfigs),
         };
+
+    private sealed record InvalidConfig(ConfigRendering Config, string Error, bool WasLoaded, string? LastKnownGoodError);
 }

@@ -83,22 +83,26 @@ public sealed class AmtoolCheck : IDisposable
             var result = ToolResult
                 .Interpret($"amtool {toolVersion}", versionOrder, isDone, error)
                 .MaskSecrets(message => SensitiveConfigValues.MaskIn(message, text));
-            if (!isDone)
+            if (isDone)
             {
-                return result;
+                CacheResult(key, result);
             }
 
-            if (_cache.Count >= MaxCachedResults)
-            {
-                _cache.Clear();
-            }
-
-            _cache[key] = result;
             return result;
         }
         finally
         {
             _concurrencyLimit.Release();
         }
+    }
+
+    private void CacheResult((AlertmanagerVersion, string) key, ToolResult result)
+    {
+        if (_cache.Count >= MaxCachedResults)
+        {
+            _cache.Clear();
+        }
+
+        _cache[key] = result;
     }
 }

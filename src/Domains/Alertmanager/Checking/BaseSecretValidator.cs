@@ -16,40 +16,58 @@ internal static class BaseSecretValidator
             ? SecretManifest.FindValue(secrets, server.Key.Namespace, server.BaseSecret, ConfigurationFiles.ConfigurationKey)
             : null;
 
-    public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerManifest> servers, IEnumerable<SourceFile> files) =>
-        from secret in servers.Count == 0 ? [] : SecretManifest.ReadAll(files)
-        from server in servers
-        where UsesBaseSecret(server) && secret.MayBe(server.Key.Namespace, server.BaseSecret)
-        from finding in Check(secret, server)
-        select finding;
+    public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerManifest> servers, IEnumerable<SourceFile> files)
+    {
+        if (servers.Count == 0)
+        {
+            return [];
+        }
+
+        var findings = new List<Finding>();
+        foreach (var secret in SecretManifest.ReadAll(files))
+        {
+            foreach (var server in servers.Where(server => UsesBaseSecret(server) && secret.MayBe(server.Key.Namespace, server.BaseSecret)))
+            {
+                findings.AddRange(ValidateBaseSecret(secret, server));
+            }
+        }
+
+        return findings;
+    }
 
     private static bool UsesBaseSecret(AlertmanagerManifest server) => server is { BaseConfig: null, AwaitsSpec: false };
 
-    private static IEnumerable<Finding> Check(SecretManifest secret, AlertmanagerManifest server)
+    private static IEnumerable<Finding> ValidateBaseSecret(SecretManifest secret, AlertmanagerManifest server)
     {
         var entries = secret.ReadEntries().DistinctBy(entry => entry.Key).ToList();
-        var (_, field, text) = entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey);
-        if (text is null)
+        var (_, configurationField, configurationScalar) = entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey);
+        if (configurationScalar is null)
         {
             return [];
         }
 
         // A syntax error is reported when the whole configuration is built.
-        var configuration = YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false);
+        var configuration = YamlDocument.Read(configurationScalar.Location.Path, new(configurationScalar.Text, 1), Limits, _ => false);
         if (configuration is not { IsComplete: true, Root: YamlMapping root })
         {
             return [];
         }
 
-        var templates = new FindingList();
-        foreach (var entry in entries.Where(entry => entry.Field != field && IsLoaded(entry.Key, root)))
+        var templateFindings = new FindingList();
+        foreach (var entry in entries.Where(entry => entry.Field != configurationField && IsLoadedAsTemplate(entry.Key, root)))
         {
-            TemplateValidator.CheckText(templates, entry.Value, entry.Field, "Alertmanager rejects the configuration");
+            TemplateValidator.CheckText(templateFindings, entry.Value, entry.Field, "Alertmanager rejects the configuration");
         }
 
         return CheckConfiguration(root, server)
-            .Select(finding => finding with { Location = text.LocateLine(finding.Location.Line - 1), Field = $"{field}.{finding.Field}" })
-            .Concat(templates.ListFindings(server.Key, Limits.FindingsPerDocument));
+            .Select(finding =>
+                finding with
+                {
+                    Location = configurationScalar.LocateLine(finding.Location.Line - 1),
+                    Field = $"{configurationField}.{finding.Field}",
+                }
+            )
+            .Concat(templateFindings.ListFindings(server.Key, Limits.FindingsPerDocument));
     }
 
     private static IEnumerable<Finding> CheckConfiguration(YamlMapping root, AlertmanagerManifest server)
@@ -60,7 +78,8 @@ internal static class BaseSecretValidator
         var variables = server.ReadVariables();
         foreach (var reference in ReloaderVariables.FindReferences(root, ""))
         {
-            if (variables.FindProblem(reference.Text, $"Alertmanager {server.Key.Namespace}/{server.Key.Name}", true) is { } problem)
+            var serverName = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
+            if (variables.FindProblem(reference.Text, serverName, allowSecrets: true) is { } problem)
             {
                 findings.Add(ReloaderVariables.CreateWarning(reference, problem));
             }
@@ -70,7 +89,7 @@ internal static class BaseSecretValidator
     }
 
     /// <summary>Returns true if a pattern in <c>templates</c> matches a key of the Secret. Relative patterns start at its folder.</summary>
-    private static bool IsLoaded(string key, YamlMapping root) =>
+    private static bool IsLoadedAsTemplate(string key, YamlMapping root) =>
         ((root["templates"] as YamlSequence)?.Items ?? [])
             .OfType<YamlScalar>()
             .Select(pattern => pattern.Text.Replace($"{ConfigurationFiles.Folder}/", "", StringComparison.Ordinal))

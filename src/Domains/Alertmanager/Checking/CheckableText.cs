@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Checking;
 /// </summary>
 internal static class CheckableText
 {
-    private const string Templates = "templates";
+    private const string TemplatesKey = "templates";
 
     /// <summary>The nesting depth of top-level keys, counting the YAML stream, the document and the root mapping.</summary>
     private const int TopLevel = 3;
@@ -20,24 +20,24 @@ internal static class CheckableText
     /// <returns>The configuration without templates, or null if the text cannot be parsed.</returns>
     public static string? Create(string text)
     {
-        if (TryParse(text) is not { } root)
+        if (ParseOrNull(text) is not { } root)
         {
             return null;
         }
 
-        if (root[Templates] is null)
+        if (root[TemplatesKey] is null)
         {
             return text;
         }
 
         // Replacing the template list with an empty list preserves the line numbers in amtool's errors. If the replacement breaks a YAML
         // alias, serialize the whole configuration again.
-        var clearedText = ClearTemplates(text);
-        var isCleared = TryParse(clearedText) is { } clearedRoot && clearedRoot[Templates] is null or ConfigSequence { Count: 0 };
-        return isCleared ? clearedText : ConfigWriter.Write(root.Without(Templates));
+        var clearedText = ClearTemplateList(text);
+        var isCleared = ParseOrNull(clearedText) is { } clearedRoot && clearedRoot[TemplatesKey] is null or ConfigSequence { Count: 0 };
+        return isCleared ? clearedText : ConfigWriter.Write(root.Without(TemplatesKey));
     }
 
-    private static ConfigMapping? TryParse(string text)
+    private static ConfigMapping? ParseOrNull(string text)
     {
         try
         {
@@ -50,41 +50,34 @@ internal static class CheckableText
     }
 
     /// <summary>Replaces the value of <c>templates</c> with an empty list that occupies the same number of lines.</summary>
-    private static string ClearTemplates(string text)
+    private static string ClearTemplateList(string text)
     {
         var events = new YamlEvents(text);
-        var level = 0;
-        var isKey = true;
+        var nestingLevel = 0;
+        var isNextNodeKey = true;
         var isFlow = false;
         try
         {
             while (events.Advance())
             {
-                level += events.Current.NestingIncrease;
-                isFlow |= level == TopLevel && events.Current is MappingStart { Style: MappingStyle.Flow };
-                var endsTopLevelNode = level == TopLevel && events.Current is Scalar or AnchorAlias or SequenceEnd or MappingEnd;
+                nestingLevel += events.Current.NestingIncrease;
+                isFlow |= nestingLevel == TopLevel && events.Current is MappingStart { Style: MappingStyle.Flow };
+                var endsTopLevelNode = nestingLevel == TopLevel && events.Current is Scalar or AnchorAlias or SequenceEnd or MappingEnd;
                 if (!endsTopLevelNode)
                 {
                     continue;
                 }
 
-                if (isKey && events.Current is Scalar { Value: Templates })
+                if (isNextNodeKey && events.Current is Scalar { Value: TemplatesKey })
                 {
                     events.Advance();
-                    var start = checked((int)events.Current.Start.Index);
+                    var valueStart = checked((int)events.Current.Start.Index);
                     events.SkipStructure();
-                    var end = checked((int)events.Current.Start.Index);
-
-                    // The removed text reaches to the next key, so it includes the comma in flow style and the key's indentation.
-                    return new StringBuilder(text, 0, start, text.Length)
-                        .Append(isFlow ? " []," : " []")
-                        .Append('\n', text.AsSpan(start, end - start).Count('\n'))
-                        .Append(' ', end - text.AsSpan(0, end).TrimEnd(' ').Length)
-                        .Append(text, end, text.Length - end)
-                        .ToString();
+                    var nextKeyStart = checked((int)events.Current.Start.Index);
+                    return ReplaceWithEmptyList(text, valueStart, nextKeyStart, isFlow);
                 }
 
-                isKey = !isKey;
+                isNextNodeKey = !isNextNodeKey;
             }
         }
         catch (YamlException)
@@ -93,5 +86,19 @@ internal static class CheckableText
         }
 
         return text;
+    }
+
+    /// <summary>The removed text reaches to the next key, so it includes the comma in flow style and the key's indentation.</summary>
+    private static string ReplaceWithEmptyList(string text, int valueStart, int nextKeyStart, bool isFlow)
+    {
+        var emptyList = isFlow ? " []," : " []";
+        var removedLineCount = text.AsSpan(valueStart, nextKeyStart - valueStart).Count('\n');
+        var nextKeyIndentation = nextKeyStart - text.AsSpan(0, nextKeyStart).TrimEnd(' ').Length;
+        return new StringBuilder(text, 0, valueStart, text.Length)
+            .Append(emptyList)
+            .Append('\n', removedLineCount)
+            .Append(' ', nextKeyIndentation)
+            .Append(text, nextKeyStart, text.Length - nextKeyStart)
+            .ToString();
     }
 }

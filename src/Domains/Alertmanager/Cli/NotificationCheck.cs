@@ -15,13 +15,13 @@ namespace GitOpsOperator.Domains.Alertmanager.Cli;
 /// </summary>
 internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
 {
-    private readonly Option<string?> _amtool = new("--amtool")
+    private readonly Option<string?> _amtoolOption = new("--amtool")
     {
         Description = "amtool, or a directory with amtool or VERSION/amtool. Defaults to a search of PATH",
         HelpName = "PATH",
     };
 
-    public ImmutableArray<Option> Options => [_amtool];
+    public ImmutableArray<Option> Options => [_amtoolOption];
 
     public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
@@ -43,9 +43,9 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
 
         var secrets = SecretManifest.ReadAll(files);
         var skippedChecks = new List<string>();
-        var location = parsed.GetValue(_amtool);
-        var standalone = await StandaloneTool.FindAsync("amtool", location, defaultAmtool, cancellationToken);
-        using var amtool = new AmtoolCheck(location ?? defaultAmtool, standalone);
+        var amtoolLocation = parsed.GetValue(_amtoolOption);
+        var standalone = await StandaloneTool.FindAsync("amtool", amtoolLocation, defaultAmtool, cancellationToken);
+        using var amtool = new AmtoolCheck(amtoolLocation ?? defaultAmtool, standalone);
         foreach (var server in servers.Where(server => !server.AwaitsSpec))
         {
             var result = await CheckServerAsync(server, secrets, amtool, cancellationToken);
@@ -72,26 +72,23 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
         var objects = new AssumedObjects(server, baseText);
 
         // Certificates are not part of the configuration, and placeholders would fail their checks.
-        var withoutCertificates = server with
+        var serverWithoutCertificates = server with
         {
             Spec = server.Spec.With(new() { ["web"] = null, ["clusterTLS"] = null }),
         };
         var assembly = new ConfigurationAssembly(amtool, objects, TimeProvider.System);
-        var resources = server
+        var resourcesByName = server
             .Configs.Where(config => config.Name != server.BaseConfig && server.MaySelect(config))
             .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterManifest (config) => config);
-        var rendering = new RenderingFindings(
-            server,
-            await assembly.RenderAsync(withoutCertificates, live: null, cancellationToken),
-            resources
-        );
-        var assumesBase = baseText is null && server.BaseConfig is null && resources.Count > 0;
+        var rendered = await assembly.RenderAsync(serverWithoutCertificates, live: null, cancellationToken);
+        var renderingFindings = new RenderingFindings(server, rendered, resourcesByName);
+        var assumesBase = baseText is null && server.BaseConfig is null && resourcesByName.Count > 0;
         string[] assumptions = assumesBase
             ? [$"Not checked: the global settings that the receivers of {server.Key} need, because no file has its base configuration."]
             : [];
         return new(
-            [.. rendering.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
-            [.. rendering.ListNotChecked(_amtool.Name), .. assumptions]
+            [.. renderingFindings.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
+            [.. renderingFindings.ListNotChecked(_amtoolOption.Name), .. assumptions]
         );
     }
 

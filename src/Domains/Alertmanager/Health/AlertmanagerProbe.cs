@@ -9,10 +9,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Health;
 /// <summary>Reads the notification counters of an Alertmanager process. Its error messages contain URLs, so they are never read.</summary>
 public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealthProbe
 {
-    private const string Requests = "alertmanager_notification_requests_total";
-    private const string FailedRequests = "alertmanager_notification_requests_failed_total";
-    private const string FailedNotifications = "alertmanager_notifications_failed_total";
-    private const string LoadedAt = "alertmanager_config_last_reload_success_timestamp_seconds";
+    private const string RequestsMetric = "alertmanager_notification_requests_total";
+    private const string FailedRequestsMetric = "alertmanager_notification_requests_failed_total";
+    private const string FailedNotificationsMetric = "alertmanager_notifications_failed_total";
+    private const string LoadedAtMetric = "alertmanager_config_last_reload_success_timestamp_seconds";
 
     public ImmutableArray<HealthCheck> Checks => [HealthCheck.Notifications];
 
@@ -28,7 +28,7 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
     {
         var metrics = await endpoints.GetMetricsAsync(
             address,
-            [Requests, FailedRequests, FailedNotifications, LoadedAt],
+            [RequestsMetric, FailedRequestsMetric, FailedNotificationsMetric, LoadedAtMetric],
             cancellationToken
         );
         if (metrics is null)
@@ -38,42 +38,49 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
 
         // The receiver_name label exists only with the feature flag receiver-name-in-metrics. Newer releases also split the failures by
         // a reason label.
-        var requests = SumByReceiver(Requests);
-        var failures = SumByReceiver(FailedRequests);
-        var undelivered = SumByReceiver(FailedNotifications);
-        var deliveries =
-            from key in requests.Keys.Union(failures.Keys).Union(undelivered.Keys)
-            let problem = CreateProblem(key.Integration, key.Receiver)
-            select new DeliveryCounters(
-                problem.Key,
-                problem,
-                requests.GetValueOrDefault(key),
-                failures.GetValueOrDefault(key),
-                undelivered.GetValueOrDefault(key)
-            )
-            {
-                IsShared = key.Receiver.Length == 0,
-            };
-        return new([new(HealthCheck.Notifications) { Deliveries = [.. deliveries] }], metrics[LoadedAt]);
+        var requestCounts = SumByDestination(metrics, RequestsMetric);
+        var failureCounts = SumByDestination(metrics, FailedRequestsMetric);
+        var undeliveredCounts = SumByDestination(metrics, FailedNotificationsMetric);
+        var deliveries = new List<DeliveryCounters>();
+        foreach (var destination in requestCounts.Keys.Union(failureCounts.Keys).Union(undeliveredCounts.Keys))
+        {
+            var problem = CreateProblem(destination.Integration, destination.Receiver);
+            deliveries.Add(
+                new DeliveryCounters(
+                    problem.Key,
+                    problem,
+                    requestCounts.GetValueOrDefault(destination),
+                    failureCounts.GetValueOrDefault(destination),
+                    undeliveredCounts.GetValueOrDefault(destination)
+                )
+                {
+                    IsShared = destination.Receiver.Length == 0,
+                }
+            );
+        }
 
-        Dictionary<(string Integration, string Receiver), double> SumByReceiver(string name) =>
-            metrics
-                .ListSeries(name)
-                .GroupBy(series => (series["integration"], series["receiver_name"]))
-                .ToDictionary(group => group.Key, group => group.Sum(series => series.Value));
+        return new([new(HealthCheck.Notifications) { Deliveries = [.. deliveries] }], metrics[LoadedAtMetric]);
     }
+
+    private static Dictionary<Destination, double> SumByDestination(ScrapedValues metrics, string metricName) =>
+        metrics
+            .ListSeries(metricName)
+            .GroupBy(series => new Destination(series["integration"], series["receiver_name"]))
+            .ToDictionary(group => group.Key, group => group.Sum(series => series.Value));
 
     private static HealthProblem CreateProblem(string integration, string receiver)
     {
         const string Reason = "NotificationsFailing";
         var integrationText = $"integration {HealthText.Quote(integration)}";
-        var config = receiver.Split('/', 3) is [var namespaceName, var name, _] ? $"AlertmanagerConfig {namespaceName}/{name}" : null;
-        return receiver.Length == 0
-            ? new(integration, Reason, $"notifications through {integrationText} fail")
-            : new($"{integration}/{receiver}", Reason, $"notifications to receiver {HealthText.Quote(receiver)} fail ({integrationText})")
-            {
-                ParentKey = integration,
-                ReceiverConfig = config,
-            };
+        if (receiver.Length == 0)
+        {
+            return new(integration, Reason, $"notifications through {integrationText} fail");
+        }
+
+        var configName = receiver.Split('/', 3) is [var namespaceName, var name, _] ? $"AlertmanagerConfig {namespaceName}/{name}" : null;
+        var message = $"notifications to receiver {HealthText.Quote(receiver)} fail ({integrationText})";
+        return new($"{integration}/{receiver}", Reason, message) { ParentKey = integration, ReceiverConfig = configName };
     }
+
+    private readonly record struct Destination(string Integration, string Receiver);
 }

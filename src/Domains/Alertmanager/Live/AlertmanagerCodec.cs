@@ -24,7 +24,7 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
         };
 
     public override ShardLive ReadShard(OwnObjects objects, AlertmanagerLive live, ServersDesired desired, int index) =>
-        new(index) { ConfigurationDigest = FindConfiguration(objects, live)?.GetAnnotation(AlertmanagerNames.DigestAnnotation) };
+        new(index) { ConfigurationDigest = FindConfigurationSecret(objects, live)?.GetAnnotation(AlertmanagerNames.DigestAnnotation) };
 
     /// <summary>After a delay, the process is also assumed to have joined all its peers.</summary>
     public override ServerLive InferStatus(
@@ -35,10 +35,13 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
         IEnumerable<V1Pod> pods
     )
     {
-        var text = FindConfiguration(objects, live)?.Data?.AsReadOnly().GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
+        var configurationBytes = FindConfigurationSecret(objects, live)
+            ?.Data?.AsReadOnly()
+            .GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
+        var loadedHash = server.HasLoaded && configurationBytes is not null ? ConfigurationFiles.ComputeLoadedHash(configurationBytes) : 0;
         return new AlertmanagerProcess(
             server.Version,
-            server.HasLoaded && text is not null ? ConfigurationFiles.ComputeLoadedHash(text) : 0,
+            loadedHash,
             ReloadSucceeded: true,
             [.. pods.Select(pod => pod.Status?.PodIP).OfType<string>()]
         )
@@ -56,6 +59,6 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
 
     public static byte[]? ReadSilences(V1Secret? secret) => secret?.Data?.AsReadOnly().GetValueOrDefault(AlertmanagerNames.SilencesKey);
 
-    private static V1Secret? FindConfiguration(OwnObjects own, AlertmanagerLive live) =>
-        own.Secrets.GetValueOrDefault(live.Names.GetSecretName(0));
+    private static V1Secret? FindConfigurationSecret(OwnObjects objects, AlertmanagerLive live) =>
+        objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(0));
 }

@@ -74,8 +74,15 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
     public bool HasStartedRecently { get; init; }
 
     /// <summary>Returns whether a replica is a peer. Its name also counts, because it may advertise a different address.</summary>
-    public bool IsConnectedTo(ReplicaLive other) =>
-        (other.PodIp is { } address && Peers.Contains(address)) || (other.GetProcess()?.Name is { } name && PeerNames.Contains(name));
+    public bool IsConnectedTo(ReplicaLive replica)
+    {
+        if (replica.PodIp is { } address && Peers.Contains(address))
+        {
+            return true;
+        }
+
+        return replica.GetProcess()?.Name is { } name && PeerNames.Contains(name);
+    }
 }
 
 public static class AlertmanagerReplicas

@@ -28,32 +28,40 @@ public static class ConfirmedConfiguration
     /// <summary>The size limit for all values in the Secret, which leaves some space for the keys.</summary>
     private const int MaxBytes = (1 << 20) - (4 << 10);
 
-    /// <param name="document">The Alertmanager manifest as serialized by <see cref="StoredManifest"/>, or null to omit it.</param>
+    /// <param name="serializedManifest">The manifest as serialized by <see cref="StoredManifest"/>, or null to omit it.</param>
     public static Dictionary<string, byte[]> CreateSecretData(
         ConfigurationFiles? confirmed,
         RejectedFiles? rejected,
-        byte[]? document = null,
+        byte[]? serializedManifest = null,
         SuspectResources? suspects = null
     )
     {
-        var data = (confirmed?.All ?? []).ToDictionary(file => FilePrefix + file.Key, file => Encoding.UTF8.GetBytes(file.Value));
+        var secretData = (confirmed?.All ?? []).ToDictionary(file => FilePrefix + file.Key, file => Encoding.UTF8.GetBytes(file.Value));
         if (rejected is not null)
         {
-            data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
+            secretData[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
         }
 
-        AddIfFits(StoredManifest.Entry, document);
-        AddIfFits(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
-        AddIfFits(SuspectResources.SecretKey, suspects?.Serialize());
-        AddIfFits(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);
-        return data;
-
-        void AddIfFits(string key, byte[]? content)
+        AddIfFits(secretData, StoredManifest.Entry, serializedManifest);
+        if (confirmed?.Sources is { } sources)
         {
-            if (content is not null && data.Sum(entry => entry.Value.Length) + content.Length <= MaxBytes)
-            {
-                data[key] = content;
-            }
+            AddIfFits(secretData, SourcesKey, JsonSerializer.SerializeToUtf8Bytes(sources));
+        }
+
+        AddIfFits(secretData, SuspectResources.SecretKey, suspects?.Serialize());
+        if (confirmed?.Spec is { Exists: true } spec)
+        {
+            AddIfFits(secretData, SpecKey, Encoding.UTF8.GetBytes(spec.ToString()));
+        }
+
+        return secretData;
+    }
+
+    private static void AddIfFits(Dictionary<string, byte[]> secretData, string key, byte[]? content)
+    {
+        if (content is not null && secretData.Sum(entry => entry.Value.Length) + content.Length <= MaxBytes)
+        {
+            secretData[key] = content;
         }
     }
 

@@ -25,22 +25,26 @@ internal sealed class ReplicaObserver(
     )
     {
         var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
-        var needsAlertCounts = replicas.Length > 1 && replicas.Any(IsNewOrDifferent);
-        return needsAlertCounts ? await Task.WhenAll(replicas.Select(CountAlertsAsync)) : replicas;
-
-        bool IsNewOrDifferent(ReplicaLive replica) =>
-            replica.GetProcess() is { HasStartedRecently: true } || replica.TemplateHash != replicas[0].TemplateHash;
-
-        async Task<ReplicaLive> CountAlertsAsync(ReplicaLive replica)
+        var hasNewProcess = replicas.Any(replica => replica.GetProcess() is { HasStartedRecently: true });
+        var hasMixedTemplates = replicas.Any(replica => replica.TemplateHash != replicas[0].TemplateHash);
+        var mayBeRollingOut = hasNewProcess || hasMixedTemplates;
+        if (replicas.Length <= 1 || !mayBeRollingOut)
         {
-            if (replica is not { Server: AlertmanagerProcess process, Address: { } address })
-            {
-                return replica;
-            }
-
-            var alertCount = await endpoints.CountAlertsAsync(address, cancellationToken);
-            return replica with { Server = process with { AlertCount = alertCount, HasCountFailed = alertCount is null } };
+            return replicas;
         }
+
+        return await Task.WhenAll(replicas.Select(replica => AddAlertCountAsync(replica, cancellationToken)));
+    }
+
+    private async Task<ReplicaLive> AddAlertCountAsync(ReplicaLive replica, CancellationToken cancellationToken)
+    {
+        if (replica is not { Server: AlertmanagerProcess process, Address: { } address })
+        {
+            return replica;
+        }
+
+        var alertCount = await endpoints.CountAlertsAsync(address, cancellationToken);
+        return replica with { Server = process with { AlertCount = alertCount, HasCountFailed = alertCount is null } };
     }
 
     public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>

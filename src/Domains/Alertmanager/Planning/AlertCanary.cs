@@ -13,13 +13,18 @@ internal static class AlertCanary
     public static Decision<ServerStep>? RestartOutdated(AlertmanagerComparison context)
     {
         var decision = ReplicaRules.RestartOutdated(context);
-        if (decision is not Act { Step: ServerStep.Restart restart } || HealthApproval.IsApproved(context.Desired.Source))
+        if (decision is not Act { Step: ServerStep.Restart restart })
+        {
+            return decision;
+        }
+
+        if (HealthApproval.IsApproved(context.Desired.Source))
         {
             return decision;
         }
 
         var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
-        var updatedReplicas = context.Pods.CurrentReplicas.Select(entry => entry.Replica).ToList();
+        var updatedReplicas = context.Pods.CurrentReplicas.Select(pod => pod.Replica).ToList();
         var mayHaveAlerts = nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true };
         var isUpdateProven = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
         var canary = updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });

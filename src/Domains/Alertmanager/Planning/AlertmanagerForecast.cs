@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 public static class AlertmanagerForecast
 {
     public static PlanForecast ForecastPlan(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        Create(desired, live)
+        CreateServerForecast(desired, live)
             .ComputePlan(
                 AlertmanagerBlockers.Messages.Name,
                 () => ListChanges(live.Confirmed!, live.Rendered.Files!),
@@ -19,10 +19,10 @@ public static class AlertmanagerForecast
             );
 
     internal static ServerFacts CaptureFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
-        Create(desired, live)
+        CreateServerForecast(desired, live)
             .CaptureFacts(decision, replica => $"{replica.GetProcess()!.LoadedHash} and {replica.GetProcess()!.Peers.Count} peers");
 
-    private static ServerForecast<AlertmanagerLive> Create(AlertmanagerDesired desired, AlertmanagerLive initialState) =>
+    private static ServerForecast<AlertmanagerLive> CreateServerForecast(AlertmanagerDesired desired, AlertmanagerLive initialState) =>
         new(
             new AlertmanagerModel(desired, AlertmanagerHashes.Rendered),
             initialState,
@@ -30,13 +30,13 @@ public static class AlertmanagerForecast
         );
 
     /// <summary>Names the added and removed receivers, but omits other settings, because they may be secret.</summary>
-    private static ImmutableArray<string> ListChanges(ConfigurationFiles confirmed, ConfigurationFiles files)
+    private static ImmutableArray<string> ListChanges(ConfigurationFiles confirmedFiles, ConfigurationFiles desiredFiles)
     {
-        var oldReceivers = confirmed.ListReceivers();
-        var newReceivers = files.ListReceivers();
+        var oldReceivers = confirmedFiles.ListReceivers();
+        var newReceivers = desiredFiles.ListReceivers();
         return
         [
-            $"configuration {confirmed.Digest} -> {files.Digest}",
+            $"configuration {confirmedFiles.Digest} -> {desiredFiles.Digest}",
             .. newReceivers.Except(oldReceivers).Select(name => $"receiver added: {name}"),
             .. oldReceivers.Except(newReceivers).Select(name => $"receiver removed: {name}"),
         ];

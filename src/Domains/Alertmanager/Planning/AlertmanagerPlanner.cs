@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 public static class AlertmanagerPlanner
 {
     private static readonly ServerPlanner<AlertmanagerComparison> Planner = new(
-        new() { AfterReloads = [new("restore-silences", RestoreSilences)], RestartOutdated = AlertCanary.RestartOutdated },
+        new() { AfterReloads = [new("restore-silences", DecideSilenceRestore)], RestartOutdated = AlertCanary.RestartOutdated },
         context => AlertmanagerForecast.ForecastPlan(context.Desired with { Reviewed = null }, context.Live with { HeldChange = null })
     );
 
@@ -37,15 +37,20 @@ public static class AlertmanagerPlanner
     /// Does not wait for readiness, so that the silences are in place before the first notifications. A rollout takes precedence, because
     /// it may raise a limit that the silences exceed.
     /// </summary>
-    private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context)
+    private static Decision<ServerStep>.Act? DecideSilenceRestore(AlertmanagerComparison context)
     {
-        bool IsRollingOut() => !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any();
-        if (!context.Live.HasSavedSilences || IsRollingOut())
+        if (!context.Live.HasSavedSilences)
         {
             return null;
         }
 
-        var (_, target) = context.Pods.ManagedReplicas.FirstOrDefault(entry => entry.Replica.Server is { IsAssumed: false });
-        return target is null ? null : new(new AlertmanagerStep.RestoreSilences(target.Ordinal));
+        var isRollingOut = !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any();
+        if (isRollingOut)
+        {
+            return null;
+        }
+
+        var (_, targetReplica) = context.Pods.ManagedReplicas.FirstOrDefault(pod => pod.Replica.Server is { IsAssumed: false });
+        return targetReplica is null ? null : new(new AlertmanagerStep.RestoreSilences(targetReplica.Ordinal));
     }
 }

@@ -27,8 +27,9 @@ internal static class RestartAdvice
             yield break;
         }
 
+        var upgradeAdvice = canDelay ? "" : "upgrade to Alertmanager 0.30 or later and ";
         yield return "a restarted replica can send inhibited alerts until Prometheus has resent the inhibiting alerts. To prevent this, "
-            + (canDelay ? "" : "upgrade to Alertmanager 0.30 or later and ")
+            + upgradeAdvice
             + $"set spec.minReadySeconds to {ResendSeconds} or more, which delays the replica's first notifications";
     }
 

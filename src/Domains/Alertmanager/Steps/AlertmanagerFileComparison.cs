@@ -8,7 +8,7 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
 {
     private AlertmanagerLive Live => context.Live;
 
-    public override FileVariants Variants => new(Live.Rendered.Files, Live.Rendered.ForRunningPods, Preferred, Live.Rendered.Fallback);
+    public override FileVariants Variants => new(Live.Rendered.Files, Live.Rendered.ForRunningPods, PreferredFiles, Live.Rendered.Fallback);
 
     /// <summary>
     /// The configuration that the operator last wrote to the mounted Secret. Null if no configuration was written or the operator no longer
@@ -32,12 +32,19 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
                 );
             }
 
-            return Live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missing } && !BaseConfiguration.UsesDefaultBase(confirmed)
-                ? (
-                    $"{missing}. The operator keeps the last known good base configuration, so that notifications are still sent",
+            if (
+                Live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missingBaseMessage }
+                && !BaseConfiguration.UsesDefaultBase(confirmed)
+            )
+            {
+                return (
+                    $"{missingBaseMessage}. The operator keeps the last known good base configuration, so that notifications are "
+                        + "still sent",
                     "Restore the Secret, or set spec.configSecret to a different Secret"
-                )
-                : null;
+                );
+            }
+
+            return null;
         }
     }
 
@@ -58,7 +65,7 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
     /// The configuration from Git, rendered for the oldest running Alertmanager version. If the base configuration is unusable, the last
     /// known good base configuration is used instead.
     /// </summary>
-    private ConfigurationFiles? Preferred
+    private ConfigurationFiles? PreferredFiles
     {
         get
         {

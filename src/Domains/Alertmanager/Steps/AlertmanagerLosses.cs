@@ -20,12 +20,18 @@ internal static class AlertmanagerLosses
     /// </summary>
     public static bool CarriesSilencesOver(AlertmanagerComparison context)
     {
-        if (context.Live.Replicas is not [{ TemplateHash: null, DataInPod: true } replica] || !replica.GetGossipGroup().IsAlone)
+        if (context.Live.Replicas is not [var onlyReplica])
         {
             return false;
         }
 
-        var canBeQueried = replica is { Server.IsAssumed: false } or { Terminating: true };
+        var isUpstreamPodWithoutVolume = onlyReplica is { TemplateHash: null, DataInPod: true };
+        if (!isUpstreamPodWithoutVolume || !onlyReplica.GetGossipGroup().IsAlone)
+        {
+            return false;
+        }
+
+        var canBeQueried = onlyReplica is { Server.IsAssumed: false } or { Terminating: true };
         return canBeQueried && context is { Desired: { Replicas: 1, ListensLocally: false }, Pods.Claim: null } && !IsLossApproved(context);
     }
 
@@ -58,7 +64,8 @@ internal static class AlertmanagerLosses
 
     private static ImmutableArray<DataEffect> FindSilenceLosses(AlertmanagerComparison context)
     {
-        if (context.Live.Set is not { } set || CarriesSilencesOver(context))
+        var set = context.Live.Set;
+        if (set is null || CarriesSilencesOver(context))
         {
             return [];
         }
@@ -69,10 +76,10 @@ internal static class AlertmanagerLosses
 
     private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)
     {
-        var pods = context.Live.Replicas.RemoveAll(replica => replica.HasNeverStarted);
+        var startedReplicas = context.Live.Replicas.RemoveAll(replica => replica.HasNeverStarted);
         if (context.Desired.Replicas == 0)
         {
-            if (pods.IsEmpty)
+            if (startedReplicas.IsEmpty)
             {
                 return [];
             }
@@ -89,7 +96,7 @@ internal static class AlertmanagerLosses
         // A data loss approval identifies this loss by the desired gossip settings. The approval therefore remains valid throughout the
         // rollout and does not cover any other change.
         var desiredGossip = GossipGroup.FromArguments(context.Pods.Arguments);
-        var liveGossip = pods.Select(replica => replica.GetGossipGroup()).FirstOrDefault(group => group != desiredGossip);
+        var liveGossip = startedReplicas.Select(replica => replica.GetGossipGroup()).FirstOrDefault(group => group != desiredGossip);
         return liveGossip is null ? [] : [CreateGossipLoss(desiredGossip, DescribeGossipChange(context, liveGossip, desiredGossip))];
     }
 
@@ -100,8 +107,11 @@ internal static class AlertmanagerLosses
     /// Returns the text that identifies the gossip settings in an approval digest. Do not reuse this text in messages, because rewording it
     /// would invalidate existing approvals.
     /// </summary>
-    private static string FormatDigestKey(string label, bool isEncrypted) =>
-        (label.Length == 0 ? "no cluster label" : $"cluster label '{label}'") + (isEncrypted ? ", encrypted" : "");
+    private static string FormatDigestKey(string label, bool isEncrypted)
+    {
+        var labelText = label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";
+        return isEncrypted ? $"{labelText}, encrypted" : labelText;
+    }
 
     private static DataEffect CreateSilenceLoss(string cause, string reason) => new($"silences in the pods: {cause}", "kept", reason);
 
@@ -132,11 +142,7 @@ internal static class AlertmanagerLosses
     /// </summary>
     private static IEnumerable<DataEffect> FindFirstVolumeLosses(AlertmanagerComparison context, ShardSetLive set)
     {
-        var pods = context.Live.Replicas.Where(replica => !replica.Terminating).ToList();
-        var isAlone = set.Claim is null
-            ? set.Replicas == 1 && pods.Exists(replica => replica.HoldsData)
-            : pods is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.IsBlockedBy(onlyReplica);
-        if (context.Pods.Claim is null || context.Desired.Replicas == 0 || !isAlone)
+        if (context.Pods.Claim is null || context.Desired.Replicas == 0 || !HasOnlyOneCopyOfData(context.Live, set))
         {
             return [];
         }
@@ -149,6 +155,17 @@ internal static class AlertmanagerLosses
                     + "notification log would be lost. To keep them, first set replicas: 2 in a separate commit"
             ),
         ];
+    }
+
+    private static bool HasOnlyOneCopyOfData(AlertmanagerLive live, ShardSetLive set)
+    {
+        var replicas = live.Replicas.Where(replica => !replica.Terminating).ToList();
+        if (set.Claim is null)
+        {
+            return set.Replicas == 1 && replicas.Exists(replica => replica.HoldsData);
+        }
+
+        return replicas is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.IsBlockedBy(onlyReplica);
     }
 
     private static string DescribeLabel(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";

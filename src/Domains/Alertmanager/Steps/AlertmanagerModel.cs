@@ -42,18 +42,26 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
     protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
         ImmutableSortedSet<string> podIps = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];
-        var alerts = replicas.Max(replica => replica.GetProcess()?.AlertCount);
-        return replicas.Select(replica =>
-            replica.GetProcess() is { } server && IsBehind(server) ? replica with { Server = CatchUp(server) } : replica
-        );
+        var maxAlertCount = replicas.Max(replica => replica.GetProcess()?.AlertCount);
+        return replicas.Select(replica => SimulateCatchUp(replica, podIps, maxAlertCount));
+    }
 
-        bool IsBehind(AlertmanagerProcess server) => server.HasStartedRecently || !server.Peers.SetEquals(podIps);
-        AlertmanagerProcess CatchUp(AlertmanagerProcess server) =>
-            server with
-            {
-                Peers = podIps,
-                HasStartedRecently = false,
-                AlertCount = alerts,
-            };
+    private static ReplicaLive SimulateCatchUp(ReplicaLive replica, ImmutableSortedSet<string> peerIps, long? alertCount)
+    {
+        if (replica.GetProcess() is not { } process)
+        {
+            return replica;
+        }
+
+        var isBehind = process.HasStartedRecently || !process.Peers.SetEquals(peerIps);
+        if (!isBehind)
+        {
+            return replica;
+        }
+
+        return replica with
+        {
+            Server = process with { Peers = peerIps, HasStartedRecently = false, AlertCount = alertCount },
+        };
     }
 }

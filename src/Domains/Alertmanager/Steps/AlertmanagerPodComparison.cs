@@ -26,17 +26,30 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// </summary>
     public override int GetReplicaCount(ShardLive shard)
     {
-        static bool CanHandOverData(ReplicaLive replica) => replica.DataInPod && !replica.GetGossipGroup().IsAlone;
-        bool NeedsPeer() => Outdated.Any(entry => CanHandOverData(entry.Replica)) || IsFirstMissing;
-        var wouldLoseData = !context.Live.Approval.IsActive && NeedsPeer();
-        return context.Desired.Replicas == 1 && shard.Set is not null && wouldLoseData ? 2 : context.Desired.Replicas;
+        if (context.Desired.Replicas != 1 || shard.Set is null || context.Live.Approval.IsActive)
+        {
+            return context.Desired.Replicas;
+        }
+
+        var needsTemporaryPeer = Outdated.Any(pod => CanHandOverData(pod.Replica)) || IsFirstReplicaUnsynchronized;
+        return needsTemporaryPeer ? 2 : 1;
     }
 
-    public override bool IsSecondReplicaDue =>
-        context.Desired.Replicas == 1
-        && context.Live.Set is { Replicas: 1 or 2 }
-        && context.Live.Replicas.Any(replica => replica.DataInPod)
-        && (!IsRolledOut || Outdated.Any());
+    private static bool CanHandOverData(ReplicaLive replica) => replica.DataInPod && !replica.GetGossipGroup().IsAlone;
+
+    public override bool IsSecondReplicaDue
+    {
+        get
+        {
+            var isSingleReplicaCluster = context.Desired.Replicas == 1 && context.Live.Set is { Replicas: 1 or 2 };
+            if (!isSingleReplicaCluster || !context.Live.Replicas.Any(replica => replica.DataInPod))
+            {
+                return false;
+            }
+
+            return !IsRolledOut || Outdated.Any();
+        }
+    }
 
     public override ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica) =>
         new AlertmanagerStep.RestartMember(shard.Index, replica.Ordinal, replica.PodUid)
@@ -53,7 +66,7 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// True if a second replica exists and the first replica has not synchronized with it yet. The second replica counts even if it is
     /// about to be removed.
     /// </summary>
-    private bool IsFirstMissing =>
+    private bool IsFirstReplicaUnsynchronized =>
         context.Live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
         && !context.Live.Replicas.Any(replica => replica.Ordinal == 0 && context.Processes.IsOperational(replica));
 }

@@ -20,8 +20,8 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
             return false;
         }
 
-        var gossip = replica.GetGossipGroup();
-        var peers = context.Live.Replicas.Where(other => !other.Terminating && !IsAbandoned(other) && other.GetGossipGroup() == gossip);
+        var gossipGroup = replica.GetGossipGroup();
+        var peers = context.Live.Replicas.Where(peer => !peer.Terminating && !IsAbandoned(peer) && peer.GetGossipGroup() == gossipGroup);
         return peers.All(replica.GetProcess()!.IsConnectedTo);
     }
 
@@ -29,10 +29,24 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     /// Replicas neither store nor share alerts, so a new process depends on Prometheus to resend them. An older process never causes a
     /// wait, because a client may send its alerts to only one replica. If a count is unknown, the process may lack alerts.
     /// </summary>
-    private bool AwaitsAlerts(ReplicaLive replica) =>
-        replica.GetProcess() is { HasStartedRecently: true } process
-        && context.Live.Replicas.Any(other => other.GetProcess() is { } peer && !(process.AlertCount >= peer.AlertCount));
+    private bool AwaitsAlerts(ReplicaLive replica)
+    {
+        if (replica.GetProcess() is not { HasStartedRecently: true } newProcess)
+        {
+            return false;
+        }
 
-    private bool IsAbandoned(ReplicaLive replica) =>
-        replica.Ordinal >= context.Desired.Replicas && (replica.CannotStart || replica.HasNeverStarted);
+        var peerAlertCounts = context
+            .Live.Replicas.Select(peer => peer.GetProcess())
+            .OfType<AlertmanagerProcess>()
+            .Select(peer => peer.AlertCount);
+        return peerAlertCounts.Any(peerCount => peerCount is null || newProcess.AlertCount is null || peerCount > newProcess.AlertCount);
+    }
+
+    private bool IsAbandoned(ReplicaLive replica)
+    {
+        var isSurplus = replica.Ordinal >= context.Desired.Replicas;
+        var hasNotStarted = replica.CannotStart || replica.HasNeverStarted;
+        return isSurplus && hasNotStarted;
+    }
 }

@@ -29,20 +29,24 @@ public static partial class AlertmanagerStep
             }
 
             var address = live.Replicas.First(replica => replica.Ordinal == Ordinal).Address!;
-            var rejected = await ((ReplicaObserver)execution.Servers).Silences.ImportAsync(address, silences, cancellationToken);
-            if (rejected is null)
+            var rejectedSilences = await ((ReplicaObserver)execution.Servers).Silences.ImportAsync(address, silences, cancellationToken);
+            if (rejectedSilences is null)
             {
                 return new StepOutcome.NotYet("the import of the silences did not finish");
             }
 
             // Imported silences leave the Secret, so that a retry cannot revive a silence that a user has expired.
-            await WriteSecretAsync(execution, rejected is [] ? null : JsonSerializer.SerializeToUtf8Bytes(rejected), cancellationToken);
-            return rejected is []
-                ? Done
-                : new StepOutcome.NotYet(
-                    $"Alertmanager rejects {rejected.Count} of the silences. Check spec.limits. "
-                        + $"To continue without those silences, delete Secret {live.Names.Silences}"
-                );
+            if (rejectedSilences.Count == 0)
+            {
+                await WriteSecretAsync(execution, silences: null, cancellationToken);
+                return Done;
+            }
+
+            await WriteSecretAsync(execution, JsonSerializer.SerializeToUtf8Bytes(rejectedSilences), cancellationToken);
+            return new StepOutcome.NotYet(
+                $"Alertmanager rejects {rejectedSilences.Count} of the silences. Check spec.limits. "
+                    + $"To continue without those silences, delete Secret {live.Names.Silences}"
+            );
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>

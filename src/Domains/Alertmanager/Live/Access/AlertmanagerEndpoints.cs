@@ -8,9 +8,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 /// <summary>Queries the status of Alertmanager processes and triggers configuration reloads.</summary>
 public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? connections = null) : IDisposable
 {
-    private const string LoadedHash = "alertmanager_config_hash";
-    private const string HasLoaded = "alertmanager_config_last_reload_successful";
-    private const string Alerts = "alertmanager_alerts";
+    private const string LoadedHashMetric = "alertmanager_config_hash";
+    private const string ReloadSucceededMetric = "alertmanager_config_last_reload_successful";
+    private const string AlertsMetric = "alertmanager_alerts";
 
     /// <summary>The sum of Prometheus's own defaults for the resend delay and the evaluation interval.</summary>
     private static readonly TimeSpan ResendTime = TimeSpan.FromMinutes(2);
@@ -41,7 +41,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     /// flag splits the metric by alert group, which can create too many series.
     /// </summary>
     public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        (long?)(await GetMetricsAsync(server, [Alerts], cancellationToken))?.ListSeries(Alerts).Sum(series => series.Value);
+        (long?)(await GetMetricsAsync(server, [AlertsMetric], cancellationToken))?.ListSeries(AlertsMetric).Sum(series => series.Value);
 
     /// <inheritdoc cref="ServerClient.ReloadAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
@@ -52,14 +52,16 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     private async Task<AlertmanagerProcess?> GetStatusAsync(ServerSession session, CancellationToken cancellationToken)
     {
         var status = await session.GetJsonAsync("api/v2/status", cancellationToken);
-        var metrics = await session.ReadMetricsAsync([LoadedHash, HasLoaded], cancellationToken);
+        var metrics = await session.ReadMetricsAsync([LoadedHashMetric, ReloadSucceededMetric], cancellationToken);
         var cluster = status.GetProperty("cluster");
         List<JsonElement> peers =
-            cluster.TryGetProperty("peers", out var list) && list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
+            cluster.TryGetProperty("peers", out var peerList) && peerList.ValueKind == JsonValueKind.Array
+                ? [.. peerList.EnumerateArray()]
+                : [];
         return new(
             status.GetProperty("versionInfo").GetProperty("version").GetString() ?? "unknown",
-            (long)(metrics[LoadedHash] ?? 0),
-            metrics[HasLoaded] is 1,
+            (long)(metrics[LoadedHashMetric] ?? 0),
+            metrics[ReloadSucceededMetric] is 1,
             [.. peers.Select(peer => ParseHost(peer.GetProperty("address").GetString() ?? ""))]
         )
         {

@@ -17,8 +17,11 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         var silences =
-            await client.QueryAsync<List<JsonElement>>(server, async (session, token) => await ListAsync(session, token), cancellationToken)
-            ?? throw new ServerCallException($"cannot read the silences from {server.Root}");
+            await client.QueryAsync<List<JsonElement>>(
+                server,
+                async (session, token) => await ListUnexpiredSilencesAsync(session, token),
+                cancellationToken
+            ) ?? throw new ServerCallException($"cannot read the silences from {server.Root}");
         return JsonSerializer.SerializeToUtf8Bytes(silences);
     }
 
@@ -29,22 +32,23 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
 
     private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] silencesJson, CancellationToken cancellationToken)
     {
-        var existing = await ListAsync(session, cancellationToken);
-        var rejected = new List<JsonElement>();
-        foreach (var silence in SelectUnexpired(JsonElement.Parse(silencesJson)).ExceptBy(existing.Select(GetIdentity), GetIdentity))
+        var existingSilences = await ListUnexpiredSilencesAsync(session, cancellationToken);
+        var rejectedSilences = new List<JsonElement>();
+        var savedSilences = SelectUnexpired(JsonElement.Parse(silencesJson));
+        foreach (var silence in savedSilences.ExceptBy(existingSilences.Select(GetIdentity), GetIdentity))
         {
             var request = JsonObject.Create(silence)!;
             request.Remove("id");
             if (!await session.PostJsonAsync(Path, request.ToJsonString(), cancellationToken))
             {
-                rejected.Add(silence);
+                rejectedSilences.Add(silence);
             }
         }
 
-        return rejected;
+        return rejectedSilences;
     }
 
-    private async Task<List<JsonElement>> ListAsync(ServerSession session, CancellationToken cancellationToken) =>
+    private async Task<List<JsonElement>> ListUnexpiredSilencesAsync(ServerSession session, CancellationToken cancellationToken) =>
         [.. SelectUnexpired(await session.GetJsonAsync(Path, cancellationToken))];
 
     private IEnumerable<JsonElement> SelectUnexpired(JsonElement silences) =>
