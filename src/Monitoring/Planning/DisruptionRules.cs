@@ -15,10 +15,10 @@ internal static class DisruptionRules
     public static Act? ReconcileBudget(ServerComparison context) =>
         context
             .Pods.RunningShards.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
-            .Select(shard => ReconcileBudget(context, shard))
+            .Select(shard => DecideShardBudget(context, shard))
             .FirstOrDefault(act => act is not null);
 
-    private static Act? ReconcileBudget(ServerComparison context, ShardLive shard)
+    private static Act? DecideShardBudget(ServerComparison context, ShardLive shard)
     {
         if (!context.Pods.NeedsDisruptionBudget(shard))
         {

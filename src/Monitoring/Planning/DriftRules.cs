@@ -11,9 +11,9 @@ internal static class DriftRules
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
     /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
-    public static Act? RevertFiles(ServerComparison context) => RevertDrift(context, IsFile);
+    public static Act? RevertFiles(ServerComparison context) => DecideRevertOfFirstMatch(context, IsFileDrift);
 
-    public static Act? RevertDrift(ServerComparison context) => RevertDrift(context, fact => !IsFile(fact));
+    public static Act? RevertDrift(ServerComparison context) => DecideRevertOfFirstMatch(context, fact => !IsFileDrift(fact));
 
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
@@ -42,27 +42,36 @@ internal static class DriftRules
             $"Set the repository's mode to \"correct\", or undo the change to the live {context.Messages.Name} manually"
         );
 
-    private static Act? RevertDrift(ServerComparison context, Func<DriftFact, bool> predicate) =>
-        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && predicate(fact)) is { } fact
-            ? new(new ServerStep.RevertDrift(fact.Target))
-            : null;
+    private static Act? DecideRevertOfFirstMatch(ServerComparison context, Func<DriftFact, bool> matches)
+    {
+        var drift = context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && matches(fact));
+        return drift is null ? null : new(new ServerStep.RevertDrift(drift.Target));
+    }
 
-    private static bool IsFile(DriftFact fact) => FileKinds.Any(kind => fact.Target.StartsWith(kind, StringComparison.Ordinal));
+    private static bool IsFileDrift(DriftFact fact) => FileKinds.Any(kind => fact.Target.StartsWith(kind, StringComparison.Ordinal));
 
     /// <summary>
     /// Blocks the removal of replicas or shards while a retention policy that Git does not declare could delete their PVCs.
     /// </summary>
-    public static Blocked? BlockVolumeLoss(ServerComparison context) =>
-        (
-            from fact in context.Live.Drifts
-            where fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy)
-            from shard in context.Pods.RunningShards
-            where fact.Target == $"StatefulSet/{context.Names.GetShardName(shard.Index)}"
-            where context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard)
-            select new Blocked(
-                ReconcileBlockers.DestructiveSetting,
-                $"cannot remove replicas: {fact.Location} was added outside Git, and Kubernetes could delete their PVCs",
-                ReconcileBlockers.RemoveSettingRemediation
-            )
-        ).FirstOrDefault();
+    public static Blocked? BlockVolumeLoss(ServerComparison context)
+    {
+        var addedPolicy = context
+            .Live.Drifts.Where(fact => fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy))
+            .FirstOrDefault(fact => IsScaleDownPending(context, fact.Target));
+        if (addedPolicy is null)
+        {
+            return null;
+        }
+
+        return new(
+            ReconcileBlockers.DestructiveSetting,
+            $"cannot remove replicas: {addedPolicy.Location} was added outside Git, and Kubernetes could delete their PVCs",
+            ReconcileBlockers.RemoveSettingRemediation
+        );
+    }
+
+    private static bool IsScaleDownPending(ServerComparison context, string driftTarget) =>
+        context
+            .Pods.RunningShards.Where(shard => driftTarget == $"StatefulSet/{context.Names.GetShardName(shard.Index)}")
+            .Any(shard => context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard));
 }

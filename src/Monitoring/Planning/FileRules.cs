@@ -17,7 +17,8 @@ internal static class FileRules
     /// </summary>
     public static Act? PublishInitialFiles(ServerComparison context)
     {
-        if (context.FilePlan.Desired is not { } files || context.Live.Confirmed is not null || context.Live.PublishedDigest == files.Digest)
+        var files = context.FilePlan.Desired;
+        if (files is null || context.Live.Confirmed is not null || context.Live.PublishedDigest == files.Digest)
         {
             return null;
         }
@@ -32,48 +33,65 @@ internal static class FileRules
     /// </summary>
     public static Act? RollBack(ServerComparison context)
     {
-        if (
-            context.FilePlan.ToRollBackTo is not { } confirmed
-            || context.Live.Rejected is not { } rejected
-            || context.Files.IsPublished(confirmed)
-        )
+        var filePlan = context.FilePlan;
+        var confirmedFiles = filePlan.ToRollBackTo;
+        var rejection = context.Live.Rejected;
+        if (confirmedFiles is null || rejection is null || context.Files.IsPublished(confirmedFiles))
         {
             return null;
         }
 
-        var usesFallback = context.FilePlan.IsRejected && context.FilePlan.ToPublish is { } fallback && fallback.Digest != confirmed.Digest;
+        var usesFallback = filePlan.IsRejected && filePlan.ToPublish is { } fallback && fallback.Digest != confirmedFiles.Digest;
         if (usesFallback)
         {
             return null;
         }
 
-        var isReplaced = context.Live.PublishedDigest == rejected.Digest && context.FilePlan.Preferred?.Digest != rejected.Digest;
-        return context.FilePlan.IsRejected || isReplaced ? CreatePublishAction(context, confirmed, PublishReason.RollBack) : null;
+        var areRejectedFilesPublished = context.Live.PublishedDigest == rejection.Digest;
+        var hasObsoleteRejectedFiles = areRejectedFilesPublished && filePlan.Preferred?.Digest != rejection.Digest;
+        return filePlan.IsRejected || hasObsoleteRejectedFiles
+            ? CreatePublishAction(context, confirmedFiles, PublishReason.RollBack)
+            : null;
     }
 
     public static Act? RecordRejection(ServerComparison context)
     {
-        var confirmed = context.Live.Confirmed;
-        if (confirmed is null || FindRejection(context)?.Record is not { } rejected || rejected.Digest == confirmed.Digest)
+        if (context.Live.Confirmed is not { } confirmedFiles)
         {
             return null;
         }
 
-        var isFallback = context.FilePlan.IsRejected && context.FilePlan.Candidates.All(files => files.Digest != rejected.Digest);
-        return new(new ServerStep.Reject(isFallback ? context.Live.Rejected! with { FallbackDigest = rejected.Digest } : rejected));
+        var rejection = FindRejection(context)?.Record;
+        if (rejection is null || rejection.Digest == confirmedFiles.Digest)
+        {
+            return null;
+        }
+
+        var isFallbackRejected = context.FilePlan.IsRejected && context.FilePlan.Candidates.All(files => files.Digest != rejection.Digest);
+        var rejectionToStore = isFallbackRejected ? context.Live.Rejected! with { FallbackDigest = rejection.Digest } : rejection;
+        return new(new ServerStep.Reject(rejectionToStore));
     }
 
-    public static Blocked? BlockWithoutRollback(ServerComparison context) =>
-        context.FilePlan.HasNoEarlierFiles
-        && FindRejection(context) is { Shard: var shard, Record: var rejected }
-        && context.Pods.IsTemplateAsDesired(shard)
-            ? new(
-                context.Messages.RefusedByServer,
-                rejected.Error,
-                $"Correct {context.Messages.FixTarget}, or change the version, image or arguments. "
-                    + "No earlier configuration exists to roll back to"
-            )
-            : null;
+    public static Blocked? BlockWithoutRollback(ServerComparison context)
+    {
+        if (!context.FilePlan.HasNoEarlierFiles)
+        {
+            return null;
+        }
+
+        var rejection = FindRejection(context);
+        if (rejection is null || !context.Pods.IsTemplateAsDesired(rejection.Shard))
+        {
+            return null;
+        }
+
+        return new(
+            context.Messages.RefusedByServer,
+            rejection.Record.Error,
+            $"Correct {context.Messages.FixTarget}, or change the version, image or arguments. "
+                + "No earlier configuration exists to roll back to"
+        );
+    }
 
     public static Act? PublishFiles(ServerComparison context) =>
         context.FilePlan.ToPublish is { } files && !context.Files.IsPublished(files)
@@ -84,11 +102,18 @@ internal static class FileRules
     /// Reloads a server that does not run the published configuration. Pods that are due for a restart are also reloaded, because the
     /// restart may be delayed. If scrape targets move between shards, the new shard must scrape them before the old shard drops them.
     /// </summary>
-    public static Act? ReloadReplica(ServerComparison context) =>
-        context
-            .FilePlan.ToReload.Where(entry => !context.FilePlan.WouldDropTargets(entry.Shard, entry.Replica))
-            .Select(entry => new Act(context.FilePlan.CreateReloadStep(entry.Shard, entry.Replica)))
-            .FirstOrDefault();
+    public static Act? ReloadReplica(ServerComparison context)
+    {
+        foreach (var (shard, replica) in context.FilePlan.ToReload)
+        {
+            if (!context.FilePlan.WouldDropTargets(shard, replica))
+            {
+                return new(context.FilePlan.CreateReloadStep(shard, replica));
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>
     /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration. The
@@ -96,7 +121,8 @@ internal static class FileRules
     /// </summary>
     public static Act? ConfirmLoadedFiles(ServerComparison context)
     {
-        if (context.FilePlan.ToLoad is not { } files || context.Live.Confirmed?.Digest == files.Digest)
+        var files = context.FilePlan.ToLoad;
+        if (files is null || context.Live.Confirmed?.Digest == files.Digest)
         {
             return null;
         }
@@ -107,7 +133,7 @@ internal static class FileRules
             .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ProcessComparison.IsServing))
             .ToList();
         var isDesiredShardServing = servingShards.Exists(shard => shard.Index < context.Desired.Shards);
-        return isDesiredShardServing && servingShards.TrueForAll(shard => HasLoaded(context, shard))
+        return isDesiredShardServing && servingShards.TrueForAll(shard => HasLoadedPublishedFiles(context, shard))
             ? new(new ServerStep.Confirm(files) { IsFullyRolledOut = false })
             : null;
     }
@@ -136,38 +162,52 @@ internal static class FileRules
             .FilePlan.Candidates.Append(context.FilePlan.ToPublish)
             .OfType<ServerFiles>()
             .Where(files => context.Files.IsPublished(files) && !context.FilePlan.WasRejected(files))
-            .Select(files => FindRejection(context, files))
+            .Select(files => FindRejectionOfFiles(context, files))
             .FirstOrDefault(rejection => rejection is not null);
 
-    private static Rejection? FindRejection(ServerComparison context, ServerFiles files)
+    private static Rejection? FindRejectionOfFiles(ServerComparison context, ServerFiles files)
     {
-        // The operator also reloads pods whose StatefulSet is missing. Ignoring their rejections would publish the same files forever.
-        var orphans = context.Pods.ManagedReplicas.Where(entry =>
-            entry.Shard.Set is null && entry.Replica.TemplateHash == context.Pods.GetTemplateHash(entry.Shard.Index)
-        );
-
-        // During an upgrade, the files are generated for the new version, so a shard on the old version may be unable to load them.
-        var upgradedShards = context
-            .Pods.Active.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
-            .Select(shard => shard.Index)
-            .ToHashSet();
-        var replicas = context
-            .Pods.CurrentReplicas.Where(entry => upgradedShards.Count == 0 || upgradedShards.Contains(entry.Shard.Index))
-            .Concat(orphans);
-        foreach (var (shard, replica) in replicas.Where(entry => !context.Processes.RunsPublished(entry.Shard, entry.Replica)))
+        foreach (var (shard, replica) in ListReplicasExpectedToLoad(context))
         {
-            if (FindLoadError(context, replica, files) is { } error)
+            if (!context.Processes.RunsPublished(shard, replica) && FindLoadError(context, replica, files) is { } error)
             {
-                var rejected = new RejectedFiles(files.Digest, $"{context.GetPodName(shard, replica)}: {error}")
+                var previousRejection = context.Live.Rejected;
+                var isRepeated = previousRejection is not null && previousRejection.Digest == files.Digest;
+                var rejectedFiles = new RejectedFiles(files.Digest, $"{context.GetPodName(shard, replica)}: {error}")
                 {
                     TemplateHash = replica.TemplateHash,
-                    RepeatCount = context.Live.Rejected is { } before && before.Digest == files.Digest ? before.RepeatCount + 1 : 0,
+                    RepeatCount = isRepeated ? previousRejection!.RepeatCount + 1 : 0,
                 };
-                return new(shard, files, rejected);
+                return new(shard, files, rejectedFiles);
             }
         }
 
         return null;
+    }
+
+    private static IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ListReplicasExpectedToLoad(ServerComparison context)
+    {
+        // During an upgrade, the files are generated for the new version, so a shard on the old version may be unable to load them.
+        var upgradedShardIndexes = context
+            .Pods.Active.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
+            .Select(shard => shard.Index)
+            .ToHashSet();
+        foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+        {
+            if (upgradedShardIndexes.Count == 0 || upgradedShardIndexes.Contains(shard.Index))
+            {
+                yield return (shard, replica);
+            }
+        }
+
+        // The operator also reloads pods whose StatefulSet is missing. Ignoring their rejections would publish the same files forever.
+        foreach (var (shard, replica) in context.Pods.ManagedReplicas)
+        {
+            if (shard.Set is null && replica.TemplateHash == context.Pods.GetTemplateHash(shard.Index))
+            {
+                yield return (shard, replica);
+            }
+        }
     }
 
     private static string? FindLoadError(ServerComparison context, ReplicaLive replica, ServerFiles files)
@@ -177,23 +217,25 @@ internal static class FileRules
             return refusal.Digest == files.Digest ? refusal.Error : null;
         }
 
-        var startErrorCounts = !replica.Running || context.Live.Confirmed is null;
-        return replica.CreatedAfterFiles && startErrorCounts ? replica.StartError : null;
+        var isStartErrorRelevant = !replica.Running || context.Live.Confirmed is null;
+        return replica.CreatedAfterFiles && isStartErrorRelevant ? replica.StartError : null;
     }
 
-    private static bool HasLoaded(ServerComparison context, ShardLive shard)
+    private static bool HasLoadedPublishedFiles(ServerComparison context, ShardLive shard)
     {
         bool RunsPublished(ReplicaLive replica) => context.Processes.RunsPublished(shard, replica);
         bool NeedsRestartToLoad(ReplicaLive replica) =>
             replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica);
         var servingReplicas = shard.Replicas.Where(replica => ProcessComparison.IsServing(replica) && !replica.IsNodeUnresponsive);
-        return shard.Replicas.Any(RunsPublished) && servingReplicas.All(replica => RunsPublished(replica) || NeedsRestartToLoad(replica));
+        var replicasAwaitingReload = servingReplicas.Where(replica => !RunsPublished(replica) && !NeedsRestartToLoad(replica));
+        return shard.Replicas.Any(RunsPublished) && !replicasAwaitingReload.Any();
     }
 
-    private static Act CreatePublishAction(ServerComparison context, ServerFiles files, PublishReason reason) =>
-        new(
-            new ServerStep.Publish(files, context.Files.ListChangedShards(files, context.Live.Shards.Select(shard => shard.Index)), reason)
-        );
+    private static Act CreatePublishAction(ServerComparison context, ServerFiles files, PublishReason reason)
+    {
+        var changedShards = context.Files.ListChangedShards(files, context.Live.Shards.Select(shard => shard.Index));
+        return new(new ServerStep.Publish(files, changedShards, reason));
+    }
 
     internal sealed record Rejection(ShardLive Shard, ServerFiles Files, RejectedFiles Record);
 }

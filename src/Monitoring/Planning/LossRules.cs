@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
@@ -22,13 +23,24 @@ internal static class LossRules
         }
 
         var digest = context.ComputeApproval(losses);
-        return context.Desired.Source.Approvals.Contains(digest)
-            ? new Act(new ServerStep.TakeApproval(approval with { Effects = [.. losses.Select(loss => loss.Name)] }, digest))
-            : new Blocked(context.Takeover.AddAdvice(context.CreateApprovalBlocker(losses, digest)));
+        if (!context.Desired.Source.Approvals.Contains(digest))
+        {
+            return new Blocked(context.Takeover.AddAdvice(context.CreateApprovalBlocker(losses, digest)));
+        }
+
+        var activeApproval = approval with { Effects = [.. losses.Select(loss => loss.Name)] };
+        return new Act(new ServerStep.TakeApproval(activeApproval, digest));
     }
 
-    public static Act? MarkApprovalUsed(ServerComparison context) =>
-        context.Live.Approval.IsActive && context.Losses.IsEmpty
-            ? new(new ServerStep.TakeApproval(new(context.Live.Approval.UsedCount + 1, []), null))
-            : null;
+    public static Act? MarkApprovalUsed(ServerComparison context)
+    {
+        var approval = context.Live.Approval;
+        if (!approval.IsActive || !context.Losses.IsEmpty)
+        {
+            return null;
+        }
+
+        var usedApproval = new ApprovalLive(approval.UsedCount + 1, Effects: []);
+        return new(new ServerStep.TakeApproval(usedApproval, Digest: null));
+    }
 }

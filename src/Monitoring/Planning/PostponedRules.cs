@@ -13,7 +13,7 @@ internal static class PostponedRules
         ServerComparison context,
         ServerStep postponedStep,
         Func<ServerStep, bool> mayRun,
-        Func<Decision<ServerStep>?> restartOutdated
+        Func<Decision<ServerStep>?> decideOutdatedRestart
     )
     {
         // If even a non-disruptive step cannot run, the operator is stopped.
@@ -26,38 +26,74 @@ internal static class PostponedRules
         var decision = postponedStep switch
         {
             { Purpose: StepPurpose.Repair } => new Act(postponedStep with { IsUrgent = true }),
-            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => RepairWorkloads(),
+            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => DecideWorkloadRepair(
+                context,
+                postponedStep,
+                decideOutdatedRestart
+            ),
             _ => null,
         };
         return decision is Act { Step: var step } && !mayRun(step) ? null : decision;
-
-        Decision<ServerStep>? RepairWorkloads() =>
-            (RecreateSet(context) ?? FinishUpgrade(context, postponedStep, restartOutdated)) ?? RepairRules.BlockVersionChange(context);
     }
 
-    private static Decision<ServerStep>? RecreateSet(ServerComparison context) =>
-        context.Live.Shards.Any(context.IsLost) ? SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context) : null;
+    private static Decision<ServerStep>? DecideWorkloadRepair(
+        ServerComparison context,
+        ServerStep postponedStep,
+        Func<Decision<ServerStep>?> decideOutdatedRestart
+    )
+    {
+        var repair = DecideLostSetRecreation(context) ?? DecideUpgradeCompletion(context, postponedStep, decideOutdatedRestart);
+        return repair ?? RepairRules.BlockVersionChange(context);
+    }
+
+    private static Decision<ServerStep>? DecideLostSetRecreation(ServerComparison context)
+    {
+        if (!context.Live.Shards.Any(context.IsLost))
+        {
+            return null;
+        }
+
+        return SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context);
+    }
 
     /// <summary>
     /// Finishes an upgrade that a newer commit has interrupted. The replicas on the old version may be unable to load the published files,
     /// so they restart with the template that their workload already has. A failing replica restarts even if no upgrade is under way.
     /// </summary>
-    private static Act? FinishUpgrade(ServerComparison context, ServerStep postponedStep, Func<Decision<ServerStep>?> restartOutdated)
+    private static Act? DecideUpgradeCompletion(
+        ServerComparison context,
+        ServerStep postponedStep,
+        Func<Decision<ServerStep>?> decideOutdatedRestart
+    )
     {
         bool IsUpgraded(ShardLive shard) => !shard.Set!.IsUpstream && shard.Set.Version == context.Pods.DesiredVersion;
+
         if (postponedStep.Purpose != StepPurpose.NewRollout || !context.Pods.Active.All(IsUpgraded))
         {
             return null;
         }
 
-        var (failingShard, failing) = context.Pods.Outdated.FirstOrDefault(entry => RepairRules.IsFailing(entry.Replica));
-        if (failing is not null)
+        foreach (var (shard, replica) in context.Pods.Outdated)
         {
-            return new(context.Pods.CreateRestartStep(failingShard, failing) with { Purpose = StepPurpose.Repair, IsUrgent = true });
+            if (RepairRules.IsFailing(replica))
+            {
+                return new(context.Pods.CreateRestartStep(shard, replica) with { Purpose = StepPurpose.Repair, IsUrgent = true });
+            }
         }
 
-        var versions = context.Pods.ManagedReplicas.Select(entry => entry.Replica.Server?.Version).OfType<string>().Distinct();
-        var isInProgress = versions.Count() > 1 && context.Pods.CurrentReplicas.All(entry => ProcessComparison.IsReady(entry.Replica));
-        return isInProgress && restartOutdated() is Act { Step: ServerStep.Restart restart } ? new(restart with { IsUrgent = true }) : null;
+        if (!IsHealthyUpgradeInProgress(context))
+        {
+            return null;
+        }
+
+        return decideOutdatedRestart() is Act { Step: ServerStep.Restart restart } ? new(restart with { IsUrgent = true }) : null;
+    }
+
+    private static bool IsHealthyUpgradeInProgress(ServerComparison context)
+    {
+        var managedReplicas = context.Pods.ManagedReplicas.Select(shardReplica => shardReplica.Replica);
+        var runningVersions = managedReplicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct();
+        var updatedReplicas = context.Pods.CurrentReplicas.Select(shardReplica => shardReplica.Replica);
+        return runningVersions.Count() > 1 && updatedReplicas.All(ProcessComparison.IsReady);
     }
 }

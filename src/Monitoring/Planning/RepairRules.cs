@@ -13,7 +13,8 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<ServerStep>? RepairReplicas(ServerComparison context) => UpdateSet(context) ?? RestartFailing(context);
+    public static Decision<ServerStep>? RepairReplicas(ServerComparison context) =>
+        DecideWorkloadRepair(context) ?? DecideFailingReplicaRestart(context);
 
     /// <summary>
     /// Explains how to get the repair of a shard that is waiting only because of the pending version. The status appends this text to the
@@ -21,55 +22,71 @@ internal static class RepairRules
     /// </summary>
     public static Blocked? BlockVersionChange(ServerComparison context)
     {
-        var blockedShards = ListShardsToRepair(context)
-            .Where(shard => !KeepsVersion(context, shard))
-            .OrderByDescending(HasFailure)
-            .Concat(context.Live.Shards.Where(shard => SetRules.WaitsForVersion(context, shard)));
-        return blockedShards.FirstOrDefault() is { } firstShard
-            ? new(
-                ReconcileBlockers.Waiting,
-                $"the operator cannot repair {context.Names.GetShardName(firstShard.Index)} now, "
-                    + "because a repair never changes the version",
-                "To apply the rest of the change to the failing replicas immediately, set spec.version and spec.image to version "
-                    + $"{(firstShard.Set ?? context.Pods.Active.First().Set!).Version}. If the pending version is the fix, add a "
-                    + "maintenance window that is open now"
-            )
-            : null;
-    }
-
-    public static bool IsFailing(ReplicaLive replica) => replica.IsFailing && IsDown(replica);
-
-    private static Act? UpdateSet(ServerComparison context)
-    {
-        if (ListShardsToRepair(context).FirstOrDefault(shard => KeepsVersion(context, shard)) is not { Set: { } set } shard)
+        var unrepairedShards = ListShardsToRepair(context).Where(shard => !KeepsVersion(context, shard)).OrderByDescending(HasFailure);
+        var lostShards = context.Live.Shards.Where(shard => SetRules.WaitsForVersion(context, shard));
+        if (unrepairedShards.Concat(lostShards).FirstOrDefault() is not { } blockedShard)
         {
             return null;
         }
 
-        var replicas = Math.Max(set.Replicas, context.Pods.GetReplicaCount(shard));
-        var deletion = set.IsUpstream
-            ? new ServerStep.TakeOver(shard.Index, set.Uid) { OnEachNode = context.Desired.OnEachNode }
-            : StorageRules.OrphanStatefulSet(context, shard);
-        return deletion is null
-            ? SetRules.BeginRollout(context) ?? ToRepair(context.Pods.CreateApplyStep(shard.Index, replicas, isNew: false))
-            : ToRepair(deletion);
+        var liveSet = blockedShard.Set ?? context.Pods.Active.First().Set!;
+        return new(
+            ReconcileBlockers.Waiting,
+            $"the operator cannot repair {context.Names.GetShardName(blockedShard.Index)} now, "
+                + "because a repair never changes the version",
+            "To apply the rest of the change to the failing replicas immediately, set spec.version and spec.image to version "
+                + $"{liveSet.Version}. If the pending version is the fix, add a maintenance window that is open now"
+        );
     }
 
-    private static Act? RestartFailing(ServerComparison context) =>
-        context
-            .Pods.Outdated.Where(entry => IsFailing(entry.Replica) && context.Pods.IsTemplateAsDesired(entry.Shard))
-            .Where(entry => !IsEmptySurplus(context, entry.Shard, entry.Replica))
-            .GroupBy(entry => entry.Shard, entry => entry.Replica)
-            .Select(failing =>
-                ToRepair(context.Pods.CreateRestartStep(failing.Key, ReplicaRules.ChooseNextReplica(failing.Key, [.. failing])))
-            )
+    public static bool IsFailing(ReplicaLive replica) => replica.IsFailing && IsDown(replica);
+
+    private static Act? DecideWorkloadRepair(ServerComparison context)
+    {
+        var shard = ListShardsToRepair(context).FirstOrDefault(candidate => KeepsVersion(context, candidate));
+        if (shard?.Set is not { } set)
+        {
+            return null;
+        }
+
+        if (set.IsUpstream)
+        {
+            return CreateRepairAction(new ServerStep.TakeOver(shard.Index, set.Uid) { OnEachNode = context.Desired.OnEachNode });
+        }
+
+        if (StorageRules.CreateOrphanStepIfNeeded(context, shard) is { } orphanStep)
+        {
+            return CreateRepairAction(orphanStep);
+        }
+
+        var replicaCount = Math.Max(set.Replicas, context.Pods.GetReplicaCount(shard));
+        return SetRules.BeginRollout(context) ?? CreateRepairAction(context.Pods.CreateApplyStep(shard.Index, replicaCount, isNew: false));
+    }
+
+    private static Act? DecideFailingReplicaRestart(ServerComparison context)
+    {
+        bool NeedsRepair(ShardLive shard, ReplicaLive replica) =>
+            IsFailing(replica) && context.Pods.IsTemplateAsDesired(shard) && !IsSurplusReplicaWithoutData(context, shard, replica);
+
+        var failingReplicasOfShard = context
+            .Pods.Outdated.Where(shardReplica => NeedsRepair(shardReplica.Shard, shardReplica.Replica))
+            .GroupBy(shardReplica => shardReplica.Shard, shardReplica => shardReplica.Replica)
             .FirstOrDefault();
+        if (failingReplicasOfShard is null)
+        {
+            return null;
+        }
+
+        var failingShard = failingReplicasOfShard.Key;
+        var replicaToRestart = ReplicaRules.ChooseNextReplica(failingShard, [.. failingReplicasOfShard]);
+        return CreateRepairAction(context.Pods.CreateRestartStep(failingShard, replicaToRestart));
+    }
 
     /// <summary>
     /// Returns true for a replica without data that a pending scale-down removes. If a repair started such a replica, its removal would
     /// need a data loss approval.
     /// </summary>
-    private static bool IsEmptySurplus(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
+    private static bool IsSurplusReplicaWithoutData(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
         replica is { DataInPod: true, HasNeverStarted: true } && replica.Ordinal >= context.Pods.GetReplicaCount(shard);
 
     /// <summary>
@@ -78,21 +95,27 @@ internal static class RepairRules
     /// </summary>
     private static IEnumerable<ShardLive> ListShardsToRepair(ServerComparison context)
     {
-        var isAnyFailing = context.Pods.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
-        return context.Pods.RunningShards.Where(shard =>
-            shard.Set!.Replicas > 0 && !context.Desired.IsLeaving(shard) && (NeedsNewTemplate(shard) || IsRepairedByScaling(context, shard))
-        );
+        var isAnyTemplateBroken = context.Pods.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
+        bool NeedsNewTemplate(ShardLive shard) =>
+            isAnyTemplateBroken && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard);
 
-        bool NeedsNewTemplate(ShardLive shard) => isAnyFailing && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard);
+        return context
+            .Pods.RunningShards.Where(shard => shard.Set!.Replicas > 0 && !context.Desired.IsLeaving(shard))
+            .Where(shard => NeedsNewTemplate(shard) || IsRepairedByScaling(context, shard));
     }
 
     /// <summary>Returns true if the manifest adds replicas to a shard that is down, and no starting replica gets a new template.</summary>
-    private static bool IsRepairedByScaling(ServerComparison context, ShardLive shard) =>
-        context.Pods.GetReplicaCount(shard) > shard.Set!.Replicas
-        && shard.RetainedReplicas.Any()
-        && shard.RetainedReplicas.All(replica =>
-            IsDown(replica) && (replica.IsNodeUnresponsive || context.Pods.IsTemplateAsDesired(shard))
-        );
+    private static bool IsRepairedByScaling(ServerComparison context, ShardLive shard)
+    {
+        var isScalingUp = context.Pods.GetReplicaCount(shard) > shard.Set!.Replicas;
+        var replicas = shard.RetainedReplicas;
+        if (!isScalingUp || !replicas.Any() || !replicas.All(IsDown))
+        {
+            return false;
+        }
+
+        return replicas.All(replica => replica.IsNodeUnresponsive) || context.Pods.IsTemplateAsDesired(shard);
+    }
 
     private static bool HasFailure(ShardLive shard) => shard.RetainedReplicas.Any(IsFailing) || shard.Set!.PodRefusal is not null;
 
@@ -100,23 +123,32 @@ internal static class RepairRules
     private static bool IsTemplateUnused(ShardLive shard)
     {
         var set = shard.Set!;
-        var isCreationBlocked =
-            set.PodRefusal is not null || (set.PodManagement == "OrderedReady" && shard.RetainedReplicas.Any(IsFailing));
-        var expectsNoNewPod = isCreationBlocked || shard.RetainedReplicas.Count() >= set.Replicas;
-        return expectsNoNewPod && shard.RetainedReplicas.All(replica => IsBroken(replica) || RunsOtherTemplate(replica));
+        var isBlockedByFailingPod = set.PodManagement == "OrderedReady" && shard.RetainedReplicas.Any(IsFailing);
+        var isCreationBlocked = set.PodRefusal is not null || isBlockedByFailingPod;
+        var expectsNewPod = !isCreationBlocked && shard.RetainedReplicas.Count() < set.Replicas;
+        if (expectsNewPod)
+        {
+            return false;
+        }
 
-        bool IsBroken(ReplicaLive replica) => IsFailing(replica) || (replica.IsNodeUnresponsive && HasFailure(shard));
-        bool RunsOtherTemplate(ReplicaLive replica) => !set.IsUpstream && replica.TemplateHash != set.TemplateHash;
+        var replicasWithTemplate = shard.RetainedReplicas.Where(replica => set.IsUpstream || replica.TemplateHash == set.TemplateHash);
+        return replicasWithTemplate.All(replica => IsFailing(replica) || IsUnresponsiveInFailingShard(shard, replica));
     }
+
+    private static bool IsUnresponsiveInFailingShard(ShardLive shard, ReplicaLive replica) =>
+        replica.IsNodeUnresponsive && HasFailure(shard);
 
     private static bool KeepsVersion(ServerComparison context, ShardLive shard) =>
         shard.Set!.Version == context.Pods.DesiredVersion || RevertsUnusedUpgrade(context);
 
-    private static bool RevertsUnusedUpgrade(ServerComparison context) =>
-        context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
-        && context.Pods.Active.All(other => other.Set!.Version == context.Pods.DesiredVersion || IsTemplateUnused(other));
+    private static bool RevertsUnusedUpgrade(ServerComparison context)
+    {
+        var desiredVersion = context.Pods.DesiredVersion;
+        var shardsOnOtherVersion = context.Pods.Active.Where(shard => shard.Set!.Version != desiredVersion);
+        return context.Pods.ConfirmedVersion == desiredVersion && shardsOnOtherVersion.All(IsTemplateUnused);
+    }
 
     private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 
-    private static Act ToRepair(ServerStep step) => new(step with { Purpose = StepPurpose.Repair });
+    private static Act CreateRepairAction(ServerStep step) => new(step with { Purpose = StepPurpose.Repair });
 }

@@ -17,35 +17,49 @@ public static class ReplicaRules
     /// pod was created. The restart skips the kubelet's backoff, and ensures that any further startup error refers to the new
     /// configuration.
     /// </summary>
-    internal static Act? RestartCrashedPod(ServerComparison context) =>
-        context
-            .Pods.CurrentReplicas.Where(entry =>
-                entry.Replica is { Running: false, StartError: not null, CreatedAfterFiles: false }
-                && entry.Shard.ConfigurationDigest is not null
-            )
-            .Select(entry => new Act(context.Pods.CreateRestartStep(entry.Shard, entry.Replica) with { Purpose = StepPurpose.Repair }))
-            .FirstOrDefault();
+    internal static Act? RestartCrashedPod(ServerComparison context)
+    {
+        foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+        {
+            var hasCrashedWithOlderFiles = replica is { Running: false, StartError: not null, CreatedAfterFiles: false };
+            if (hasCrashedWithOlderFiles && shard.ConfigurationDigest is not null)
+            {
+                return new(context.Pods.CreateRestartStep(shard, replica) with { Purpose = StepPurpose.Repair });
+            }
+        }
+
+        return null;
+    }
 
     public static Decision<ServerStep>? RestartOutdated(ServerComparison context)
     {
-        var outdatedByShard = context.Pods.Outdated.GroupBy(entry => entry.Shard, entry => entry.Replica);
-        if (outdatedByShard.FirstOrDefault() is not { Key: var shard } outdated)
+        var outdatedByShard = context.Pods.Outdated.GroupBy(shardReplica => shardReplica.Shard, shardReplica => shardReplica.Replica);
+        if (outdatedByShard.FirstOrDefault() is not { } outdatedReplicas)
         {
             return null;
         }
 
-        var next = ChooseNextReplica(shard, [.. outdated]);
-        var restart = new Act(context.Pods.CreateRestartStep(shard, next));
-        if (ProcessComparison.GetAvailability(next) == Availability.Down)
+        var shard = outdatedReplicas.Key;
+        var replicaToRestart = ChooseNextReplica(shard, [.. outdatedReplicas]);
+        var restart = new Act(context.Pods.CreateRestartStep(shard, replicaToRestart));
+        if (ProcessComparison.GetAvailability(replicaToRestart) == Availability.Down)
         {
             return restart;
         }
 
-        return context.Pods.IsRestartManual ? WaitForDeletion(context, shard, next) : WaitForPeers(context, shard, next) ?? restart;
+        if (context.Pods.IsRestartManual)
+        {
+            return DecideWaitForManualDeletion(context, shard, replicaToRestart);
+        }
+
+        return DecideWaitForPeers(context, shard, replicaToRestart) ?? restart;
     }
 
-    private static Progress WaitForDeletion(ServerComparison context, ShardLive shard, ReplicaLive next) =>
-        new($"outdated pod {context.GetPodName(shard, next)} to be deleted manually, because spec.updateStrategy.type is OnDelete");
+    private static Progress DecideWaitForManualDeletion(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart) =>
+        new(
+            $"outdated pod {context.GetPodName(shard, replicaToRestart)} to be deleted manually, "
+                + "because spec.updateStrategy.type is OnDelete"
+        );
 
     /// <summary>
     /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
@@ -53,25 +67,35 @@ public static class ReplicaRules
     /// restart from the lowest ordinal. This order is needed because the StatefulSet controller stops creating pods when it reaches a pod
     /// whose volumes differ from the template.
     /// </summary>
-    internal static ReplicaLive ChooseNextReplica(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
-        outdated.Where(replica => shard.Set!.IsBlockedBy(replica)).MinBy(replica => replica.Ordinal)
-        ?? outdated
+    internal static ReplicaLive ChooseNextReplica(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdatedReplicas)
+    {
+        var firstReplicaWithoutClaim = outdatedReplicas.Where(replica => shard.Set!.IsBlockedBy(replica)).MinBy(replica => replica.Ordinal);
+        if (firstReplicaWithoutClaim is not null)
+        {
+            return firstReplicaWithoutClaim;
+        }
+
+        return outdatedReplicas
             .OrderBy(ProcessComparison.GetAvailability)
             .ThenBy(ProcessComparison.IsReady)
             .ThenByDescending(replica => replica.Ordinal)
             .First();
+    }
 
     /// <summary>Delays the restart of a serving replica until all other replicas of the shard are able to cover for it.</summary>
-    private static Decision<ServerStep>? WaitForPeers(ServerComparison context, ShardLive shard, ReplicaLive next)
+    private static Decision<ServerStep>? DecideWaitForPeers(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart)
     {
-        var delayedAction = $"before restarting {context.GetPodName(shard, next)}";
-        var peers = shard.Replicas.Where(replica => replica.Ordinal != next.Ordinal && !context.Pods.IsIgnoredAgent(replica)).ToList();
+        var delayedAction = $"before restarting {context.GetPodName(shard, replicaToRestart)}";
+        var peers = shard
+            .Replicas.Where(replica => replica.Ordinal != replicaToRestart.Ordinal && !context.Pods.IsIgnoredAgent(replica))
+            .ToList();
         if (WaitForResponse(context, peers.Select(peer => (shard, peer)), delayedAction) is { } decision)
         {
             return decision;
         }
 
-        if (peers.Count < CountRequiredPeers(context, shard, next, peers) || !peers.TrueForAll(peer => CanCoverPeers(context, shard, peer)))
+        var isPeerMissing = peers.Count < CountRequiredPeers(context, shard, replicaToRestart, peers);
+        if (isPeerMissing || !peers.TrueForAll(peer => CanCoverPeers(context, shard, peer)))
         {
             return new Progress(
                 $"the other replicas in {context.Names.GetShardName(shard.Index)} {DescribeCatchUp(context, shard, peers)} {delayedAction}"
@@ -79,18 +103,29 @@ public static class ReplicaRules
         }
 
         // A restarted pod loads the published configuration, which may assign the pod's current targets to another shard.
-        return context.FilePlan.WouldDropTargets(shard, next)
-            ? WaitForResponse(context, context.Pods.ManagedReplicas, delayedAction)
-                ?? new Progress($"another shard to take over {context.GetPodName(shard, next)}'s targets before that replica is restarted")
-            : null;
+        if (!context.FilePlan.WouldDropTargets(shard, replicaToRestart))
+        {
+            return null;
+        }
+
+        var podName = context.GetPodName(shard, replicaToRestart);
+        return WaitForResponse(context, context.Pods.ManagedReplicas, delayedAction)
+            ?? new Progress($"another shard to take over {podName}'s targets before that replica is restarted");
     }
 
-    private static int CountRequiredPeers(ServerComparison context, ShardLive shard, ReplicaLive next, List<ReplicaLive> peers)
+    private static int CountRequiredPeers(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart, List<ReplicaLive> peers)
     {
         var peerCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
         // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
-        var skipsBlockedPeers = shard.Set.IsBlockedBy(next) && (peers.Count > 0 || context.Live.Approval.IsActive);
-        return skipsBlockedPeers ? Math.Min(peerCount, next.Ordinal + peers.Count(peer => peer.Ordinal > next.Ordinal)) : peerCount;
+        var maySkipMissingPeers = peers.Count > 0 || context.Live.Approval.IsActive;
+        if (!shard.Set.IsBlockedBy(replicaToRestart) || !maySkipMissingPeers)
+        {
+            return peerCount;
+        }
+
+        var lowerPeerCount = replicaToRestart.Ordinal;
+        var existingHigherPeerCount = peers.Count(peer => peer.Ordinal > replicaToRestart.Ordinal);
+        return Math.Min(peerCount, lowerPeerCount + existingHigherPeerCount);
     }
 
     /// <summary>Describes the condition that the replicas must meet to cover for others, as an infinitive clause.</summary>
@@ -99,7 +134,7 @@ public static class ReplicaRules
         var laggingPeer = peers.Find(peer => !CanCoverPeers(context, shard, peer));
         return laggingPeer is not null && context.Processes.DescribeLag(laggingPeer) is { } lag
             ? lag
-            : context.Messages.CatchUpPhrase + DescribeUnready(laggingPeer);
+            : context.Messages.CatchUpPhrase + FormatUnreadyReason(laggingPeer);
     }
 
     /// <summary>
@@ -110,7 +145,8 @@ public static class ReplicaRules
     internal static bool CanCoverPeers(ServerComparison context, ShardLive shard, ReplicaLive peer)
     {
         var isOutdated = peer.IsRestartDue || peer.TemplateHash != shard.Set!.TemplateHash || !context.Pods.IsTemplateAsDesired(shard);
-        return context.Processes.HasCaughtUp(peer) && (ProcessComparison.IsReady(peer) || isOutdated);
+        var isReadyEnough = ProcessComparison.IsReady(peer) || isOutdated;
+        return context.Processes.HasCaughtUp(peer) && isReadyEnough;
     }
 
     /// <summary>
@@ -125,8 +161,8 @@ public static class ReplicaRules
         string delayedAction
     )
     {
-        var (shard, replica) = replicas.FirstOrDefault(entry =>
-            ProcessComparison.GetAvailability(entry.Replica) == Availability.Unresponsive
+        var (shard, replica) = replicas.FirstOrDefault(shardReplica =>
+            ProcessComparison.GetAvailability(shardReplica.Replica) == Availability.Unresponsive
         );
         if (replica is null)
         {
@@ -145,31 +181,33 @@ public static class ReplicaRules
     {
         // Skip new shards whose first configuration was rejected. These shards have no configuration to roll back to, and the rejection is
         // already reported.
-        var confirmedShards = context.Live.Confirmed is { } confirmed ? confirmed.ShardCount : 0;
-        foreach (var shard in context.Pods.RunningShards.Where(shard => !context.FilePlan.IsRejected || shard.Index < confirmedShards))
-        {
-            // Name a replica that is down first, because the serving replicas may only be waiting for that replica.
-            var servingOrdinals = shard.Replicas.Where(ProcessComparison.IsServing).Select(replica => replica.Ordinal).ToHashSet();
-            var count = context.Desired.IsLeaving(shard) ? 0 : shard.Set!.Replicas;
-            foreach (var ordinal in Enumerable.Range(0, count).OrderBy(servingOrdinals.Contains))
-            {
-                if (WaitForReplica(context, shard, ordinal) is { } decision)
-                {
-                    return decision;
-                }
-            }
+        var confirmedShardCount = context.Live.Confirmed?.ShardCount ?? 0;
+        return context
+            .Pods.RunningShards.Where(shard => !context.FilePlan.IsRejected || shard.Index < confirmedShardCount)
+            .Select(shard => DecideWaitForShard(context, shard))
+            .FirstOrDefault(decision => decision is not null);
+    }
 
-            if (shard.Replicas.FirstOrDefault(replica => replica.Ordinal >= shard.Set!.Replicas) is { } surplusReplica)
+    private static Decision<ServerStep>? DecideWaitForShard(ServerComparison context, ShardLive shard)
+    {
+        // Name a replica that is down first, because the serving replicas may only be waiting for that replica.
+        var servingOrdinals = shard.Replicas.Where(ProcessComparison.IsServing).Select(replica => replica.Ordinal).ToHashSet();
+        var expectedCount = context.Desired.IsLeaving(shard) ? 0 : shard.Set!.Replicas;
+        var ordinalsWithServingLast = Enumerable.Range(0, expectedCount).OrderBy(servingOrdinals.Contains);
+        foreach (var ordinal in ordinalsWithServingLast)
+        {
+            if (DecideWaitForReplica(context, shard, ordinal) is { } decision)
             {
-                return new Progress($"{context.GetPodName(shard, surplusReplica)} to terminate");
+                return decision;
             }
         }
 
-        return null;
+        var surplusReplica = shard.Replicas.FirstOrDefault(replica => replica.Ordinal >= shard.Set!.Replicas);
+        return surplusReplica is null ? null : new Progress($"{context.GetPodName(shard, surplusReplica)} to terminate");
     }
 
     /// <summary>Returns the reason to wait for a replica, or null if the replica is ready and runs the published configuration.</summary>
-    private static Decision<ServerStep>? WaitForReplica(ServerComparison context, ShardLive shard, int ordinal)
+    private static Decision<ServerStep>? DecideWaitForReplica(ServerComparison context, ShardLive shard, int ordinal)
     {
         var replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal);
         if (replica is null)
@@ -180,10 +218,10 @@ public static class ReplicaRules
             return new Progress($"{missingPod} {context.Messages.CatchUpPhrase}{FormatReason(shard.Set!.PodRefusal)}");
         }
 
-        return context.Pods.IsIgnoredAgent(replica) ? null : WaitUntilOperational(context, shard, replica);
+        return context.Pods.IsIgnoredAgent(replica) ? null : DecideWaitUntilOperational(context, shard, replica);
     }
 
-    private static Decision<ServerStep>? WaitUntilOperational(ServerComparison context, ShardLive shard, ReplicaLive replica)
+    private static Decision<ServerStep>? DecideWaitUntilOperational(ServerComparison context, ShardLive shard, ReplicaLive replica)
     {
         var podName = context.GetPodName(shard, replica);
         if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.Processes.RunsPublished(shard, replica))
@@ -206,10 +244,10 @@ public static class ReplicaRules
         var peerWait = ProcessComparison.IsServing(replica)
             ? WaitForResponse(context, context.Pods.CurrentReplicas, $"before {podName} drops any targets")
             : null;
-        return peerWait ?? new Progress($"{podName} {context.Messages.CatchUpPhrase}{DescribeUnready(replica)}");
+        return peerWait ?? new Progress($"{podName} {context.Messages.CatchUpPhrase}{FormatUnreadyReason(replica)}");
     }
 
-    private static string DescribeUnready(ReplicaLive? replica) => FormatReason(replica?.DescribeDenial() ?? replica?.NotReadyReason);
+    private static string FormatUnreadyReason(ReplicaLive? replica) => FormatReason(replica?.DescribeDenial() ?? replica?.NotReadyReason);
 
     private static string FormatReason(string? reason) => reason is null ? "" : $" ({reason})";
 }

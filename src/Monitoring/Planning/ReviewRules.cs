@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
@@ -11,28 +12,34 @@ internal static class ReviewRules
 {
     public static Decision<ServerStep>? HoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
     {
-        if (HasStarted(context) || IsApplied(context))
+        if (HasChangeStarted(context) || IsChangeApplied(context))
         {
             return null;
         }
 
         var commit = context.Desired.Commit;
-        var isAlreadyHeld = context.Live.HeldChange?.MatchesManifest(context.Pods.DesiredHash, commit) == true;
+        var isAlreadyHeld = context.Live.HeldChange is { } storedHold && storedHold.MatchesManifest(context.Pods.DesiredHash, commit);
         var heldChange = isAlreadyHeld ? context.Live.HeldChange : null;
-        if (ReviewHold.Decide(heldChange?.Reviewed ?? context.Desired.Reviewed, computePlan) is not { } hold)
+        var reviewedPlan = heldChange?.Reviewed ?? context.Desired.Reviewed;
+        if (ReviewHold.Decide(reviewedPlan, computePlan) is not { } hold)
         {
             return null;
         }
 
-        return heldChange?.Commit is null
-            ? new Act(new ServerStep.HoldBack(new(context.Pods.DesiredHash, hold.Reviewed) { Commit = commit }))
-            : new Blocked(hold.Blocker);
+        var isHoldRecorded = heldChange?.Commit is not null;
+        if (isHoldRecorded)
+        {
+            return new Blocked(hold.Blocker);
+        }
+
+        var changeToHold = new HeldChange(context.Pods.DesiredHash, hold.Reviewed) { Commit = commit };
+        return new Act(new ServerStep.HoldBack(changeToHold));
     }
 
     /// <summary>Returns whether the change has already started, or is the first deployment. Such a change is never put on hold.</summary>
-    private static bool HasStarted(ServerComparison context) =>
+    private static bool HasChangeStarted(ServerComparison context) =>
         context.Live.ReachedHash is null || context.Live.PublishedDigest != context.Live.Confirmed?.Digest;
 
-    private static bool IsApplied(ServerComparison context) =>
+    private static bool IsChangeApplied(ServerComparison context) =>
         context.Pods.IsRolledOut && context.Live.Confirmed?.Digest == context.FilePlan.Desired!.Digest;
 }

@@ -32,75 +32,100 @@ public sealed record ServerFacts(
         ServerModel<TLive> model,
         TLive live,
         Decision<ServerStep> decision,
-        Func<TLive, ImmutableSortedDictionary<string, string>> listItems,
+        Func<TLive, ImmutableSortedDictionary<string, string>> listItemStates,
         RecordedPlan plan
     )
         where TLive : ServersLive
     {
         List<TLive> initialStates = decision is Decision<ServerStep>.Act { Step: var step } ? [live, model.Apply(live, step)] : [live];
-        var possibleStates = initialStates
+        var possibleSnapshots = initialStates
             .SelectMany(start => PassParts.SimulateIdleStates(start, model.Advance, MaxRounds))
-            .Select(listItems)
+            .Select(listItemStates)
             .ToList();
-        var names = possibleStates.SelectMany(items => items.Keys).Distinct();
-        return new(listItems(live), names.ToImmutableSortedDictionary(name => name, ListStates, StringComparer.Ordinal), plan);
+        ImmutableSortedSet<string> ListPossibleStates(string itemName) =>
+            possibleSnapshots
+                .Select(snapshot => snapshot.GetValueOrDefault(itemName, PassParts.Nothing))
+                .ToImmutableSortedSet(StringComparer.Ordinal);
 
-        ImmutableSortedSet<string> ListStates(string name) =>
-            possibleStates.Select(items => items.GetValueOrDefault(name, PassParts.Nothing)).ToImmutableSortedSet(StringComparer.Ordinal);
+        var itemNames = possibleSnapshots.SelectMany(snapshot => snapshot.Keys).Distinct();
+        var possibleStatesByItem = itemNames.ToImmutableSortedDictionary(name => name, ListPossibleStates, StringComparer.Ordinal);
+        return new(Seen: listItemStates(live), possibleStatesByItem, plan);
     }
 
     internal static ImmutableSortedDictionary<string, string> ListItemStates(
         ServersLive live,
         Func<ReplicaLive, string?> describeLoaded,
-        string? rules
+        string? rulesState
     )
     {
-        var items = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        Add("Service", live.ServiceHash);
-        Add("rules", rules);
-        Add("confirmed", live.Confirmed?.Digest);
-        Add("rejected", live.Rejected?.Digest);
-        Add("reached", live.ReachedHash);
-        Add("held", live.HeldChange is null ? null : "a change");
-        Add("approval", live.Approval == ApprovalLive.None ? null : live.Approval.Serialize());
-        foreach (var shard in live.Shards)
+        var statesByItem = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        AddIfPresent(statesByItem, "Service", live.ServiceHash);
+        AddIfPresent(statesByItem, "rules", rulesState);
+        AddIfPresent(statesByItem, "confirmed", live.Confirmed?.Digest);
+        AddIfPresent(statesByItem, "rejected", live.Rejected?.Digest);
+        AddIfPresent(statesByItem, "reached", live.ReachedHash);
+        if (live.HeldChange is not null)
         {
-            Add($"{shard.Index} configuration", shard.ConfigurationDigest);
-            foreach (var replica in shard.Replicas)
-            {
-                Add($"{shard.Index}-{replica.Ordinal} pod", $"{GetTerminatingPrefix(replica.Terminating)}{replica.TemplateHash}");
-                if (replica.Server is { } server)
-                {
-                    // Vendor builds append a suffix to the version after a plus sign.
-                    var loaded = server.IsAssumed ? "an unverified configuration" : describeLoaded(replica);
-                    Add($"{shard.Index}-{replica.Ordinal} answers", $"{server.Version.Split('+')[0]} with {loaded}");
-                }
-            }
-
-            // PVCs can be attributed to a shard only through its StatefulSet.
-            if (shard.Set is { } set)
-            {
-                Add(
-                    $"{shard.Index} StatefulSet",
-                    $"{GetTerminatingPrefix(set.Terminating)}{set.Replicas} of {set.TemplateHash} {set.Hash}"
-                );
-                foreach (var claim in shard.Claims)
-                {
-                    Add($"{shard.Index}-{claim.Ordinal} claim", claim.Size.ToString());
-                }
-            }
+            statesByItem["held"] = "a change";
         }
 
-        return items.ToImmutable();
-
-        static string GetTerminatingPrefix(bool isTerminating) => isTerminating ? PassParts.DeletingPrefix : "";
-
-        void Add(string item, string? value)
+        if (live.Approval != ApprovalLive.None)
         {
-            if (value is not null)
+            statesByItem["approval"] = live.Approval.Serialize();
+        }
+
+        foreach (var shard in live.Shards)
+        {
+            AddIfPresent(statesByItem, $"{shard.Index} configuration", shard.ConfigurationDigest);
+            AddReplicaStates(statesByItem, shard, describeLoaded);
+            AddSetAndClaimStates(statesByItem, shard);
+        }
+
+        return statesByItem.ToImmutable();
+    }
+
+    private static void AddReplicaStates(
+        ImmutableSortedDictionary<string, string>.Builder statesByItem,
+        ShardLive shard,
+        Func<ReplicaLive, string?> describeLoaded
+    )
+    {
+        foreach (var replica in shard.Replicas)
+        {
+            statesByItem[$"{shard.Index}-{replica.Ordinal} pod"] = $"{GetTerminatingPrefix(replica.Terminating)}{replica.TemplateHash}";
+            if (replica.Server is { } server)
             {
-                items[item] = value;
+                // Vendor builds append a suffix to the version after a plus sign.
+                var versionWithoutBuild = server.Version.Split('+')[0];
+                var loadedConfiguration = server.IsAssumed ? "an unverified configuration" : describeLoaded(replica);
+                statesByItem[$"{shard.Index}-{replica.Ordinal} answers"] = $"{versionWithoutBuild} with {loadedConfiguration}";
             }
         }
     }
+
+    private static void AddSetAndClaimStates(ImmutableSortedDictionary<string, string>.Builder statesByItem, ShardLive shard)
+    {
+        // PVCs can be attributed to a shard only through its StatefulSet.
+        if (shard.Set is not { } set)
+        {
+            return;
+        }
+
+        statesByItem[$"{shard.Index} StatefulSet"] =
+            $"{GetTerminatingPrefix(set.Terminating)}{set.Replicas} of {set.TemplateHash} {set.Hash}";
+        foreach (var claim in shard.Claims)
+        {
+            AddIfPresent(statesByItem, $"{shard.Index}-{claim.Ordinal} claim", claim.Size.ToString());
+        }
+    }
+
+    private static void AddIfPresent(ImmutableSortedDictionary<string, string>.Builder statesByItem, string itemName, string? itemState)
+    {
+        if (itemState is not null)
+        {
+            statesByItem[itemName] = itemState;
+        }
+    }
+
+    private static string GetTerminatingPrefix(bool isTerminating) => isTerminating ? PassParts.DeletingPrefix : "";
 }

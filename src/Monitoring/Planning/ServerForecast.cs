@@ -2,6 +2,7 @@ using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Restarts;
 
@@ -31,26 +32,24 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         Func<ImmutableArray<ServerStep>, IEnumerable<string>> listWarnings
     )
     {
-        var (initialState, omitted) = LimitNodes();
+        var (initialState, omittedAgents) = LimitSimulatedAgents();
         var forecast = Simulate(
             initialState,
-            CountReplicas(start) - CountReplicas(initialState),
-            omitted.Count(ProcessComparison.IsServing)
+            omittedReplicaCount: CountReplicas(start) - CountReplicas(initialState),
+            omittedServingCount: omittedAgents.Count(ProcessComparison.IsServing)
         );
-        var addedReplicas = CountReplicas(forecast.End) - CountReplicas(initialState);
-        var extraRestarts = omitted.Count(replica => replica.TemplateHash != forecast.End.FindShard(0)?.Set?.TemplateHash);
+        var replicaDelta = CountReplicas(forecast.End) - CountReplicas(initialState);
+        var omittedRestartCount = omittedAgents.Count(agent => agent.TemplateHash != forecast.End.FindShard(0)?.Set?.TemplateHash);
+        var restartCount = forecast.Actions.Count(step => step is ServerStep.Restart) + omittedRestartCount;
+        var addedCount = Math.Max(0, replicaDelta);
+        var removedCount = Math.Max(0, -replicaDelta);
         return new(
             start.Cluster,
             $"{Desired.Source.Entry.Path}:{Desired.Source.Entry.Line}",
             Desired.Commit,
             [.. ListChanges(kind, listChanges), .. _context.Takeover.Changes],
             forecast.Steps,
-            new(
-                Math.Max(0, addedReplicas),
-                Math.Max(0, -addedReplicas),
-                0,
-                forecast.Actions.Count(step => step is ServerStep.Restart) + extraRestarts
-            ),
+            new PlanSummary(addedCount, removedCount, Replace: 0, restartCount),
             [.. ValidationAdvice.ListAssumptions(_context, forecast.Actions)],
             forecast.Verdict,
             forecast.Stop
@@ -60,22 +59,34 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
             Trace = forecast.Trace,
             FollowsNodes = Desired.OnEachNode,
             Skipped = start.Outcome.SkippedResources,
-            Warnings =
-            [
-                .. ReleaseBlocker is { } blocker ? new[] { $"the plan cannot start yet: {blocker.Reason}. {blocker.Remediation}" } : [],
-                .. _context.Takeover.Warnings,
-                .. PodCheck.ListWarnings(start.PodCheck),
-                .. WarnAboutRecovery(forecast),
-                .. WarnAboutRefusedPods(forecast),
-                .. listWarnings(forecast.Actions),
-                .. WebAdvice.ListWarnings(_context),
-                .. extraRestarts > 0
-                    ? new[] { $"the operator also restarts {Plural.Format(extraRestarts, "more agent")} in sequence" }
-                    : [],
-                .. Desired.SpecOrigin?.Warnings ?? [],
-                .. start.Outcome.Warnings,
-            ],
+            Warnings = CollectWarnings(forecast, listWarnings, omittedRestartCount),
         };
+    }
+
+    private ImmutableArray<string> CollectWarnings(
+        Forecast<TLive, ServerStep> forecast,
+        Func<ImmutableArray<ServerStep>, IEnumerable<string>> listStepWarnings,
+        int omittedRestartCount
+    )
+    {
+        var warnings = new List<string>();
+        if (ReleaseBlocker is { } blocker)
+        {
+            warnings.Add($"the plan cannot start yet: {blocker.Reason}. {blocker.Remediation}");
+        }
+
+        warnings.AddRange(_context.Takeover.Warnings);
+        warnings.AddRange(PodCheck.ListWarnings(start.PodCheck));
+        warnings.AddRange(ListUnreplacedPodWarnings(forecast));
+        warnings.AddRange(ListRefusedPodWarnings(forecast));
+        warnings.AddRange(listStepWarnings(forecast.Actions));
+        warnings.AddRange(WebAdvice.ListWarnings(_context));
+        if (omittedRestartCount > 0)
+        {
+            warnings.Add($"the operator also restarts {Plural.Format(omittedRestartCount, "more agent")} in sequence");
+        }
+
+        return [.. warnings, .. Desired.SpecOrigin?.Warnings ?? [], .. start.Outcome.Warnings];
     }
 
     /// <param name="describeLoaded">Identifies the configuration that a responsive replica has loaded.</param>
@@ -86,55 +97,64 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         Func<TLive, string?>? describeRules = null
     )
     {
-        var plan = Simulate(start, omittedReplicas: 0, omittedServing: 0);
-        return ServerFacts.Capture(
-            model,
-            start,
-            decision,
-            live => ServerFacts.ListItemStates(live, describeLoaded, describeRules?.Invoke(live)),
-            new(
-                $"{Desired.Commit} {_context.Pods.DesiredHash} {_context.FilePlan.Desired?.Digest}",
-                [.. plan.Steps.Select(step => step.Sentence)]
-            )
-        ) with
-        {
-            PlanStop = plan.Stop,
-        };
+        ImmutableSortedDictionary<string, string> ListItemStates(TLive live) =>
+            ServerFacts.ListItemStates(live, describeLoaded, describeRules?.Invoke(live));
+
+        var forecast = Simulate(start, omittedReplicaCount: 0, omittedServingCount: 0);
+        var recordedPlan = new RecordedPlan(
+            Change: $"{Desired.Commit} {_context.Pods.DesiredHash} {_context.FilePlan.Desired?.Digest}",
+            Steps: [.. forecast.Steps.Select(step => step.Sentence)]
+        );
+        var facts = ServerFacts.Capture(model, start, decision, ListItemStates, recordedPlan);
+        return facts with { PlanStop = forecast.Stop };
     }
 
     /// <summary>The simulation assumes that prometheus-operator has released the workloads, so that users can preview a takeover.</summary>
-    private Forecast<TLive, ServerStep> Simulate(TLive initialState, int omittedReplicas, int omittedServing)
+    private Forecast<TLive, ServerStep> Simulate(TLive initialState, int omittedReplicaCount, int omittedServingCount)
     {
-        var brokenUids = ListBrokenReplicas().Select(entry => entry.Replica.PodUid).ToHashSet();
+        var brokenUids = ListBrokenReplicas().Select(shardReplica => shardReplica.Replica.PodUid).ToHashSet();
+        int CountAllReplicas(TLive live) => CountReplicas(live) + omittedReplicaCount;
+        int CountAllServing(TLive live) => live.Shards.Sum(shard => CountServingReplicas(shard, brokenUids)) + omittedServingCount;
+
+        ImmutableArray<PlanFigure> ListFigures(TLive stateBefore, TLive stateAfter)
+        {
+            var replicas = new PlanFigure("replicas", CountAllReplicas(stateBefore), CountAllReplicas(stateAfter));
+            var serving = new PlanFigure("serving", CountAllServing(stateBefore), CountAllServing(stateAfter));
+            return Desired.SupportsShards
+                ? [new("shards", CountShards(stateBefore), CountShards(stateAfter)), replicas, serving]
+                : [replicas, serving];
+        }
+
+        var releasedState = ReleaseBlocker is null ? initialState : initialState with { OtherOperator = OtherOperatorState.Released };
         return Forecast.Simulate<TLive, ServerStep>(
             start.Cluster,
-            ReleaseBlocker is null ? initialState : initialState with { OtherOperator = OtherOperatorState.Released },
+            releasedState,
             decide,
             model.Apply,
             model.Advance,
-            (before, after) =>
-                [
-                    .. Desired.SupportsShards ? new PlanFigure[] { new("shards", CountShards(before), CountShards(after)) } : [],
-                    new("replicas", CountReplicas(before) + omittedReplicas, CountReplicas(after) + omittedReplicas),
-                    new("serving", CountServing(before) + omittedServing, CountServing(after) + omittedServing),
-                ],
+            ListFigures,
             size: Math.Max(CountReplicas(initialState), Desired.Shards * Desired.Replicas),
             isSuspended: Desired.Paused
         );
-
-        int CountServing(TLive live) =>
-            live.Shards.Sum(shard =>
-                shard.RetainedReplicas.Count(replica =>
-                    ProcessComparison.IsServing(replica) && !brokenUids.Contains(replica.PodUid) && !IsRefused(shard, replica)
-                )
-            );
     }
 
+    private int CountServingReplicas(ShardLive shard, HashSet<string> brokenUids) =>
+        shard
+            .RetainedReplicas.Where(ProcessComparison.IsServing)
+            .Count(replica => !brokenUids.Contains(replica.PodUid) && !IsPodCreationRefused(shard, replica));
+
     /// <summary>Returns true for a simulated pod that Kubernetes currently refuses to create, for example because of a quota.</summary>
-    private bool IsRefused(ShardLive shard, ReplicaLive simulated) =>
-        start.FindShard(shard.Index) is { Set: { PodRefusal: not null } set } observed
-        && simulated.TemplateHash == set.TemplateHash
-        && !observed.Replicas.Any(replica => replica.PodUid == simulated.PodUid);
+    private bool IsPodCreationRefused(ShardLive shard, ReplicaLive simulatedReplica)
+    {
+        var observedShard = start.FindShard(shard.Index);
+        if (observedShard?.Set is not { PodRefusal: not null } observedSet)
+        {
+            return false;
+        }
+
+        var usesRefusedTemplate = simulatedReplica.TemplateHash == observedSet.TemplateHash;
+        return usesRefusedTemplate && !observedShard.Replicas.Any(replica => replica.PodUid == simulatedReplica.PodUid);
+    }
 
     /// <summary>
     /// Returns the replicas that crash, cannot start or are on an unresponsive node. The model lets such a pod recover so that the plan can
@@ -147,21 +167,41 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         where !replica.Terminating && !ProcessComparison.IsServing(replica) && hasFailure
         select (shard, replica);
 
-    private IEnumerable<string> WarnAboutRecovery(Forecast<TLive, ServerStep> forecast)
+    private IEnumerable<string> ListUnreplacedPodWarnings(Forecast<TLive, ServerStep> forecast)
     {
-        var serving = forecast.End.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing);
-        return forecast.Steps.IsEmpty
-            ? []
-            : from entry in ListBrokenReplicas().IntersectBy(serving.Select(replica => replica.PodUid), entry => entry.Replica.PodUid)
-            select $"{_context.GetPodName(entry.Shard, entry.Replica)} is not serving, and this plan does not replace its pod. The "
+        if (forecast.Steps.IsEmpty)
+        {
+            yield break;
+        }
+
+        var finalReplicas = forecast.End.Shards.SelectMany(shard => shard.Replicas);
+        var finalServingUids = finalReplicas.Where(ProcessComparison.IsServing).Select(replica => replica.PodUid);
+        var unreplacedReplicas = ListBrokenReplicas().IntersectBy(finalServingUids, shardReplica => shardReplica.Replica.PodUid);
+        foreach (var (shard, replica) in unreplacedReplicas)
+        {
+            yield return $"{_context.GetPodName(shard, replica)} is not serving, and this plan does not replace its pod. The "
                 + "change cannot finish until the replica recovers";
+        }
     }
 
-    private IEnumerable<string> WarnAboutRefusedPods(Forecast<TLive, ServerStep> forecast) =>
-        from shard in forecast.End.Shards
-        where !forecast.Steps.IsEmpty && shard.Replicas.Any(replica => IsRefused(shard, replica))
-        select $"Kubernetes cannot create the missing pods of {start.Names.GetShardName(shard.Index)}, and this plan does not change their "
-            + $"template: {start.FindShard(shard.Index)!.Set!.PodRefusal}";
+    private IEnumerable<string> ListRefusedPodWarnings(Forecast<TLive, ServerStep> forecast)
+    {
+        if (forecast.Steps.IsEmpty)
+        {
+            yield break;
+        }
+
+        foreach (var shard in forecast.End.Shards)
+        {
+            if (shard.Replicas.Any(replica => IsPodCreationRefused(shard, replica)))
+            {
+                var shardName = start.Names.GetShardName(shard.Index);
+                var refusal = start.FindShard(shard.Index)!.Set!.PodRefusal;
+                yield return $"Kubernetes cannot create the missing pods of {shardName}, and this plan does not change their "
+                    + $"template: {refusal}";
+            }
+        }
+    }
 
     private ImmutableArray<string> ListChanges(string kind, Func<ImmutableArray<string>> listChanges)
     {
@@ -170,23 +210,24 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
             return [$"{_context.DescribeDesired()}, taken over from prometheus-operator"];
         }
 
-        if (start.Confirmed is not { } confirmed)
+        if (start.Confirmed is not { } confirmedFiles)
         {
             return [$"new {kind}: {_context.DescribeDesired()}"];
         }
 
-        return _context.FilePlan.Desired is { } files && files.Digest != confirmed.Digest ? listChanges() : [];
+        return _context.FilePlan.Desired is { } files && files.Digest != confirmedFiles.Digest ? listChanges() : [];
     }
 
-    private (TLive First, ImmutableArray<ReplicaLive> Omitted) LimitNodes()
+    private (TLive InitialState, ImmutableArray<ReplicaLive> OmittedAgents) LimitSimulatedAgents()
     {
-        if (!Desired.OnEachNode || start.FindShard(0) is not { Set: { Replicas: > MaxNodes } set } shard)
+        var shard = start.FindShard(0);
+        if (!Desired.OnEachNode || shard?.Set is null || shard.Set.Replicas <= MaxNodes)
         {
             return (start, []);
         }
 
-        var limitedShard = shard with { Set = set with { Replicas = MaxNodes }, Replicas = [.. shard.Replicas.Take(MaxNodes)] };
-        return (ServerModel.WithShard(start, 0, _ => limitedShard), [.. shard.Replicas.Skip(MaxNodes)]);
+        var limitedShard = shard with { Set = shard.Set with { Replicas = MaxNodes }, Replicas = [.. shard.Replicas.Take(MaxNodes)] };
+        return (ServerModel.WithShard(start, index: 0, _ => limitedShard), [.. shard.Replicas.Skip(MaxNodes)]);
     }
 
     private static int CountShards(TLive live) => live.Shards.Count(shard => shard.Set is not null);

@@ -26,7 +26,7 @@ public sealed class ServerPlanner<TContext>
             new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.BlockOnOtherOperator),
             .. domainRules.Safety,
             new("paused", SafetyRules.BlockIfPaused),
-            new(ReconcileBlockers.ReportOnly.Id, EnforceReportMode),
+            new(ReconcileBlockers.ReportOnly.Id, DecideInReportMode),
             // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
             new("first-files", FileRules.PublishInitialFiles),
             new("hold-back", SuspectRules.HoldBackSuspects),
@@ -36,7 +36,7 @@ public sealed class ServerPlanner<TContext>
             new("revert-files", context => context.Files.RenderingError is null ? DriftRules.RevertFiles(context) : null),
             new("reload", FileRules.ReloadReplica),
             .. domainRules.AfterReloads,
-            new("keep-loaded", ConfirmLoadedFiles),
+            new("keep-loaded", DecideConfirmationUnlessRedundant),
             new("try-again", SuspectRules.RetrySuspects),
             new("rendering-refused", SafetyRules.ReportRenderingError),
             new("refused-by-server", FileRules.BlockWithoutRollback),
@@ -81,18 +81,23 @@ public sealed class ServerPlanner<TContext>
     public (Decision<ServerStep> Decision, string Rule) Decide(TContext context) => _rules.Decide(context);
 
     /// <inheritdoc cref="PostponedRules.Decide"/>
-    public Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun) =>
-        PostponedRules.Decide(context, postponed, mayRun, () => _domainRules.RestartOutdated(context));
+    public Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponedStep, Func<ServerStep, bool> mayRun) =>
+        PostponedRules.Decide(context, postponedStep, mayRun, () => _domainRules.RestartOutdated(context));
 
     /// <summary>
     /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.ConfirmRollout"/> would run
     /// next, because that rule also stores the configuration.
     /// </summary>
-    private Decision<ServerStep>? ConfirmLoadedFiles(TContext context)
+    private Decision<ServerStep>? DecideConfirmationUnlessRedundant(TContext context)
     {
         var action = FileRules.ConfirmLoadedFiles(context);
-        var isRedundant =
-            action is not null && _rules.DecideAfter("keep-loaded", context) is Decision<ServerStep>.Act { Step: ServerStep.Confirm };
+        if (action is null)
+        {
+            return null;
+        }
+
+        var laterDecision = _rules.DecideAfter("keep-loaded", context);
+        var isRedundant = laterDecision is Decision<ServerStep>.Act { Step: ServerStep.Confirm };
         return isRedundant ? null : action;
     }
 
@@ -101,7 +106,7 @@ public sealed class ServerPlanner<TContext>
     /// rules, because those steps would only correct drift. The rule does not block a change from Git, which proceeds until it is applied
     /// or rolled back.
     /// </summary>
-    private Decision<ServerStep>? EnforceReportMode(TContext context)
+    private Decision<ServerStep>? DecideInReportMode(TContext context)
     {
         if (!DriftRules.IsReportOnly(context))
         {

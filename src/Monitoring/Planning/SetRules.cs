@@ -24,16 +24,17 @@ internal static class SetRules
     /// <summary>Takes over the pods and volumes of a shard that prometheus-operator no longer manages.</summary>
     public static Decision<ServerStep>? TakeOverShard(ServerComparison context)
     {
-        if (context.Pods.RunningShards.FirstOrDefault(shard => shard.Set!.IsUpstream) is not { } shard)
+        var shard = context.Pods.RunningShards.FirstOrDefault(candidate => candidate.Set!.IsUpstream);
+        if (shard is null)
         {
             return null;
         }
 
-        var unresponsive = shard.Replicas.FirstOrDefault(replica =>
+        var unresponsiveReplica = shard.Replicas.FirstOrDefault(replica =>
             ProcessComparison.GetAvailability(replica) == Availability.Unresponsive
         );
-        return unresponsive is not null
-            ? ReplicaRules.BlockUnreachable(context, shard, unresponsive)
+        return unresponsiveReplica is not null
+            ? ReplicaRules.BlockUnreachable(context, shard, unresponsiveReplica)
             : new Act(new ServerStep.TakeOver(shard.Index, shard.Set!.Uid) { OnEachNode = context.Desired.OnEachNode });
     }
 
@@ -63,35 +64,41 @@ internal static class SetRules
             .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new ShardLive(index))
             .Where(shard => shard.Set is null || shard.ConfigurationDigest is null)
             .FirstOrDefault(shard => !WaitsForVersion(context, shard));
-        return missingShard is null ? null : CreateShard(context, missingShard);
+        return missingShard is null ? null : DecideShardCreation(context, missingShard);
     }
 
-    private static Act? CreateShard(ServerComparison context, ShardLive live)
+    private static Act? DecideShardCreation(ServerComparison context, ShardLive shard)
     {
-        var shard = live.Index;
-
         // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
         // good configuration first.
         var preferredFiles = context.FilePlan.Preferred ?? context.FilePlan.Desired!;
-        var hasConfirmedFiles = context.HasConfirmedFiles(live);
-        var prefersConfirmedFiles = context.FilePlan.IsRejected || live.Set is not null;
+        var hasConfirmedFiles = context.HasConfirmedFiles(shard);
+        var prefersConfirmedFiles = context.FilePlan.IsRejected || shard.Set is not null;
         var files = prefersConfirmedFiles && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
         if (context.FilePlan.IsRejected && files == preferredFiles)
         {
             return null;
         }
 
-        var needsFiles =
-            live.ConfigurationDigest is null || (live.Replicas.IsEmpty && context.Files.ListChangedShards(files, [shard]).Length > 0);
-        if (needsFiles)
+        if (NeedsFilesBeforeCreation(context, shard, files))
         {
-            return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
+            return new Act(new ServerStep.Publish(files, [shard.Index], PublishReason.NewShards));
         }
 
         // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all existing pods. The operator scales
         // the StatefulSet down later, when the remaining replicas can cover for the removed replicas.
-        var existingCount = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
-        return new Act(context.Pods.CreateApplyStep(shard, Math.Max(context.Desired.Replicas, existingCount), isNew: true));
+        var existingCount = shard.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
+        return new Act(context.Pods.CreateApplyStep(shard.Index, Math.Max(context.Desired.Replicas, existingCount), isNew: true));
+    }
+
+    private static bool NeedsFilesBeforeCreation(ServerComparison context, ShardLive shard, ServerFiles files)
+    {
+        if (shard.ConfigurationDigest is null)
+        {
+            return true;
+        }
+
+        return shard.Replicas.IsEmpty && context.Files.ListChangedShards(files, [shard.Index]).Length > 0;
     }
 
     /// <summary>
@@ -100,7 +107,9 @@ internal static class SetRules
     /// </summary>
     public static bool WaitsForVersion(ServerComparison context, ShardLive shard) =>
         context.IsLost(shard)
-        && context.Pods.Active.Any(other => other.Set!.Version != context.Pods.DesiredVersion && !context.Pods.IsTemplateAsDesired(other));
+        && context.Pods.Active.Any(otherShard =>
+            otherShard.Set!.Version != context.Pods.DesiredVersion && !context.Pods.IsTemplateAsDesired(otherShard)
+        );
 
     /// <summary>
     /// Recreates the StatefulSet of a shard that the manifest no longer includes. This is needed if the operator deleted that StatefulSet
@@ -108,60 +117,78 @@ internal static class SetRules
     /// </summary>
     public static Act? AdoptOrphanedShard(ServerComparison context)
     {
-        var shard = context.Live.Shards.FirstOrDefault(candidate =>
-            candidate.Index >= context.Desired.Shards
-            && candidate.Set is null
-            && candidate.Replicas.Any(replica => replica is { Terminating: false, TemplateHash: not null })
-        );
-        return shard is null || context.Pods.IsRolledOut
-            ? null
-            : new(context.Pods.CreateApplyStep(shard.Index, shard.Replicas.Max(replica => replica.Ordinal) + 1, isNew: true));
+        var removedShardsWithoutSet = context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards && shard.Set is null);
+        var orphanedShard = removedShardsWithoutSet.FirstOrDefault(HasManagedPod);
+        if (orphanedShard is null || context.Pods.IsRolledOut)
+        {
+            return null;
+        }
+
+        var replicaCount = orphanedShard.Replicas.Max(replica => replica.Ordinal) + 1;
+        return new(context.Pods.CreateApplyStep(orphanedShard.Index, replicaCount, isNew: true));
     }
+
+    private static bool HasManagedPod(ShardLive shard) =>
+        shard.Replicas.Any(replica => replica is { Terminating: false, TemplateHash: not null });
 
     public static Decision<ServerStep>? UpdateStatefulSet(ServerComparison context)
     {
-        if (context.Pods.RunningShards.FirstOrDefault(shard => !context.Pods.IsAsDesired(shard)) is not { } shard)
+        var shard = context.Pods.RunningShards.FirstOrDefault(candidate => !context.Pods.IsAsDesired(candidate));
+        if (shard is null)
         {
             return null;
         }
 
         // Before a scale-down, the remaining replicas must be able to do the work of the removed replicas.
-        var replicas = context.Pods.GetReplicaCount(shard);
-        var retained = shard.Replicas.Where(replica => replica.Ordinal < replicas).ToList();
-        var canCover = retained.Count >= replicas && retained.TrueForAll(replica => ReplicaRules.CanCoverPeers(context, shard, replica));
-        var removesLiveReplica = shard.Replicas.Any(replica => replica.Ordinal >= replicas && !IsDown(replica));
-        if (replicas >= shard.Set!.Replicas || canCover || !removesLiveReplica)
-        {
-            return UpdateSet(replicas);
-        }
+        var desiredCount = context.Pods.GetReplicaCount(shard);
+        var remainingReplicas = shard.Replicas.Where(replica => replica.Ordinal < desiredCount).ToList();
+        var canCover =
+            remainingReplicas.Count >= desiredCount
+            && remainingReplicas.TrueForAll(replica => ReplicaRules.CanCoverPeers(context, shard, replica));
+        var removesLiveReplica = shard.Replicas.Any(replica => replica.Ordinal >= desiredCount && !IsDown(replica));
+        var isUnsafeScaleDown = desiredCount < shard.Set!.Replicas && removesLiveReplica && !canCover;
+        return isUnsafeScaleDown
+            ? DecideScaleDownPreparation(context, shard, remainingReplicas, desiredCount)
+            : CreateUpdateAction(context, shard, desiredCount);
+    }
 
+    private static Decision<ServerStep> DecideScaleDownPreparation(
+        ServerComparison context,
+        ShardLive shard,
+        List<ReplicaLive> remainingReplicas,
+        int desiredCount
+    )
+    {
         // The new pod template may be the fix for the remaining replicas, so they get it before the scale-down.
-        var isAnyRetainedDown = retained.Count < replicas || retained.Exists(IsDown);
-        if (!context.Pods.IsTemplateAsDesired(shard) && isAnyRetainedDown)
+        var set = shard.Set!;
+        var isAnyRemainingDown = remainingReplicas.Count < desiredCount || remainingReplicas.Exists(IsDown);
+        if (!context.Pods.IsTemplateAsDesired(shard) && isAnyRemainingDown)
         {
-            return UpdateSet(shard.Set.Replicas);
+            return CreateUpdateAction(context, shard, set.Replicas);
         }
 
-        var brokenReplicas = retained.FindAll(replica =>
-            !replica.Terminating && IsDown(replica) && replica.TemplateHash != shard.Set.TemplateHash
+        var brokenReplicas = remainingReplicas.FindAll(replica =>
+            !replica.Terminating && IsDown(replica) && replica.TemplateHash != set.TemplateHash
         );
         if (brokenReplicas.Count > 0)
         {
             return new Act(context.Pods.CreateRestartStep(shard, ReplicaRules.ChooseNextReplica(shard, brokenReplicas)));
         }
 
-        return ReplicaRules.WaitForResponse(context, retained.Select(replica => (shard, replica)), "before scaling down")
-            ?? new Progress(
-                $"the remaining replicas in {context.Names.GetShardName(shard.Index)} "
-                    + $"{ReplicaRules.DescribeCatchUp(context, shard, retained)} "
-                    + "before scaling down"
-            );
+        var replicasWithShard = remainingReplicas.Select(replica => (shard, replica));
+        if (ReplicaRules.WaitForResponse(context, replicasWithShard, "before scaling down") is { } responseWait)
+        {
+            return responseWait;
+        }
 
-        Act UpdateSet(int count) =>
-            new(context.Pods.CreateApplyStep(shard.Index, count, isNew: false) with { Purpose = GetUpdatePurpose(context, shard) });
-
-        static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
+        var awaitedCondition = ReplicaRules.DescribeCatchUp(context, shard, remainingReplicas);
+        return new Progress($"the remaining replicas in {context.Names.GetShardName(shard.Index)} {awaitedCondition} before scaling down");
     }
+
+    private static Act CreateUpdateAction(ServerComparison context, ShardLive shard, int replicaCount) =>
+        new(context.Pods.CreateApplyStep(shard.Index, replicaCount, isNew: false) with { Purpose = GetUpdatePurpose(context, shard) });
+
+    private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 
     /// <summary>
     /// Returns the purpose of a planned update of a shard's workload. A new pod template starts a rollout, unless the rollout of that
@@ -169,10 +196,11 @@ internal static class SetRules
     /// </summary>
     public static StepPurpose GetUpdatePurpose(ServerComparison context, ShardLive shard)
     {
-        var hasStarted = context.Live.Shards.Any(other =>
-            (other.Set is null || context.Pods.IsTemplateAsDesired(other))
-            && other.Replicas.Any(replica => replica.TemplateHash != other.Set?.TemplateHash)
-        );
-        return hasStarted || context.Pods.IsTemplateAsDesired(shard) ? StepPurpose.Continuation : StepPurpose.NewRollout;
+        var reachedShards = context.Live.Shards.Where(candidate => candidate.Set is null || context.Pods.IsTemplateAsDesired(candidate));
+        var hasRolloutStarted = reachedShards.Any(HasPodWithOtherTemplate);
+        return hasRolloutStarted || context.Pods.IsTemplateAsDesired(shard) ? StepPurpose.Continuation : StepPurpose.NewRollout;
     }
+
+    private static bool HasPodWithOtherTemplate(ShardLive shard) =>
+        shard.Replicas.Any(replica => replica.TemplateHash != shard.Set?.TemplateHash);
 }

@@ -15,24 +15,24 @@ internal static class StorageRules
 {
     public static Refused? RefuseStorageChange(ServerComparison context)
     {
-        var desired = context.Pods.Claim;
+        var desiredClaim = context.Pods.Claim;
         foreach (var shard in context.Pods.Active.Where(shard => shard.Set!.Claim is not null && !RevertsUnusedClaims(context, shard)))
         {
             var liveClaim = shard.Set!.Claim!;
-            if (liveClaim.Name != desired?.Name || liveClaim.Kind != desired.Kind)
+            if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind)
             {
                 return CreateRefusal(
                     context,
                     shard,
-                    $"from {DescribeClaim(liveClaim)} to {DescribeClaim(desired)}: "
+                    $"from {DescribeClaim(liveClaim)} to {DescribeClaim(desiredClaim)}: "
                         + $"every volume in {context.Names.GetShardName(shard.Index)} would have to be replaced"
                 );
             }
 
             // A requested size can be reduced if no volume has grown beyond the new size. This allows users to correct a typo.
-            if (desired.Size < liveClaim.Size && shard.Claims.Any(claim => (claim.Capacity ?? claim.Size) > desired.Size))
+            if (desiredClaim.Size < liveClaim.Size && shard.Claims.Any(claim => (claim.Capacity ?? claim.Size) > desiredClaim.Size))
             {
-                return CreateRefusal(context, shard, $"from {liveClaim.Size} to {desired.Size}: Kubernetes cannot shrink volumes");
+                return CreateRefusal(context, shard, $"from {liveClaim.Size} to {desiredClaim.Size}: Kubernetes cannot shrink volumes");
             }
         }
 
@@ -40,11 +40,16 @@ internal static class StorageRules
     }
 
     /// <summary>Returns true if the manifest withdraws PVCs before any replica has received a volume.</summary>
-    private static bool RevertsUnusedClaims(ServerComparison context, ShardLive shard) =>
-        context.Pods.Claim is null
-        && !shard.Replicas.IsEmpty
-        && shard.Claims.All(claim => claim.Capacity is null)
-        && shard.Replicas.All(replica => replica.DataInPod || (replica.HasNeverStarted && shard.HasUnboundClaim(replica.Ordinal)));
+    private static bool RevertsUnusedClaims(ServerComparison context, ShardLive shard)
+    {
+        if (context.Pods.Claim is not null || shard.Replicas.IsEmpty || shard.Claims.Any(claim => claim.Capacity is not null))
+        {
+            return false;
+        }
+
+        var replicasWithClaim = shard.Replicas.Where(replica => !replica.DataInPod);
+        return replicasWithClaim.All(replica => replica.HasNeverStarted && shard.HasUnboundClaim(replica.Ordinal));
+    }
 
     public static Progress? WaitForSetDeletion(ServerComparison context) =>
         context.Pods.RunningShards.FirstOrDefault(shard => shard.Set!.Terminating) is { } terminatingShard
@@ -53,73 +58,88 @@ internal static class StorageRules
 
     public static Act? ExpandClaims(ServerComparison context)
     {
-        if (context.Pods.Claim is not { } desired)
+        if (context.Pods.Claim is not { } desiredClaim)
         {
             return null;
         }
 
-        return (
-            from shard in context.Pods.Active
-            from claim in shard.Claims
-            let needsResize = claim.Size < desired.Size || IsRequestOversized(claim, desired.Size)
-            where claim.Ordinal < context.Pods.GetReplicaCount(shard) && needsResize
-            select new Act(new ServerStep.GrowClaim(shard.Index, claim.Ordinal, claim.Uid, claim.Size, desired.Size))
-        ).FirstOrDefault();
+        foreach (var (shard, claim) in ListClaimsOfDesiredReplicas(context))
+        {
+            if (claim.Size < desiredClaim.Size || IsRequestOversized(claim, desiredClaim.Size))
+            {
+                return new(new ServerStep.GrowClaim(shard.Index, claim.Ordinal, claim.Uid, claim.Size, desiredClaim.Size));
+            }
+        }
+
+        return null;
     }
+
+    private static IEnumerable<(ShardLive Shard, ReplicaClaimLive Claim)> ListClaimsOfDesiredReplicas(ServerComparison context) =>
+        from shard in context.Pods.Active
+        from claim in shard.Claims
+        where claim.Ordinal < context.Pods.GetReplicaCount(shard)
+        select (shard, claim);
 
     /// <summary>
     /// Returns true if a PVC requests more than the desired size, but its actual capacity is below the desired size. This happens after a
     /// user corrects a mistyped size.
     /// </summary>
-    private static bool IsRequestOversized(ReplicaClaimLive claim, Quantity desired) => claim.Capacity < desired && claim.Size > desired;
+    private static bool IsRequestOversized(ReplicaClaimLive claim, Quantity desiredSize) =>
+        claim.Capacity < desiredSize && claim.Size > desiredSize;
 
     /// <summary>
     /// Waits until Kubernetes reports the desired capacity for every volume. Some storage classes never complete an expansion.
     /// </summary>
     public static Decision<ServerStep>? WaitForExpansion(ServerComparison context)
     {
-        if (context.Pods.Claim is not { } desired)
+        if (context.Pods.Claim is not { } desiredClaim)
         {
             return null;
         }
 
-        var (shard, claim) = (
-            from activeShard in context.Pods.Active
-            from shardClaim in activeShard.Claims
-            where shardClaim.Ordinal < context.Pods.GetReplicaCount(activeShard) && shardClaim.Capacity < desired.Size
-            select (activeShard, shardClaim)
-        ).FirstOrDefault();
+        var (shard, claim) = ListClaimsOfDesiredReplicas(context)
+            .FirstOrDefault(shardClaim => shardClaim.Claim.Capacity < desiredClaim.Size);
         if (claim is null)
         {
             return null;
         }
 
-        var waitMessage = $"{context.Live.GetPodName(shard.Index, claim.Ordinal)}'s volume to grow from {claim.Capacity} to {desired.Size}";
-        return claim.ExpansionError is { } error
-            ? new Blocked(
-                ReconcileBlockers.StorageChange,
-                $"cannot expand {context.Live.GetPodName(shard.Index, claim.Ordinal)}'s volume from {claim.Capacity} to {desired.Size}: "
-                    + error,
-                "Restore the previous size in spec.storage, or configure the storage class to allow larger volumes. "
-                    + "The operator retries automatically"
-            )
-            : new Progress(waitMessage);
+        var podName = context.Live.GetPodName(shard.Index, claim.Ordinal);
+        if (claim.ExpansionError is null)
+        {
+            return new Progress($"{podName}'s volume to grow from {claim.Capacity} to {desiredClaim.Size}");
+        }
+
+        return new Blocked(
+            ReconcileBlockers.StorageChange,
+            $"cannot expand {podName}'s volume from {claim.Capacity} to {desiredClaim.Size}: {claim.ExpansionError}",
+            "Restore the previous size in spec.storage, or configure the storage class to allow larger volumes. "
+                + "The operator retries automatically"
+        );
     }
 
-    public static Act? OrphanStatefulSet(ServerComparison context) =>
-        context.Pods.RunningShards.Select(shard => OrphanStatefulSet(context, shard)).FirstOrDefault(step => step is not null) is { } step
-            ? new(step)
-            : null;
+    public static Act? OrphanStatefulSet(ServerComparison context)
+    {
+        var orphanStep = context
+            .Pods.RunningShards.Select(shard => CreateOrphanStepIfNeeded(context, shard))
+            .FirstOrDefault(step => step is not null);
+        return orphanStep is null ? null : new(orphanStep);
+    }
 
     /// <summary>Returns the step that deletes the shard's StatefulSet, or null if no immutable field changes.</summary>
-    public static ServerStep? OrphanStatefulSet(ServerComparison context, ShardLive shard) =>
-        ReceivesChanges(context, shard) && NeedsRecreation(context, shard)
-            ? new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid)
-            {
-                ChangesTemplate = !context.Pods.IsTemplateAsDesired(shard),
-                Purpose = SetRules.GetUpdatePurpose(context, shard),
-            }
-            : null;
+    public static ServerStep? CreateOrphanStepIfNeeded(ServerComparison context, ShardLive shard)
+    {
+        if (!ReceivesChanges(context, shard) || !NeedsRecreation(context, shard))
+        {
+            return null;
+        }
+
+        return new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid)
+        {
+            ChangesTemplate = !context.Pods.IsTemplateAsDesired(shard),
+            Purpose = SetRules.GetUpdatePurpose(context, shard),
+        };
+    }
 
     /// <summary>
     /// Returns true if the operator applies changes from Git to the shard's StatefulSet or DaemonSet. A shard that the manifest no longer
@@ -127,8 +147,13 @@ internal static class StorageRules
     /// </summary>
     private static bool ReceivesChanges(ServerComparison context, ShardLive shard)
     {
+        if (shard.Index < context.Desired.Shards)
+        {
+            return true;
+        }
+
         var isScaledToZero = context.Desired.IsLeaving(shard) && shard.Set!.Replicas == 0;
-        return shard.Index < context.Desired.Shards || (!context.Pods.IsRolledOut && !isScaledToZero);
+        return !context.Pods.IsRolledOut && !isScaledToZero;
     }
 
     private static bool NeedsRecreation(ServerComparison context, ShardLive shard)
@@ -141,16 +166,21 @@ internal static class StorageRules
             set.Claim?.Metadata != context.Pods.Claim?.Metadata
             && !context.Pods.IsRolledOut
             && set.Hash != context.Pods.GetSetHash(shard.Index);
-        return set.Claim?.Size != context.Pods.Claim?.Size || hasOtherLabels || (hasImmutableChange && !context.Desired.OnEachNode);
+        var hasOtherClaimSize = set.Claim?.Size != context.Pods.Claim?.Size;
+        var changesImmutableSetField = hasImmutableChange && !context.Desired.OnEachNode;
+        return hasOtherClaimSize || hasOtherLabels || changesImmutableSetField;
     }
 
-    private static Refused CreateRefusal(ServerComparison context, ShardLive shard, string reason) =>
-        new(
+    private static Refused CreateRefusal(ServerComparison context, ShardLive shard, string reason)
+    {
+        var areAllClaimsUnbound = shard.Claims.All(claim => claim.Capacity is null);
+        var pendingClaimFix = areAllClaimsUnbound ? DescribePendingClaimFix(context, shard) : "";
+        return new(
             ReconcileBlockers.StorageChange,
             $"cannot change spec.storage {reason}. The pods remain unchanged",
-            $"Revert spec.storage. To use the new storage settings, create a second {context.Messages.Name}"
-                + (shard.Claims.All(claim => claim.Capacity is null) ? DescribePendingClaimFix(context, shard) : "")
+            $"Revert spec.storage. To use the new storage settings, create a second {context.Messages.Name}{pendingClaimFix}"
         );
+    }
 
     private static string DescribePendingClaimFix(ServerComparison context, ShardLive shard) =>
         ". If the PVCs are Pending, for example because of a mistyped storage class, delete StatefulSet "

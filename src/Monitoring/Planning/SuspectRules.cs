@@ -14,28 +14,33 @@ internal static class SuspectRules
 {
     public static Act? HoldBackSuspects(ServerComparison context)
     {
-        if (FileRules.FindRejection(context) is not { Files: var files, Record: var rejected } || IsLastKnownGoodMissing(context))
+        var rejection = FileRules.FindRejection(context);
+        if (rejection is null || IsLastKnownGoodMissing(context))
         {
             return null;
         }
 
         // First try the fallback configuration, which is rendered with the last known good Prometheus or Alertmanager manifest. The
         // fallback tests whether a change to that manifest caused the rejection, without holding back any selected resource.
-        if (context.FilePlan.Fallback is { } fallback && fallback.Digest != files.Digest)
+        if (context.FilePlan.Fallback is { } fallback && fallback.Digest != rejection.Files.Digest)
         {
             return null;
         }
 
-        var changes = ListChangedResources(context, files);
-        var resources = changes.Where(resource => resource.Key != SuspectResources.ManifestKey).ToList();
-        return resources.Count == 0
-            ? null
-            : BisectResources(context, resources, hasManifestChanged: resources.Count < changes.Count, rejected.Error);
+        var changes = ListChangedResources(context, rejection.Files);
+        var changedResources = changes.FindAll(change => change.Name != SuspectResources.ManifestKey);
+        if (changedResources.Count == 0)
+        {
+            return null;
+        }
+
+        var hasManifestChanged = changedResources.Count < changes.Count;
+        return DecideBisectionStep(context, changedResources, hasManifestChanged, rejection.Record.Error);
     }
 
-    private static Act BisectResources(
+    private static Act DecideBisectionStep(
         ServerComparison context,
-        List<KeyValuePair<string, string>> resources,
+        List<ChangedResource> resources,
         bool hasManifestChanged,
         string serverError
     )
@@ -43,31 +48,38 @@ internal static class SuspectRules
         // If there is no fallback configuration, hold back all changed resources, such as monitors. This tests whether the change to the
         // Prometheus or Alertmanager manifest caused the rejection. Skip the test if a resource is marked for a retry, because the test has
         // already run in that case.
-        var knownSuspects = context.Live.Suspects;
-        var isManifestTested = resources.Exists(resource =>
-            knownSuspects.ByName.GetValueOrDefault(resource.Key) is { IsReleased: true } suspect && suspect.Digest == resource.Value
-        );
+        var isManifestTested = resources.Exists(resource => IsMarkedForRetry(context, resource));
         var isManifestSuspect = hasManifestChanged && !isManifestTested;
-        var toHoldBack = isManifestSuspect || resources.Count == 1 ? resources : resources.Skip(resources.Count / 2).ToList();
-        var error = !isManifestSuspect && resources.Count == 1 ? serverError : null;
-        var gitDigests = context.FilePlan.Candidates.FirstOrDefault(context.FilePlan.WasRejected) is { } rejectedFiles
-            ? context.Files.GetResourceDigests(rejectedFiles)
-            : null;
-        var suspects = toHoldBack.ToDictionary(
-            resource => resource.Key,
-            resource => new SuspectResource(resource.Value, context.Pods.LiveTemplateHash, error)
+        if (!isManifestSuspect && resources.Count == 1)
+        {
+            var suspectsWithCulprit = MergeWithStoredSuspects(context, resources, serverError);
+            return new(new ServerStep.Suspect(suspectsWithCulprit, $"record that {resources[0].Name} was rejected: {serverError}"));
+        }
+
+        var resourcesToHoldBack = isManifestSuspect ? resources : resources.Skip(resources.Count / 2).ToList();
+        var description =
+            $"hold back {Plural.Format(resourcesToHoldBack.Count, "changed resource")} to find the cause of this error: {serverError}";
+        return new(new ServerStep.Suspect(MergeWithStoredSuspects(context, resourcesToHoldBack, error: null), description));
+    }
+
+    private static bool IsMarkedForRetry(ServerComparison context, ChangedResource resource) =>
+        context.Live.Suspects.ByName.GetValueOrDefault(resource.Name) is { IsReleased: true } suspect && suspect.Digest == resource.Digest;
+
+    /// <summary>Returns the stored suspects together with the given resources.</summary>
+    private static SuspectResources MergeWithStoredSuspects(ServerComparison context, List<ChangedResource> resources, string? error)
+    {
+        var rejectedGitFiles = context.FilePlan.Candidates.FirstOrDefault(context.FilePlan.WasRejected);
+        var gitDigestsByName = rejectedGitFiles is null ? null : context.Files.GetResourceDigests(rejectedGitFiles);
+        var newSuspectsByName = new Dictionary<string, SuspectResource>();
+        foreach (var (name, digest) in resources)
+        {
+            newSuspectsByName[name] = new(digest, context.Pods.LiveTemplateHash, error)
             {
-                DigestInGit = gitDigests?.GetValueOrDefault(resource.Key),
-            }
-        );
-        return new(
-            new ServerStep.Suspect(
-                knownSuspects.With(suspects),
-                error is null
-                    ? $"hold back {Plural.Format(toHoldBack.Count, "changed resource")} to find the cause of this error: {serverError}"
-                    : $"record that {toHoldBack[0].Key} was rejected: {error}"
-            )
-        );
+                DigestInGit = gitDigestsByName?.GetValueOrDefault(name),
+            };
+        }
+
+        return context.Live.Suspects.With(newSuspectsByName);
     }
 
     /// <summary>
@@ -91,17 +103,21 @@ internal static class SuspectRules
         context.Live.Confirmed is null
         && context.Live.Shards.Any(shard => shard.Replicas.Any(replica => ProcessComparison.GetAvailability(replica) != Availability.Down));
 
-    private static List<KeyValuePair<string, string>> ListChangedResources(ServerComparison context, ServerFiles files)
+    private static List<ChangedResource> ListChangedResources(ServerComparison context, ServerFiles files)
     {
-        var before = context.Live.Confirmed is { } confirmed ? context.Files.GetResourceDigests(confirmed) : null;
-        return
-        [
-            .. context
-                .Files.GetResourceDigests(files)
-                .Where(resource =>
-                    before?.GetValueOrDefault(resource.Key) != resource.Value
-                    && context.Live.GetPostponementReason(resource.Key, resource.Value) is null
-                ),
-        ];
+        var confirmedDigestsByName = context.Live.Confirmed is { } confirmedFiles ? context.Files.GetResourceDigests(confirmedFiles) : null;
+        var changedResources = new List<ChangedResource>();
+        foreach (var (name, digest) in context.Files.GetResourceDigests(files))
+        {
+            var hasChanged = confirmedDigestsByName?.GetValueOrDefault(name) != digest;
+            if (hasChanged && context.Live.GetPostponementReason(name, digest) is null)
+            {
+                changedResources.Add(new(name, digest));
+            }
+        }
+
+        return changedResources;
     }
+
+    private sealed record ChangedResource(string Name, string Digest);
 }

@@ -27,21 +27,19 @@ internal static class UnreachableBlocker
         // A mesh resets the connection or returns 403. A 401 comes from the server itself or from an authenticating proxy.
         if (replica is { Address.Mesh: { } mesh, DenialStatus: not HttpStatusCode.Unauthorized })
         {
+            var networkPolicyHint = replica.DenialStatus is null ? ". If the mesh already allows the port, check your NetworkPolicies" : "";
             return CreateBlocker(
                 $"{symptom}. The likely cause is the {mesh.Name} service mesh, which intercepts connections to the pod",
-                $"{DescribeExemption(mesh, port)}. See \"Service meshes\" in docs/platforms.md"
-                    + (replica.DenialStatus is null ? ". If the mesh already allows the port, check your NetworkPolicies" : "")
+                $"{DescribeExemption(mesh, port)}. See \"Service meshes\" in docs/platforms.md{networkPolicyHint}"
             );
         }
 
-        return CreateBlocker(
-            symptom,
-            replica.DenialStatus is null
-                ? $"Make sure that the operator can reach the pods on port {port}. A NetworkPolicy or a service mesh may be blocking the "
-                    + "connection"
-                : $"The operator sends no credentials, so allow unauthenticated requests on port {port}. To require authentication, set "
-                    + "spec.listenLocal and add a proxy to spec.containers"
-        );
+        var remediation = replica.DenialStatus is null
+            ? $"Make sure that the operator can reach the pods on port {port}. A NetworkPolicy or a service mesh may be blocking the "
+                + "connection"
+            : $"The operator sends no credentials, so allow unauthenticated requests on port {port}. To require authentication, set "
+                + "spec.listenLocal and add a proxy to spec.containers";
+        return CreateBlocker(symptom, remediation);
     }
 
     private static string DescribeExemption(ServiceMesh mesh, int port)

@@ -8,10 +8,10 @@ internal static class ValidationAdvice
 {
     public static IEnumerable<string> ListAssumptions(ServerComparison context, IEnumerable<ServerStep> steps)
     {
-        if (context.Live.Outcome.Validation is ToolResult.Valid valid && steps.Any(step => step is ServerStep.Publish))
+        if (context.Live.Outcome.Validation is ToolResult.Valid validation && steps.Any(step => step is ServerStep.Publish))
         {
-            yield return $"{context.Messages.Name} {context.Pods.DesiredVersion} loads the configuration, which {valid.Tool} has accepted "
-                + $"without reading {context.Messages.UncheckedFiles}";
+            yield return $"{context.Messages.Name} {context.Pods.DesiredVersion} loads the configuration, "
+                + $"which {validation.Tool} has accepted without reading {context.Messages.UncheckedFiles}";
         }
     }
 }

@@ -11,7 +11,8 @@ internal static class WebAdvice
     public static IEnumerable<string> ListWarnings(ServerComparison context)
     {
         var usesTls = WebConfiguration.IsEncrypted(context.Desired.Spec);
-        var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas, (_, replica) => replica.Address).OfType<ServerAddress>();
+        var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Address).OfType<ServerAddress>();
+        var changesScheme = addresses.Any(address => usesTls != (address.CertificateFile is not null));
         if (addresses.Any(address => address.Root.LocalPath.Trim('/') != context.Desired.RoutePrefix))
         {
             var path = DisplayText.Quote($"/{context.Desired.RoutePrefix}");
@@ -24,7 +25,7 @@ internal static class WebAdvice
             yield return "after the restart, each replica will listen only on localhost, so clients must connect through a proxy sidecar "
                 + "defined in spec.containers";
         }
-        else if (addresses.Any(address => usesTls != (address.CertificateFile is not null)))
+        else if (changesScheme)
         {
             var (protocol, scheme) = usesTls ? ("HTTPS", "https") : ("plain HTTP", "http");
             yield return $"after the restart, each replica will serve only {protocol}. Set scheme: {scheme} in "
