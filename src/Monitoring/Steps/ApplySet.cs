@@ -11,37 +11,43 @@ public abstract partial record ServerStep
         /// <summary>Whether the workload is a DaemonSet. If so, the replica count is the number of nodes.</summary>
         public bool OnEachNode { get; init; }
 
-        public override StepDescription Describe(ServersLive before) =>
-            new()
+        public override StepDescription Describe(ServersLive before)
+        {
+            var undo = IsNew ? $"remove {WorkloadNoun}" : "apply the previous StatefulSet";
+            return new()
             {
                 Symbol = IsNew ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Names.GetShardName(Shard),
                 Sentence = DescribeAction(before),
                 ClientImpact = WithRepairNote(DescribeImpact(before)),
                 Risk = RiskClass.None,
-                Undo = IsNew ? $"remove {WorkloadNoun}" : "apply the previous StatefulSet",
+                Undo = undo,
                 IsMinor = false,
                 IsDisruptive = !IsNew,
             };
+        }
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
             var set = execution.Rendering.RenderStatefulSet(Shard, Replicas);
-            await (
-                OnEachNode
-                    ? execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(set), cancellationToken)
-                    : execution.ApplyAsync(objects.Kinds.StatefulSets, set, cancellationToken)
-            );
+            if (OnEachNode)
+            {
+                await execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(set), cancellationToken);
+            }
+            else
+            {
+                await execution.ApplyAsync(objects.Kinds.StatefulSets, set, cancellationToken);
+            }
             return Done;
         }
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.WithShard(
-                live,
-                Shard,
-                shard => shard with { Set = model.Compare(live).Pods.PredictSet(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
-            );
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model)
+        {
+            var setUid = live.FindShard(Shard)?.Set?.Uid ?? $"new-{Shard}";
+            var appliedSet = model.Compare(live).Pods.PredictSet(Shard, Replicas, setUid);
+            return ServerModel.WithShard(live, Shard, shard => shard with { Set = appliedSet });
+        }
 
         /// <summary>
         /// The noun for the newly created workload, such as <c>the shard</c>. The noun appears in the instructions for undoing this step.

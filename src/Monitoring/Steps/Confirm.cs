@@ -38,8 +38,8 @@ public abstract partial record ServerStep
             }
 
             var areAllResponsive = IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive);
-            var replicas = areAllResponsive ? "all replicas" : "all responsive replicas";
-            return $"record that {replicas} have loaded configuration {Files.Digest}";
+            var replicasPhrase = areAllResponsive ? "all replicas" : "all responsive replicas";
+            return $"record that {replicasPhrase} have loaded configuration {Files.Digest}";
         }
     }
 }

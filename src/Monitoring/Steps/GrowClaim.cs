@@ -18,18 +18,15 @@ public abstract partial record ServerStep
                 return new StepOutcome.NotYet("the StatefulSet no longer exists");
             }
 
-            var name = template.GetClaimName(execution.Names.GetPodName(Shard, Ordinal));
-            await execution.Objects.ExpandClaimAsync(execution.GetKey(name), ClaimUid, To, cancellationToken);
+            var claimName = template.GetClaimName(execution.Names.GetPodName(Shard, Ordinal));
+            await execution.Objects.ExpandClaimAsync(execution.GetKey(claimName), ClaimUid, To, cancellationToken);
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.WithShard(
-                live,
-                Shard,
-                shard => shard with { Claims = [.. shard.Claims.Select(claim => claim.Uid == ClaimUid ? WithNewSize(claim) : claim)] }
-            );
+            ServerModel.WithShard(live, Shard, shard => shard with { Claims = [.. shard.Claims.Select(ResizeIfTargeted)] });
 
-        private ReplicaClaimLive WithNewSize(ReplicaClaimLive claim) => claim with { Size = To, ExpansionError = null };
+        private ReplicaClaimLive ResizeIfTargeted(ReplicaClaimLive claim) =>
+            claim.Uid == ClaimUid ? claim with { Size = To, ExpansionError = null } : claim;
     }
 }

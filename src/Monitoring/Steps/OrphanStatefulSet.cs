@@ -26,8 +26,8 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
-            var replacement = execution.Rendering.RenderStatefulSet(Shard, replicas);
+            var replicaCount = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
+            var replacement = execution.Rendering.RenderStatefulSet(Shard, replicaCount);
             await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Desired.Owner, cancellationToken);
             return Done;
         }

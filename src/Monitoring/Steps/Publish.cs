@@ -14,18 +14,22 @@ public abstract partial record ServerStep
         /// </summary>
         public bool NeedsWrite(string? liveDigest, string digest) => liveDigest != digest || Reason == PublishReason.EditLoaded;
 
-        public override StepDescription Describe(ServersLive before) =>
-            new()
+        public override StepDescription Describe(ServersLive before)
+        {
+            var isRollback = Reason == PublishReason.RollBack;
+            var undo = isRollback ? "republish the new configuration" : "restore the last known good configuration";
+            return new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence = DescribeAction(before),
-                ClientImpact = Reason == PublishReason.RollBack ? ClientImpact.None : "",
+                ClientImpact = isRollback ? ClientImpact.None : "",
                 Risk = RiskClass.None,
-                Undo = Reason == PublishReason.RollBack ? "republish the new configuration" : "restore the last known good configuration",
+                Undo = undo,
                 IsMinor = Reason is not (PublishReason.RollBack or PublishReason.EditLoaded),
                 IsDisruptive = false,
             };
+        }
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
@@ -33,7 +37,7 @@ public abstract partial record ServerStep
             await execution.Rendering.PublishAsync(execution, this, cancellationToken);
             foreach (var replica in execution.Live.Shards.SelectMany(shard => shard.Replicas))
             {
-                execution.Servers.RecordReloadResult(replica.PodUid, null);
+                execution.Servers.RecordReloadResult(replica.PodUid, refusal: null);
             }
 
             return Done;
@@ -44,17 +48,22 @@ public abstract partial record ServerStep
         /// </summary>
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var published = model.SimulatePublish(live, this);
-            return published with { Shards = [.. published.Shards.Select(WithoutRefusals)] };
+            var publishedState = model.SimulatePublish(live, this);
+            return publishedState with { Shards = [.. publishedState.Shards.Select(WithoutRefusals)] };
         }
 
-        private static ShardLive WithoutRefusals(ShardLive shard) =>
-            shard.Replicas.Any(replica => replica.Refusal is not null)
-                ? shard with
-                {
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { Refusal = null })],
-                }
-                : shard;
+        private static ShardLive WithoutRefusals(ShardLive shard)
+        {
+            if (shard.Replicas.All(replica => replica.Refusal is null))
+            {
+                return shard;
+            }
+
+            return shard with
+            {
+                Replicas = [.. shard.Replicas.Select(replica => replica with { Refusal = null })],
+            };
+        }
 
         private string DescribeAction(ServersLive before) =>
             Reason switch

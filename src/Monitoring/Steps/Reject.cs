@@ -10,14 +10,11 @@ public abstract partial record ServerStep
         public override StepDescription Describe(ServersLive before) =>
             DescribeMinorStep(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
 
-        public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.StoreAsync(
-                execution.Live with
-                {
-                    Rejected = Rejected with { RejectedAt = execution.Time.GetUtcNow() },
-                },
-                cancellationToken
-            );
+        public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var datedRejection = Rejected with { RejectedAt = execution.Time.GetUtcNow() };
+            return execution.StoreAsync(execution.Live with { Rejected = datedRejection }, cancellationToken);
+        }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Rejected = Rejected };
     }

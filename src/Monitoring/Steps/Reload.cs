@@ -18,7 +18,7 @@ public abstract partial record ServerStep
         private const int MaxPolls = 15;
 
         /// <summary>The number of pods that one step annotates, so that their kubelets deliver the files at the same time.</summary>
-        private const int SyncBatch = 10;
+        private const int MaxPodsPerSync = 10;
 
         /// <summary>The step's time limit, which covers the reload, the status polls and their response times.</summary>
         private static readonly TimeSpan MaxReloadTime =
@@ -47,54 +47,61 @@ public abstract partial record ServerStep
             var live = execution.Live;
             var shard = live.FindShard(Shard);
             var replica = shard?.Replicas.FirstOrDefault(candidate => candidate.PodUid == PodUid);
-            if (shard is null || replica is not { Address: { } address })
+            if (shard is null || replica?.Address is null)
             {
                 return new StepOutcome.NotYet("the pod no longer exists");
             }
 
-            var delivery =
-                execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest) ?? await StartDeliveryAsync(execution, cancellationToken);
+            var delivery = execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest);
+            delivery ??= await StartDeliveryAsync(execution, cancellationToken);
             if (MayMountUnsafeFiles && delivery.Age < RecentRefusals.KubeletDelay)
             {
                 return new StepOutcome.NotYet("waiting two minutes for the kubelet, because loading the earlier files could delete data");
             }
 
-            var wait = delivery.DueIn;
-            if (wait > ReloadSchedule.FirstDelay)
+            var timeUntilDue = delivery.DueIn;
+            if (timeUntilDue > ReloadSchedule.FirstDelay)
             {
                 return new StepOutcome.NotYet(delivery.Reason);
             }
 
-            await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, execution.Time, cancellationToken);
-            var outcome = await ReloadAsync(execution, shard, replica, address, delivery.IsFirstAttempt, cancellationToken);
-            if (outcome is not StepOutcome.NotYet failure)
+            var delay = timeUntilDue > TimeSpan.Zero ? timeUntilDue : TimeSpan.Zero;
+            await Task.Delay(delay, execution.Time, cancellationToken);
+            var outcome = await ReloadAsync(execution, shard, replica, replica.Address, delivery.IsFirstAttempt, cancellationToken);
+            if (outcome is StepOutcome.NotYet failure)
             {
-                return outcome;
+                delivery.BackOff(failure.Reason);
+                return new StepOutcome.NotYet(delivery.Reason);
             }
 
-            delivery.BackOff(failure.Reason);
-            return new StepOutcome.NotYet(delivery.Reason);
+            return outcome;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            return ServerModel.WithShard(live, Shard, shard => shard with { Replicas = [.. ReloadReplica(shard)] });
+            ReplicaLive ReloadIfTargeted(ShardLive shard, ReplicaLive replica) =>
+                replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica;
 
-            IEnumerable<ReplicaLive> ReloadReplica(ShardLive shard) =>
-                shard.Replicas.Select(replica => replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica);
+            ShardLive ReloadInShard(ShardLive shard) =>
+                shard with
+                {
+                    Replicas = [.. shard.Replicas.Select(replica => ReloadIfTargeted(shard, replica))],
+                };
+
+            return ServerModel.WithShard(live, Shard, ReloadInShard);
         }
 
         /// <summary>Prompts the kubelets of this replica and of the next replicas to deliver the published files.</summary>
         private async Task<ReloadSchedule.Delivery> StartDeliveryAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var live = execution.Live;
-            var pods = execution
-                .Context.FilePlan.ToReload.Select(entry => (Shard: entry.Shard.Index, entry.Replica.Ordinal, entry.Replica.PodUid))
-                .Where(pod => pod.PodUid != PodUid && execution.Schedule.FindDelivery(live.Cluster, pod.PodUid, Digest) is null)
-                .Prepend((Shard, Ordinal, PodUid))
-                .Take(SyncBatch)
-                .ToList();
-            foreach (var (shard, ordinal, uid) in pods)
+            var otherPodsWithoutDelivery = execution
+                .Context.FilePlan.ToReload.Select(shardReplica =>
+                    (Shard: shardReplica.Shard.Index, shardReplica.Replica.Ordinal, shardReplica.Replica.PodUid)
+                )
+                .Where(pod => pod.PodUid != PodUid && execution.Schedule.FindDelivery(live.Cluster, pod.PodUid, Digest) is null);
+            var podsToSync = otherPodsWithoutDelivery.Prepend((Shard, Ordinal, PodUid)).Take(MaxPodsPerSync).ToList();
+            foreach (var (shard, ordinal, uid) in podsToSync)
             {
                 var key = execution.GetKey(live.GetPodName(shard, ordinal));
                 var error = await execution.Volumes.RequestSyncAsync(key, execution.Desired.Owner, execution.Generation, cancellationToken);
@@ -114,20 +121,20 @@ public abstract partial record ServerStep
         )
         {
             execution.Leadership.EnsureLeader();
-            if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } message)
+            var reloadError = await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken);
+            if (reloadError is not null)
             {
                 // The kubelet updates each volume separately, so a job file can arrive before a certificate that it refers to.
                 var mayBeIncomplete = isFirstAttempt && !shard.AdditionalFiles.IsEmpty;
                 return mayBeIncomplete
                     ? new StepOutcome.NotYet("the reload failed, but the kubelet may not have delivered all files yet")
-                    : RecordRefusal(execution, message);
+                    : RecordRefusal(execution, reloadError);
             }
 
             execution.Refusals.RecordSuccess(execution.Live.Cluster, PodUid, Digest);
-            execution.Servers.RecordReloadResult(PodUid, null);
-            return await WaitUntilLoadedAsync(execution, shard, replica, address, cancellationToken)
-                ? Done
-                : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
+            execution.Servers.RecordReloadResult(PodUid, refusal: null);
+            var isLoaded = await WaitUntilLoadedAsync(execution, shard, replica, address, cancellationToken);
+            return isLoaded ? Done : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
         }
 
         private StepOutcome RecordRefusal(ServerExecution execution, string message)
@@ -157,7 +164,7 @@ public abstract partial record ServerStep
             CancellationToken cancellationToken
         )
         {
-            for (var polls = 0; ; polls++)
+            for (var pollCount = 0; ; pollCount++)
             {
                 var polledReplica = replica with { Server = await execution.Servers.GetStatusAsync(address, cancellationToken) };
                 if (execution.Context.Processes.RunsPublished(shard, polledReplica))
@@ -165,7 +172,7 @@ public abstract partial record ServerStep
                     return true;
                 }
 
-                if (polls == MaxPolls || !execution.Context.Processes.IsLoading(shard, polledReplica))
+                if (pollCount == MaxPolls || !execution.Context.Processes.IsLoading(shard, polledReplica))
                 {
                     return false;
                 }

@@ -14,15 +14,20 @@ public abstract partial record ServerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var generation = HasEditedFiles(execution.Live) ? execution.Generation : null;
-            var expected = new ServerExpectedObjects(execution.Context, execution.Rendering) { Generation = generation, IsRevert = true };
-            if (expected.List().Render(execution.Objects.View, Target) is not { } rendered)
+            var expectedObjects = new ServerExpectedObjects(execution.Context, execution.Rendering)
+            {
+                Generation = generation,
+                IsRevert = true,
+            };
+            var renderedObject = expectedObjects.List().Render(execution.Objects.View, Target);
+            if (renderedObject is null)
             {
                 return new StepOutcome.NotYet($"{Target} no longer exists");
             }
 
             execution.Schedule.Reset(execution.Live.Cluster);
             await execution.Objects.RevertAsync(
-                PruneProtection.Protect(rendered),
+                PruneProtection.Protect(renderedObject),
                 execution.Live.Drifts,
                 execution.Desired.Owner,
                 cancellationToken
@@ -57,7 +62,7 @@ public abstract partial record ServerStep
             }
 
             var context = model.Compare(live);
-            var replicas = context.Pods.GetReplicaCount(driftedShard);
+            var replicaCount = context.Pods.GetReplicaCount(driftedShard);
 
             // If an older operator version rendered the pod template, the revert keeps that template.
             var keepsTemplate = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
@@ -65,9 +70,9 @@ public abstract partial record ServerStep
             var set = keepsTemplate
                 ? liveSet with
                 {
-                    Replicas = replicas,
+                    Replicas = replicaCount,
                 }
-                : context.Pods.PredictSet(driftedShard.Index, replicas, liveSet.Uid);
+                : context.Pods.PredictSet(driftedShard.Index, replicaCount, liveSet.Uid);
             return ServerModel.WithShard(live, driftedShard.Index, shard => shard with { Set = set });
         }
 

@@ -37,26 +37,33 @@ public abstract class ServerModel
         {
             if (shard.Set!.Terminating)
             {
-                return WithShard(live, shard.Index, before => before with { Set = null });
+                return WithShard(live, shard.Index, oldShard => oldShard with { Set = null });
             }
 
-            var nextReplicas = AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard)).OrderBy(replica => replica.Ordinal);
-            var replicas = SimulatePeers([.. nextReplicas]).ToImmutableArray();
-            var claims = SimulateClaims(shard).Select(ExpandClaim).ToImmutableArray();
-            if (!replicas.SequenceEqual(shard.Replicas) || !claims.SequenceEqual(shard.Claims))
+            var advancedReplicas = AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard));
+            var newReplicas = SimulatePeers([.. advancedReplicas.OrderBy(replica => replica.Ordinal)]).ToImmutableArray();
+            var newClaims = AddMissingClaims(shard).Select(ExpandClaim).ToImmutableArray();
+            var hasShardChanged = !newReplicas.SequenceEqual(shard.Replicas) || !newClaims.SequenceEqual(shard.Claims);
+            if (hasShardChanged)
             {
-                return WithShard(live, shard.Index, before => before with { Replicas = replicas, Claims = claims });
+                return WithShard(live, shard.Index, oldShard => oldShard with { Replicas = newReplicas, Claims = newClaims });
             }
         }
 
         return live;
     }
 
-    public ReplicaLive SimulateServing(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        ToServing(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
+    public ReplicaLive SimulateServing(ServersLive live, ShardLive shard, ReplicaLive replica)
+    {
+        var podIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}";
+        return MarkAsServing(replica with { PodIp = podIp }, SimulateStatus(live, shard, replica));
+    }
 
-    public ReplicaLive SimulateReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        ToServing(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
+    public ReplicaLive SimulateReload(ServersLive live, ShardLive shard, ReplicaLive replica)
+    {
+        var server = replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica);
+        return MarkAsServing(replica, server);
+    }
 
     public static T WithShard<T>(T live, int index, Func<ShardLive, ShardLive> change)
         where T : ServersLive
@@ -87,8 +94,9 @@ public abstract class ServerModel
     private static ReplicaLive SettleReplica(ReplicaLive replica)
     {
         var health = replica.Server!.Health;
-        var isPending = health.Any(result => result.IsPending);
-        if (!isPending && replica.Server.HasSettled && replica.HasBeenReady && ProcessComparison.IsReady(replica))
+        var isPending = health.Any(checkResult => checkResult.IsPending);
+        var isAlreadySettled = !isPending && replica.Server.HasSettled && replica.HasBeenReady && ProcessComparison.IsReady(replica);
+        if (isAlreadySettled)
         {
             return replica;
         }
@@ -102,7 +110,7 @@ public abstract class ServerModel
             Server = replica.Server with
             {
                 HasSettled = true,
-                Health = isPending ? [.. health.Select(result => result.AssumeSettled())] : health,
+                Health = isPending ? [.. health.Select(checkResult => checkResult.AssumeSettled())] : health,
             },
         };
     }
@@ -131,15 +139,17 @@ public abstract class ServerModel
             Arguments = shard.Set.Arguments,
         };
 
-    private static ImmutableArray<ReplicaClaimLive> SimulateClaims(ShardLive shard) =>
-        shard.Set!.Claim is not { } template
-            ? shard.Claims
-            : shard.Claims.AddRange(
-                Enumerable
-                    .Range(0, shard.Set.Replicas)
-                    .Where(ordinal => !shard.Claims.Any(claim => claim.Ordinal == ordinal))
-                    .Select(ordinal => new ReplicaClaimLive(ordinal, $"claim-{shard.Index}-{ordinal}", template.Size))
-            );
+    private static ImmutableArray<ReplicaClaimLive> AddMissingClaims(ShardLive shard)
+    {
+        if (shard.Set!.Claim is not { } template)
+        {
+            return shard.Claims;
+        }
+
+        var missingOrdinals = Enumerable.Range(0, shard.Set.Replicas).Except(shard.Claims.Select(claim => claim.Ordinal));
+        var newClaims = missingOrdinals.Select(ordinal => new ReplicaClaimLive(ordinal, $"claim-{shard.Index}-{ordinal}", template.Size));
+        return shard.Claims.AddRange(newClaims);
+    }
 
     private static ReplicaClaimLive ExpandClaim(ReplicaClaimLive claim) =>
         claim.ExpansionError is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
@@ -147,7 +157,7 @@ public abstract class ServerModel
     private bool AwaitsAutoReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         replica.Server is { IsAssumed: true } && !Compare(live).Processes.RunsPublished(shard, replica);
 
-    private static ReplicaLive ToServing(ReplicaLive replica, ServerLive server) =>
+    private static ReplicaLive MarkAsServing(ReplicaLive replica, ServerLive server) =>
         replica with
         {
             Running = true,

@@ -15,66 +15,75 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
     public PodReplacement? Find(ServerStep step) =>
         step switch
         {
-            ServerStep.Restart restart => FindForRestart(context.Live.FindShard(restart.Shard)!, restart.PodUid),
-            ServerStep.ApplySet { IsNew: false, Replicas: > 0 } update => FindForTemplate(update.Shard, step.Purpose),
-            ServerStep.OrphanStatefulSet orphan => FindForTemplate(orphan.Shard, step.Purpose),
-            ServerStep.TakeOver takeOver => FindForTemplate(takeOver.Shard, step.Purpose),
+            ServerStep.Restart restart => FindReplacementForRestart(context.Live.FindShard(restart.Shard)!, restart.PodUid),
+            ServerStep.ApplySet { IsNew: false, Replicas: > 0 } update => FindReplacementForTemplate(update.Shard, step.Purpose),
+            ServerStep.OrphanStatefulSet orphan => FindReplacementForTemplate(orphan.Shard, step.Purpose),
+            ServerStep.TakeOver takeOver => FindReplacementForTemplate(takeOver.Shard, step.Purpose),
             _ => null,
         };
 
     /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
     public ProposedPod? FindProposedPod()
     {
-        var isApplied = context.Pods.IsRolledOut || (context.Live.FindShard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
-        if (isApplied || context.Desired.Paused || context.FilePlan.Desired is null)
+        if (context.Pods.IsRolledOut)
         {
             return null;
         }
 
-        return ProposedPod.Replacing(DescribePod(context.Desired, rendering.RenderStatefulSet(shard: 0, replicas: 1)), view);
+        var isTemplateApplied = context.Live.FindShard(0) is { } firstShard && context.Pods.IsTemplateAsDesired(firstShard);
+        if (isTemplateApplied || context.Desired.Paused || context.FilePlan.Desired is null)
+        {
+            return null;
+        }
+
+        return ProposedPod.Replacing(CreateNewPod(context.Desired, rendering.RenderStatefulSet(shard: 0, replicas: 1)), view);
     }
 
     /// <summary>Every object that the spec does not name is generated.</summary>
-    private static NewPod DescribePod(ServersDesired desired, V1StatefulSet set)
+    private static NewPod CreateNewPod(ServersDesired desired, V1StatefulSet set)
     {
         var spec = desired.Spec.ToString();
         return new(set, IsGenerated: name => !spec.Contains($"\"{name}\"", StringComparison.Ordinal));
     }
 
-    private PodReplacement? FindForRestart(ShardLive shard, string podUid)
+    private PodReplacement? FindReplacementForRestart(ShardLive shard, string podUid)
     {
-        var working = shard.Replicas.RemoveAll(IsDown);
-        if (working.FirstOrDefault(candidate => candidate.PodUid == podUid) is not { } replica)
+        var workingReplicas = shard.Replicas.RemoveAll(IsDown);
+        if (workingReplicas.FirstOrDefault(candidate => candidate.PodUid == podUid) is not { } replica)
         {
             return null;
         }
 
         // The live template can differ from the rendering after an operator upgrade or a manual edit. In a plan, it may be outdated.
         var liveSet = view?.StatefulSets.Find(context.Live.Cluster.Namespace, context.Names.GetShardName(shard.Index));
-        var isCurrent = liveSet?.Spec is not null && liveSet.GetAnnotation(ObjectLabels.SpecHashAnnotation) == shard.Set?.Hash;
-        return Describe(shard, replica, isCurrent ? liveSet : null, isLastServing: working.Length == 1) with
-        {
-            Test = working.Length == 1 && HasUntestedFiles(shard, replica) ? CreateTest(shard) : null,
-        };
+        var isLiveSetCurrent = liveSet?.Spec is not null && liveSet.GetAnnotation(ObjectLabels.SpecHashAnnotation) == shard.Set?.Hash;
+        var currentSet = isLiveSetCurrent ? liveSet : null;
+        var isLastServing = workingReplicas.Length == 1;
+        var replacement = CreateReplacement(shard, replica, currentSet, isLastServing);
+        var needsTest = isLastServing && HasUntestedFiles(shard, replica);
+        return replacement with { Test = needsTest ? CreateConfigurationTest(shard) : null };
     }
 
-    private PodReplacement? FindForTemplate(int index, StepPurpose purpose)
+    private PodReplacement? FindReplacementForTemplate(int shardIndex, StepPurpose purpose)
     {
-        var shard = context.Live.FindShard(index)!;
-        var working = shard.Replicas.RemoveAll(IsDown);
-        var isProven = working.Any(replica => replica.TemplateHash == context.Pods.GetTemplateHash(index));
+        var shard = context.Live.FindShard(shardIndex)!;
+        var workingReplicas = shard.Replicas.RemoveAll(IsDown);
+        var isTemplateProven = workingReplicas.Any(replica => replica.TemplateHash == context.Pods.GetTemplateHash(shardIndex));
         var keepsTemplate = !shard.Set!.IsUpstream && context.Pods.IsTemplateAsDesired(shard);
-        if (keepsTemplate || isProven)
+        if (keepsTemplate || isTemplateProven)
         {
             return null;
         }
 
         // A DaemonSet immediately deletes its pods on all nodes that the new template excludes.
-        var isLastServing = working.Length <= 1 || context.Desired.Replicas == 1 || context.Desired.OnEachNode;
-        return Describe(shard, working.FirstOrDefault() ?? shard.Replicas.FirstOrDefault(), set: null, isLastServing) with
+        var isLastServing = workingReplicas.Length <= 1 || context.Desired.Replicas == 1 || context.Desired.OnEachNode;
+        var representativeReplica = workingReplicas.FirstOrDefault() ?? shard.Replicas.FirstOrDefault();
+        var isPermanentlyDown = workingReplicas.IsEmpty && !MayRecover(shard);
+        var needsTest = shard.Set.IsUpstream && workingReplicas.Length == 1;
+        return CreateReplacement(shard, representativeReplica, set: null, isLastServing) with
         {
-            IsRepair = purpose == StepPurpose.Repair || (working.IsEmpty && !MayRecover(shard)),
-            Test = shard.Set.IsUpstream && working.Length == 1 ? CreateTest(shard) : null,
+            IsRepair = purpose == StepPurpose.Repair || isPermanentlyDown,
+            Test = needsTest ? CreateConfigurationTest(shard) : null,
         };
     }
 
@@ -85,36 +94,50 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
 
     private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 
-    private PodReplacement Describe(ShardLive shard, ReplicaLive? replica, V1StatefulSet? set, bool isLastServing) =>
-        new(
-            context.Live.Cluster,
-            replica is null ? context.Names.GetPodName(shard.Index, 0) : context.GetPodName(shard, replica),
-            DescribePod(context.Desired, set ?? rendering.RenderStatefulSet(shard.Index, replicas: 1)),
-            context.Pods.DesiredHash,
-            context.Desired.Source.Approvals
-        )
+    private PodReplacement CreateReplacement(ShardLive shard, ReplicaLive? replica, V1StatefulSet? set, bool isLastServing)
+    {
+        var podName = replica is null ? context.Names.GetPodName(shard.Index, ordinal: 0) : context.GetPodName(shard, replica);
+        var newPod = CreateNewPod(context.Desired, set ?? rendering.RenderStatefulSet(shard.Index, replicas: 1));
+        return new(context.Live.Cluster, podName, newPod, context.Pods.DesiredHash, context.Desired.Source.Approvals)
         {
             IsLastServing = isLastServing,
             FirstFileFlag = rendering.FirstFileFlag,
         };
+    }
 
     /// <summary>A replica has proven the files only if it loads them from this operator, and runs the desired minor version.</summary>
     private bool HasUntestedFiles(ShardLive shard, ReplicaLive replica)
     {
-        var keepsMinorVersion =
-            replica.Server?.Version.Split('.').Take(2).SequenceEqual(context.Pods.DesiredVersion.Split('.').Take(2)) == true;
-        return replica.TemplateHash is null || (replica.TemplateHash != shard.Set?.TemplateHash && !keepsMinorVersion);
+        var isPodOfOtherOperator = replica.TemplateHash is null;
+        if (isPodOfOtherOperator)
+        {
+            return true;
+        }
+
+        var keepsMinorVersion = replica.Server is { } server && HaveSameMinorVersion(server.Version, context.Pods.DesiredVersion);
+        return replica.TemplateHash != shard.Set?.TemplateHash && !keepsMinorVersion;
     }
 
+    private static bool HaveSameMinorVersion(string runningVersion, string desiredVersion) =>
+        runningVersion.Split('.').Take(2).SequenceEqual(desiredVersion.Split('.').Take(2));
+
     /// <summary>An agent of a DaemonSet generates its configuration when it starts, so there is no file to test.</summary>
-    private ConfigurationTest? CreateTest(ShardLive shard) =>
-        context.Desired.OnEachNode
-            ? null
-            : new(
-                $"{context.Messages.Validator} {context.Pods.DesiredVersion}",
-                [.. rendering.ListCheckCommands(context.FilePlan.ToLoad ?? context.FilePlan.Desired!, shard.Index)],
-                $"{context.Live.PublishedDigest} {context.FilePlan.Desired?.Digest}",
-                ServerBlockers.ConfigurationCheckFailed,
-                output => rendering.MaskSecrets(output, shard.Index)
-            );
+    private ConfigurationTest? CreateConfigurationTest(ShardLive shard)
+    {
+        if (context.Desired.OnEachNode)
+        {
+            return null;
+        }
+
+        var toolAndVersion = $"{context.Messages.Validator} {context.Pods.DesiredVersion}";
+        var filesToTest = context.FilePlan.ToLoad ?? context.FilePlan.Desired!;
+        var publishedAndDesiredDigests = $"{context.Live.PublishedDigest} {context.FilePlan.Desired?.Digest}";
+        return new(
+            toolAndVersion,
+            [.. rendering.ListCheckCommands(filesToTest, shard.Index)],
+            publishedAndDesiredDigests,
+            ServerBlockers.ConfigurationCheckFailed,
+            output => rendering.MaskSecrets(output, shard.Index)
+        );
+    }
 }

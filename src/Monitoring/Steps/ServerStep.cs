@@ -40,11 +40,12 @@ public abstract partial record ServerStep : IStep<ServersLive>
     }
 
     /// <summary>Returns the client impact of a step that replaces a shard's workload and leaves its pods alone.</summary>
-    protected static ClientImpact DescribeKeptPods(ServersLive before, int shard) =>
-        before.FindShard(shard) is { Replicas: { IsEmpty: false } pods }
-        && pods.All(pod => pod is { Running: true, IsNodeUnresponsive: false })
-            ? ClientImpact.NoneBecause("the pods keep running")
-            : ClientImpact.NoneBecause("no pod is restarted");
+    protected static ClientImpact DescribeKeptPods(ServersLive before, int shard)
+    {
+        var replicas = before.FindShard(shard)?.Replicas ?? [];
+        var areAllRunning = !replicas.IsEmpty && replicas.All(replica => replica is { Running: true, IsNodeUnresponsive: false });
+        return areAllRunning ? ClientImpact.NoneBecause("the pods keep running") : ClientImpact.NoneBecause("no pod is restarted");
+    }
 
     /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
     protected static StepDescription DescribeMinorStep(ServersLive before, string sentence) =>

@@ -23,6 +23,14 @@ public static class ServerUrgency
     /// </summary>
     public static bool EndsRollout(ServersLive live, ServerStep step) => step is not ServerStep.Restart && IsUrgent(live, step);
 
-    private static bool IsUrgent(ServersLive live, ServerStep step) =>
-        step.IsUrgent || (step.Purpose == StepPurpose.Repair && !live.Shards.Any(shard => shard.Replicas.Any(ProcessComparison.IsServing)));
+    private static bool IsUrgent(ServersLive live, ServerStep step)
+    {
+        if (step.IsUrgent)
+        {
+            return true;
+        }
+
+        var replicas = live.Shards.SelectMany(shard => shard.Replicas);
+        return step.Purpose == StepPurpose.Repair && !replicas.Any(ProcessComparison.IsServing);
+    }
 }

@@ -13,10 +13,17 @@ public abstract partial record ServerStep
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var now = execution.Time.GetUtcNow();
-            var storedSuspects = execution.Live.Suspects.ByName;
-            var newSuspects = Resources.ByName.Where(suspect => storedSuspects.GetValueOrDefault(suspect.Key) != suspect.Value);
-            var datedSuspects = newSuspects.Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { RejectedAt = now }));
-            return execution.StoreAsync(execution.Live with { Suspects = Resources.With(datedSuspects) }, cancellationToken);
+            var storedSuspectsByName = execution.Live.Suspects.ByName;
+            var datedSuspectsByName = new Dictionary<string, SuspectResource>();
+            foreach (var (name, suspect) in Resources.ByName)
+            {
+                var isNewOrChanged = storedSuspectsByName.GetValueOrDefault(name) != suspect;
+                if (isNewOrChanged)
+                {
+                    datedSuspectsByName[name] = suspect with { RejectedAt = now };
+                }
+            }
+            return execution.StoreAsync(execution.Live with { Suspects = Resources.With(datedSuspectsByName) }, cancellationToken);
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Suspects = Resources };

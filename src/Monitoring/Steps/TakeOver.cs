@@ -20,12 +20,10 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.GetShardName(Shard),
-                Sentence = $"take over {before.Names.GetShardName(Shard)}'s {DescribeAdopted(before)} from prometheus-operator",
+                Sentence = $"take over {before.Names.GetShardName(Shard)}'s {DescribeAdoptedObjects(before)} from prometheus-operator",
                 ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
                 Risk = RiskClass.None,
-                Undo =
-                    $"let prometheus-operator recreate its {(OnEachNode ? NodeSet.Kind : "StatefulSet")}, which adopts the same "
-                    + DescribeAdopted(before),
+                Undo = $"let prometheus-operator recreate its {GetWorkloadKind()}, which adopts the same {DescribeAdoptedObjects(before)}",
                 IsMinor = false,
 
                 // Adopted pods receive no configuration updates until they restart. The takeover therefore counts as disruptive, so that it
@@ -35,35 +33,38 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var name = execution.Names.GetShardName(Shard);
+            var shardName = execution.Names.GetShardName(Shard);
             var labels = new Dictionary<string, string>
             {
                 [ObjectLabels.Cluster] = execution.Desired.Cluster.Name,
                 [ObjectLabels.Owner] = execution.Desired.Owner.Label,
-                [ObjectLabels.Member] = name,
+                [ObjectLabels.Member] = shardName,
             };
             var objects = execution.Objects;
-            var key = execution.GetKey(name);
-            if (!OnEachNode)
+            var key = execution.GetKey(shardName);
+            if (OnEachNode)
             {
-                var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
-                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicas), cancellationToken);
+                await objects.AdoptPodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken);
             }
-
-            await (
-                OnEachNode
-                    ? objects.AdoptPodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
-                    : objects.AdoptPodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
-            );
+            else
+            {
+                var replicaCount = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
+                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicaCount), cancellationToken);
+                await objects.AdoptPodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken);
+            }
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var after = ServerModel.WithShard(live, Shard, shard => shard with { Set = null });
-            return after.Shards.Any(shard => shard.Set is { IsUpstream: true }) ? after : after with { OtherOperator = null };
+            var liveWithoutSet = ServerModel.WithShard(live, Shard, shard => shard with { Set = null });
+            var hasUpstreamSets = liveWithoutSet.Shards.Any(shard => shard.Set is { IsUpstream: true });
+            return hasUpstreamSets ? liveWithoutSet : liveWithoutSet with { OtherOperator = null };
         }
 
-        private string DescribeAdopted(ServersLive before) => before.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
+        private string GetWorkloadKind() => OnEachNode ? NodeSet.Kind : "StatefulSet";
+
+        private string DescribeAdoptedObjects(ServersLive before) =>
+            before.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
     }
 }

@@ -17,14 +17,16 @@ public sealed class FilePlan
         Desired = variants.Desired;
         Preferred = variants.Preferred;
         Fallback = variants.Fallback;
-        Candidates = [.. new[] { Preferred, Desired, variants.ForRunningPods }.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
+        ServerFiles?[] variantsByPreference = [Preferred, Desired, variants.ForRunningPods];
+        Candidates = [.. variantsByPreference.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
         IsRejected = Candidates.Any(WasRejected);
 
         var nextFiles = IsRejected ? Fallback : Preferred;
-        var confirmed = context.Live.Confirmed;
-        ToPublish = nextFiles is not null && !WasRejected(nextFiles) && files.CanStartWith(nextFiles) ? nextFiles : null;
-        ToRollBackTo = confirmed is not null && files.CanStartWith(confirmed) ? confirmed : null;
-        ToLoad = new[] { ToPublish, confirmed }.OfType<ServerFiles>().FirstOrDefault(files.IsPublished);
+        var confirmedFiles = context.Live.Confirmed;
+        var canPublishNextFiles = nextFiles is not null && !WasRejected(nextFiles) && files.CanStartWith(nextFiles);
+        ToPublish = canPublishNextFiles ? nextFiles : null;
+        ToRollBackTo = confirmedFiles is not null && files.CanStartWith(confirmedFiles) ? confirmedFiles : null;
+        ToLoad = new[] { ToPublish, confirmedFiles }.OfType<ServerFiles>().FirstOrDefault(files.IsPublished);
     }
 
     /// <summary>The files for the desired pods, or null if the manifests cannot be rendered.</summary>
@@ -54,19 +56,30 @@ public sealed class FilePlan
     /// True if no earlier configuration exists. This includes last known good files that equal the preferred files, because the servers
     /// accepted those files under a previous manifest.
     /// </summary>
-    public bool HasNoEarlierFiles =>
-        _context.Live.Confirmed is not { } confirmed || (confirmed.Digest == Preferred?.Digest && !_context.Pods.IsRolledOut);
+    public bool HasNoEarlierFiles
+    {
+        get
+        {
+            if (_context.Live.Confirmed is not { } confirmedFiles)
+            {
+                return true;
+            }
+
+            return confirmedFiles.Digest == Preferred?.Digest && !_context.Pods.IsRolledOut;
+        }
+    }
 
     /// <summary>The serving replicas that still have to load <see cref="ToLoad"/> and are able to. Ready pods come first.</summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ToReload =>
         _context
-            .Pods.ManagedReplicas.Where(entry =>
-                entry.Shard.Index < ToLoad?.ShardCount
-                && entry.Replica.Server is { Ready: true, IsAssumed: false }
-                && !_context.Processes.RunsPublished(entry.Shard, entry.Replica)
-                && CanLoad(entry.Shard, entry.Replica)
-            )
-            .OrderByDescending(entry => entry.Replica.Ready);
+            .Pods.ManagedReplicas.Where(shardReplica => NeedsReload(shardReplica.Shard, shardReplica.Replica))
+            .OrderByDescending(shardReplica => shardReplica.Replica.Ready);
+
+    private bool NeedsReload(ShardLive shard, ReplicaLive replica) =>
+        shard.Index < ToLoad?.ShardCount
+        && replica.Server is { Ready: true, IsAssumed: false }
+        && !_context.Processes.RunsPublished(shard, replica)
+        && CanLoad(shard, replica);
 
     public ServerStep.Reload CreateReloadStep(ShardLive shard, ReplicaLive replica) =>
         new(shard.Index, replica.Ordinal, replica.PodUid, ToLoad!.Digest)
@@ -91,10 +104,14 @@ public sealed class FilePlan
             return false;
         }
 
-        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !_context.Pods.IsTemplateAsDesired(shard);
-        return replica.Refusal?.Digest != files.Digest || MayRetry();
+        var hasRejectedFiles = replica.Refusal?.Digest == files.Digest;
+        if (!hasRejectedFiles)
+        {
+            return true;
+        }
 
-        bool MayRetry() => !isOutdated && !HasNoEarlierFiles;
+        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !_context.Pods.IsTemplateAsDesired(shard);
+        return !isOutdated && !HasNoEarlierFiles;
     }
 
     /// <summary>Returns true if a reload or restart of the replica would drop targets that no other replica scrapes yet.</summary>
@@ -105,10 +122,16 @@ public sealed class FilePlan
     /// Returns true if a server has rejected the given configuration and no retry is due. A rejection by pods that used neither the current
     /// nor the desired pod template is ignored.
     /// </summary>
-    public bool WasRejected(ServerFiles files) =>
-        _context.Live.Rejected is { IsRetryDue: false } rejected
-        && (rejected.Digest == files.Digest || rejected.FallbackDigest == files.Digest)
-        && MayUseTemplate(rejected.TemplateHash);
+    public bool WasRejected(ServerFiles files)
+    {
+        if (_context.Live.Rejected is not { IsRetryDue: false } rejection)
+        {
+            return false;
+        }
+
+        var concernsFiles = rejection.Digest == files.Digest || rejection.FallbackDigest == files.Digest;
+        return concernsFiles && MayUseTemplate(rejection.TemplateHash);
+    }
 
     private bool MayUseTemplate(string? templateHash) =>
         templateHash is null

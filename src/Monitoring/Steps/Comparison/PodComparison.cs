@@ -148,21 +148,36 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
 
     /// <summary>
     /// Returns true if a shard's pod template matches the desired state. Differences that result only from an operator upgrade are treated
-    /// as in <c>IsAsDesired</c>.
+    /// as in <see cref="IsAsDesired"/>.
     /// </summary>
-    public bool IsTemplateAsDesired(ShardLive shard) =>
-        shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == GetTemplateHash(shard.Index));
+    public bool IsTemplateAsDesired(ShardLive shard)
+    {
+        if (shard.Set is not { } set)
+        {
+            return false;
+        }
+
+        return IsManifestUnchanged(set) || set.TemplateHash == GetTemplateHash(shard.Index);
+    }
 
     /// <summary>Returns true if the operator used the current manifest when it last applied the StatefulSet or DaemonSet.</summary>
     protected virtual bool IsAppliedAsDesired(ShardSetLive set) => IsRolledOut;
 
-    private bool HasDesiredSet(ShardLive shard) =>
-        shard.Set is { } set && set.Replicas == GetReplicaCount(shard) && (IsUnchanged(set) || HasDesiredHashes(set, shard.Index));
+    private bool HasDesiredSet(ShardLive shard)
+    {
+        var set = shard.Set;
+        if (set is null || set.Replicas != GetReplicaCount(shard))
+        {
+            return false;
+        }
+
+        return IsManifestUnchanged(set) || HasDesiredHashes(set, shard.Index);
+    }
 
     private bool HasDesiredHashes(ShardSetLive set, int shard) =>
         set.Hash == GetSetHash(shard) && set.TemplateHash == GetTemplateHash(shard);
 
-    private bool IsUnchanged(ShardSetLive set) =>
+    private bool IsManifestUnchanged(ShardSetLive set) =>
         IsAppliedAsDesired(set) && !desired.RollsForRendering && set.Layout.Covers(desired.Layout);
 
     private static bool IsOutdated(ShardLive shard, ReplicaLive replica) =>
@@ -171,5 +186,5 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     private static IEnumerable<(ShardLive Shard, ReplicaLive Replica)> FilterReplicas(
         IEnumerable<ShardLive> shards,
         Func<ShardLive, ReplicaLive, bool> predicate
-    ) => shards.SelectMany(shard => shard.Replicas.Where(replica => predicate(shard, replica)).Select(replica => (shard, replica)));
+    ) => from shard in shards from replica in shard.Replicas where predicate(shard, replica) select (shard, replica);
 }

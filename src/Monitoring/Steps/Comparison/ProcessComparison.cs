@@ -36,8 +36,9 @@ public abstract class ProcessComparison
         replica switch
         {
             { Terminating: true } => Availability.Down,
-            { Server: { } server } => server.Ready ? Availability.Serving : Availability.Down,
-            _ => replica.Ready ? Availability.Unresponsive : Availability.Down,
+            { Server.Ready: true } => Availability.Serving,
+            { Server: null, Ready: true } => Availability.Unresponsive,
+            _ => Availability.Down,
         };
 
     /// <summary>Returns whether a replica is serving, regardless of its pod's readiness.</summary>

@@ -29,8 +29,15 @@ public abstract class ServerComparison
     public TakeoverComparison Takeover => field ??= new(this);
 
     /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
-    public bool IsLost(ShardLive shard) =>
-        shard.Set is null && shard.Index < Desired.Shards && (!shard.Replicas.IsEmpty || HasConfirmedFiles(shard));
+    public bool IsLost(ShardLive shard)
+    {
+        if (shard.Set is not null || shard.Index >= Desired.Shards)
+        {
+            return false;
+        }
+
+        return !shard.Replicas.IsEmpty || HasConfirmedFiles(shard);
+    }
 
     public bool HasConfirmedFiles(ShardLive shard) => shard.Index < Live.Confirmed?.ShardCount;
 
@@ -60,16 +67,21 @@ public abstract class ServerComparison
     /// <param name="isFullyRolledOut">Whether every replica is responsive and the desired state is fully applied.</param>
     public virtual ServersLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
     {
-        var state = Live with { Confirmed = files, Rejected = FilePlan.IsRejected ? Live.Rejected : null };
-        return isFullyRolledOut ? state with { HeldChange = null, ReachedHash = Pods.DesiredHash } : state;
+        var confirmedState = Live with { Confirmed = files, Rejected = FilePlan.IsRejected ? Live.Rejected : null };
+        return isFullyRolledOut ? confirmedState with { HeldChange = null, ReachedHash = Pods.DesiredHash } : confirmedState;
     }
 
     /// <summary>Summarizes the desired state, for example as <c>2 shards with 2 replicas each, version 3.5.0</c>.</summary>
     public string DescribeDesired()
     {
         var replicas = Plural.Format(Desired.Replicas, "replica");
-        var size = Desired.Shards == 1 ? replicas : $"{Desired.Shards} shards with {replicas} each";
-        return $"{(Desired.OnEachNode ? "one agent per node" : size)}, version {Pods.DesiredVersion}";
+        var size = Desired switch
+        {
+            { OnEachNode: true } => "one agent per node",
+            { Shards: 1 } => replicas,
+            _ => $"{Desired.Shards} shards with {replicas} each",
+        };
+        return $"{size}, version {Pods.DesiredVersion}";
     }
 
     public string GetPodName(ShardLive shard, ReplicaLive replica) => replica.PodName ?? Names.GetPodName(shard.Index, replica.Ordinal);

@@ -34,18 +34,18 @@ public sealed class TakeoverComparison
             where context.Live.UsesSeparateFileNames && replica is { TemplateHash: null, Terminating: false }
             select (shard, replica),
         ];
-        var runningItems = _oldReplicas.Where(entry => HasReported(entry.Replica)).Select(entry => entry.Replica.Server!.Items).ToList();
-        if (runningItems.Count == 0 || context.FilePlan.Desired is not { } files)
+        var reportingReplicas = _oldReplicas.Select(shardReplica => shardReplica.Replica).Where(HasReportedItems).ToList();
+        if (reportingReplicas.Count == 0 || context.FilePlan.Desired is null)
         {
             return;
         }
 
-        var desired = context.Files.ListItems(files);
+        var desiredItems = context.Files.ListItems(context.FilePlan.Desired);
         Lost =
         [
-            .. runningItems
-                .SelectMany(items => FindMissingItems(items, desired))
-                .DistinctBy(GetKey)
+            .. reportingReplicas
+                .SelectMany(replica => FindMissingItems(replica.Server!.Items, desiredItems))
+                .DistinctBy(item => (item.Kind, item.Source, item.Name))
                 .OrderBy(item => item.Kind)
                 .ThenBy(item => item.Name, StringComparer.Ordinal)
                 .ThenBy(item => item.Source, StringComparer.Ordinal),
@@ -55,10 +55,10 @@ public sealed class TakeoverComparison
     /// <summary>The items that an old replica runs and that the desired configuration lacks.</summary>
     public ImmutableArray<ConfiguredItem> Lost { get; } = [];
 
-    public ImmutableArray<DataEffect> Losses => [.. LostItems, .. IgnoredFields];
+    public ImmutableArray<DataEffect> Losses => [.. ItemLosses, .. IgnoredFieldLosses];
 
     /// <summary>prometheus-operator may be newer than this operator, so an unknown field may be what protects the data.</summary>
-    private IEnumerable<DataEffect> IgnoredFields =>
+    private IEnumerable<DataEffect> IgnoredFieldLosses =>
         from path in _context.Desired.Source.UnknownFields
         where _context.Live.Shards.Any(shard => shard.Set is { IsUpstream: true })
         select new DataEffect(
@@ -71,27 +71,41 @@ public sealed class TakeoverComparison
     /// Each item is a separate loss, so an approval stays valid if a later commit restores some of the items. The
     /// names are hashed, because the operator stores the approved losses in an annotation of limited size.
     /// </summary>
-    private ImmutableArray<DataEffect> LostItems =>
-        NeedsUnverifiedApproval
-            ? [new("unverified takeover", "running", DescribeUnverified())]
-            :
-            [
-                .. from kind in Lost.Where(item => !IsApprovedByName(item)).GroupBy(item => item.Kind)
-                let loss = DescribeLoss([.. kind])
-                from item in kind
-                select new DataEffect($"lose {ContentDigest.Compute([$"{item.Kind:D}", item.Source, item.Name])}", "running", loss),
-            ];
+    private ImmutableArray<DataEffect> ItemLosses
+    {
+        get
+        {
+            if (NeedsUnverifiedApproval)
+            {
+                return [new("unverified takeover", "running", DescribeUnverifiedTakeover())];
+            }
+
+            var unapprovedItemsByKind = Lost.Where(item => !IsApprovedByName(item)).GroupBy(item => item.Kind);
+            return [.. unapprovedItemsByKind.SelectMany(itemsOfKind => CreateItemLosses([.. itemsOfKind]))];
+        }
+    }
+
+    private static IEnumerable<DataEffect> CreateItemLosses(List<ConfiguredItem> itemsOfKind)
+    {
+        var description = DescribeLoss(itemsOfKind);
+        foreach (var item in itemsOfKind)
+        {
+            var itemDigest = ContentDigest.Compute([$"{item.Kind:D}", item.Source, item.Name]);
+            yield return new($"lose {itemDigest}", "running", description);
+        }
+    }
 
     public IEnumerable<string> Changes => Lost.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
 
-    public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverified()] : [];
+    public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverifiedTakeover()] : [];
 
     /// <summary>
     /// True if no old replica has reported its configuration before the takeover. One report is enough, because all shards have the same
     /// jobs and rules. After the takeover has started, the check has already passed.
     /// </summary>
     private bool IsUnverified =>
-        _oldReplicas.Any(entry => entry.Shard.Set is { IsUpstream: true }) && !_oldReplicas.Any(entry => HasReported(entry.Replica));
+        _oldReplicas.Any(shardReplica => shardReplica.Shard.Set is { IsUpstream: true })
+        && !_oldReplicas.Any(shardReplica => HasReportedItems(shardReplica.Replica));
 
     /// <summary>
     /// True if the takeover would replace working replicas unchecked. A failing replica runs nothing that could be lost. A ready replica
@@ -99,8 +113,8 @@ public sealed class TakeoverComparison
     /// </summary>
     private bool NeedsUnverifiedApproval =>
         IsUnverified
-        && !_oldReplicas.All(entry => entry.Replica.IsFailing)
-        && !_oldReplicas.Any(entry => ProcessComparison.GetAvailability(entry.Replica) == Availability.Unresponsive);
+        && !_oldReplicas.All(shardReplica => shardReplica.Replica.IsFailing)
+        && !_oldReplicas.Any(shardReplica => ProcessComparison.GetAvailability(shardReplica.Replica) == Availability.Unresponsive);
 
     public Blocker AddAdvice(Blocker blocker)
     {
@@ -111,7 +125,7 @@ public sealed class TakeoverComparison
             return blocker with { Remediation = $"{advice}. {_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
         }
 
-        return LostItems.IsEmpty ? blocker : blocker with { Remediation = $"{_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
+        return ItemLosses.IsEmpty ? blocker : blocker with { Remediation = $"{_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
     }
 
     private bool IsApprovedByName(ConfiguredItem item) =>
@@ -119,9 +133,7 @@ public sealed class TakeoverComparison
         && _context.Desired.Source.Annotations.TryGetValue(RemoveJobsAnnotation, out var jobs)
         && jobs.Split(',', StringSplitOptions.TrimEntries).Contains(item.Name);
 
-    private static bool HasReported(ReplicaLive replica) => replica.Server is { Ready: true, IsAssumed: false };
-
-    private static (ConfiguredKind, string, string) GetKey(ConfiguredItem item) => (item.Kind, item.Source, item.Name);
+    private static bool HasReportedItems(ReplicaLive replica) => replica.Server is { Ready: true, IsAssumed: false };
 
     /// <summary>
     /// Pairs each running item with one desired item, and returns the rest. Group names are unique only within a PrometheusRule. A group
@@ -129,22 +141,44 @@ public sealed class TakeoverComparison
     /// </summary>
     private static List<ConfiguredItem> FindMissingItems(
         ImmutableArray<ConfiguredItem> runningItems,
-        ImmutableArray<ConfiguredItem> desired
+        ImmutableArray<ConfiguredItem> desiredItems
     )
     {
-        var unpaired = desired.GroupBy(item => (item.Kind, item.Name)).ToDictionary(group => group.Key, group => group.ToList());
-        var unmatched = runningItems.Where(item => !TryTakeMatch(item, other => other.Source == item.Source)).ToList();
-        return unmatched.FindAll(item => !TryTakeMatch(item, other => item.Rules.All(other.Rules.Contains)));
+        var unpairedItemsByName = desiredItems
+            .GroupBy(item => (item.Kind, item.Name))
+            .ToDictionary(group => group.Key, group => group.ToList());
 
-        bool TryTakeMatch(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
-            unpaired.TryGetValue((item.Kind, item.Name), out var candidates)
-            && candidates.Find(matches) is { } match
-            && candidates.Remove(match);
+        List<ConfiguredItem> PairAndListLeftovers(IEnumerable<ConfiguredItem> items, Func<ConfiguredItem, ConfiguredItem, bool> isMatch)
+        {
+            var leftovers = new List<ConfiguredItem>();
+            foreach (var runningItem in items)
+            {
+                var candidates = unpairedItemsByName.GetValueOrDefault((runningItem.Kind, runningItem.Name)) ?? [];
+                if (candidates.Find(candidate => isMatch(runningItem, candidate)) is { } match)
+                {
+                    candidates.Remove(match);
+                }
+                else
+                {
+                    leftovers.Add(runningItem);
+                }
+            }
+
+            return leftovers;
+        }
+
+        var movedOrMissingItems = PairAndListLeftovers(runningItems, HasSameSource);
+        return PairAndListLeftovers(movedOrMissingItems, AreAllRulesKept);
     }
 
-    private string DescribeUnverified()
+    private static bool HasSameSource(ConfiguredItem runningItem, ConfiguredItem desiredItem) => desiredItem.Source == runningItem.Source;
+
+    private static bool AreAllRulesKept(ConfiguredItem runningItem, ConfiguredItem desiredItem) =>
+        runningItem.Rules.All(desiredItem.Rules.Contains);
+
+    private string DescribeUnverifiedTakeover()
     {
-        var cause = _oldReplicas.Any(entry => entry.Replica.Server is { IsAssumed: true })
+        var cause = _oldReplicas.Any(shardReplica => shardReplica.Replica.Server is { IsAssumed: true })
             ? "the operator cannot query servers that listen only on localhost or use TLS settings that it cannot read"
             : "none of them responds";
         return $"cannot check which {_context.Messages.Items} of the existing replicas the takeover removes, because {cause}";
@@ -157,9 +191,11 @@ public sealed class TakeoverComparison
         return $"the takeover removes {Plural.Format(items.Count, $"active {GetNoun(items[0].Kind)}")}: {names}{suffix}";
     }
 
-    private static string DescribeItem(ConfiguredItem item) =>
-        $"\"{DisplayText.Shorten(item.Name, MaxNameLength)}\""
-        + (item.Source.Length == 0 ? "" : $" in {DisplayText.Shorten(item.Source, MaxNameLength)}");
+    private static string DescribeItem(ConfiguredItem item)
+    {
+        var quotedName = $"\"{DisplayText.Shorten(item.Name, MaxNameLength)}\"";
+        return item.Source.Length == 0 ? quotedName : $"{quotedName} in {DisplayText.Shorten(item.Source, MaxNameLength)}";
+    }
 
     private static string GetNoun(ConfiguredKind kind) =>
         kind switch

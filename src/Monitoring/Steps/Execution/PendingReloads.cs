@@ -13,7 +13,7 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     /// <summary>The maximum time that one step waits for a response. The operator picks up new commits between steps.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    private readonly ConcurrentDictionary<string, Request> _requests = [];
+    private readonly ConcurrentDictionary<string, Request> _requestsByPodUid = [];
 
     /// <summary>
     /// Starts a reload, or waits for a reload that is already in progress. Returns the server's error message, or null on success.
@@ -23,10 +23,10 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     public async Task<string?> ReloadAsync(string podUid, ServerAddress server, string digest, CancellationToken cancellationToken)
     {
         RemoveExpiredRequests();
-        if (!_requests.TryGetValue(podUid, out var request) || request.Digest != digest)
+        if (!_requestsByPodUid.TryGetValue(podUid, out var request) || request.Digest != digest)
         {
             request = new(digest, time.GetTimestamp(), servers.ReloadAsync(server, CancellationToken.None));
-            _requests[podUid] = request;
+            _requestsByPodUid[podUid] = request;
         }
 
         await Task.WhenAny(request.Response, Task.Delay(MaxWait, time, cancellationToken));
@@ -36,7 +36,7 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
             throw new ServerCallException("the replica is still loading its configuration");
         }
 
-        _requests.TryRemove(podUid, out _);
+        _requestsByPodUid.TryRemove(podUid, out _);
         return await request.Response;
     }
 
@@ -46,9 +46,13 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     /// </summary>
     private void RemoveExpiredRequests()
     {
-        foreach (var entry in _requests.Where(entry => time.GetElapsedTime(entry.Value.SentAt) > 2 * ServerClient.ReloadDeadline))
+        var maxAge = 2 * ServerClient.ReloadDeadline;
+        foreach (var (podUid, request) in _requestsByPodUid)
         {
-            _requests.TryRemove(entry);
+            if (time.GetElapsedTime(request.SentAt) > maxAge)
+            {
+                _requestsByPodUid.TryRemove(KeyValuePair.Create(podUid, request));
+            }
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class RecentRefusals(TimeProvider time)
     /// </summary>
     internal static readonly TimeSpan KubeletDelay = TimeSpan.FromMinutes(2);
 
-    private readonly ConcurrentDictionary<ClusterKey, Refusal> _refusals = [];
+    private readonly ConcurrentDictionary<ClusterKey, Refusal> _refusalsByCluster = [];
 
     /// <summary>
     /// Records a successful reload. If the pod loaded a configuration other than the rejected one, the operator assumes that the pod no
@@ -24,19 +24,19 @@ public sealed class RecentRefusals(TimeProvider time)
     /// </summary>
     public void RecordSuccess(ClusterKey cluster, string podUid, string digest)
     {
-        if (!_refusals.TryGetValue(cluster, out var refusal) || refusal.Error.Digest == digest)
+        if (!_refusalsByCluster.TryGetValue(cluster, out var refusal) || refusal.Error.Digest == digest)
         {
             return;
         }
 
-        var pods = refusal.Pods.Remove(podUid);
-        if (pods.IsEmpty)
+        var remainingPodUids = refusal.Pods.Remove(podUid);
+        if (remainingPodUids.IsEmpty)
         {
-            _refusals.TryRemove(cluster, out _);
+            _refusalsByCluster.TryRemove(cluster, out _);
             return;
         }
 
-        _refusals[cluster] = refusal with { Pods = pods };
+        _refusalsByCluster[cluster] = refusal with { Pods = remainingPodUids };
     }
 
     /// <summary>
@@ -45,17 +45,18 @@ public sealed class RecentRefusals(TimeProvider time)
     /// </summary>
     public bool TryRecordRefusal(ServersLive live, string podUid, ReloadError error)
     {
-        if (_refusals.TryGetValue(live.Cluster, out var refusal) && refusal.IsRepeatedBy(podUid, error))
+        if (_refusalsByCluster.TryGetValue(live.Cluster, out var refusal) && refusal.IsRepeatedBy(podUid, error))
         {
-            var since = refusal.RepeatedSince ?? time.GetTimestamp();
-            if (time.GetElapsedTime(since) < KubeletDelay)
+            var repeatedSince = refusal.RepeatedSince ?? time.GetTimestamp();
+            if (time.GetElapsedTime(repeatedSince) < KubeletDelay)
             {
-                _refusals[live.Cluster] = refusal with { RepeatedSince = since };
+                _refusalsByCluster[live.Cluster] = refusal with { RepeatedSince = repeatedSince };
                 return false;
             }
         }
 
-        _refusals[live.Cluster] = new(error, [.. live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.PodUid)]);
+        var podUids = live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.PodUid);
+        _refusalsByCluster[live.Cluster] = new(error, [.. podUids]);
         return true;
     }
 

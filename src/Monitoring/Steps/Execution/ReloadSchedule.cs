@@ -24,9 +24,9 @@ public sealed class ReloadSchedule(TimeProvider time)
     /// <summary>Forgets a cluster's deliveries. Call this method before the cluster's files are written.</summary>
     public void Reset(ClusterKey cluster)
     {
-        foreach (var entry in _deliveries.Where(entry => entry.Key.Cluster == cluster))
+        foreach (var podDelivery in _deliveries.Where(podDelivery => podDelivery.Key.Cluster == cluster))
         {
-            _deliveries.TryRemove(entry);
+            _deliveries.TryRemove(podDelivery);
         }
     }
 
@@ -58,7 +58,8 @@ public sealed class ReloadSchedule(TimeProvider time)
         public void BackOff(string failure)
         {
             var isExpectedSoon = syncError is null && _failureCount < EarlyDelays.Length;
-            _dueAfter = Age + (isExpectedSoon ? EarlyDelays[_failureCount] : LaterDelay);
+            var delay = isExpectedSoon ? EarlyDelays[_failureCount] : LaterDelay;
+            _dueAfter = Age + delay;
             _failure = failure;
             _failureCount++;
         }

@@ -31,20 +31,22 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
             return new(context.Desired.Cluster, []);
         }
 
-        var leavingObjects = context.Pods.RunningShards.Where(context.Desired.IsLeaving).SelectMany(ListShard);
+        var leavingObjects = context.Pods.RunningShards.Where(context.Desired.IsLeaving).SelectMany(ListShardExpectations);
         return new(
             context.Desired.Cluster,
             [
-                .. ListService(),
-                .. ListShards().Where(ShouldHaveWorkload).SelectMany(ListShard),
-                .. leavingObjects.Select(item => item with { Interpret = fact => fact.IsAddition ? fact : null }),
-                .. ListBudgets(),
-                .. rendering.ListMountedFiles(ListConfigurations()).Select(ExpectFiles),
+                .. ListExpectedServices(),
+                .. ListShards().Where(ShouldHaveWorkload).SelectMany(ListShardExpectations),
+                .. leavingObjects.Select(expectation => expectation with { Interpret = KeepOnlyAddition }),
+                .. ListExpectedBudgets(),
+                .. rendering.ListMountedFiles(ListConfigurationSecrets()).Select(ExpectFiles),
             ]
         );
     }
 
-    private IEnumerable<ExpectedObject> ListService()
+    private static DriftFact? KeepOnlyAddition(DriftFact fact) => fact.IsAddition ? fact : null;
+
+    private IEnumerable<ExpectedObject> ListExpectedServices()
     {
         if (!context.Live.IsServiceUpstream)
         {
@@ -63,46 +65,50 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
     /// <summary>Returns true if a shard should have a workload now. A shard that the plan has yet to create is not drift.</summary>
     private bool ShouldHaveWorkload(ShardLive shard) => shard.Set is null ? context.IsLost(shard) : !context.Desired.IsLeaving(shard);
 
-    private IEnumerable<Expectation> ListShard(ShardLive shard)
+    private IEnumerable<Expectation> ListShardExpectations(ShardLive shard)
     {
         var workload = ExpectWorkload(shard);
         var podCount = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
-        var ordinals = Enumerable.Range(0, podCount).Union(shard.Replicas.Select(replica => replica.Ordinal)).ToList();
-        return
-        [
-            workload,
-            .. from ordinal in ordinals
-            let replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal)
-            select new ExpectedPod(context.Live.GetPodName(shard.Index, ordinal), workload)
-            {
-                MayRestart = replica is { HoldsData: false },
-                IsBeingReplaced = replica is null or { Terminating: true },
-            },
-            .. from claim in shard.Claims
-            where context.Pods.IsRolledOut && claim.Ordinal >= context.Desired.Replicas && !ordinals.Contains(claim.Ordinal)
-            select new UnusedClaim(shard.Set!.Claim!.GetClaimName($"{workload.Name}-{claim.Ordinal}")),
-        ];
+        var podOrdinals = Enumerable.Range(0, podCount).Union(shard.Replicas.Select(replica => replica.Ordinal)).ToList();
+        var pods = podOrdinals.Select(ordinal => ExpectPod(shard, ordinal, workload));
+        var unusedClaims = shard
+            .Claims.Where(claim =>
+                context.Pods.IsRolledOut && claim.Ordinal >= context.Desired.Replicas && !podOrdinals.Contains(claim.Ordinal)
+            )
+            .Select(claim => new UnusedClaim(shard.Set!.Claim!.GetClaimName($"{workload.Name}-{claim.Ordinal}")));
+        return [workload, .. pods, .. unusedClaims];
+    }
+
+    private ExpectedPod ExpectPod(ShardLive shard, int ordinal, ExpectedObject workload)
+    {
+        var replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal);
+        return new(context.Live.GetPodName(shard.Index, ordinal), workload)
+        {
+            MayRestart = replica is { HoldsData: false },
+            IsBeingReplaced = replica is null or { Terminating: true },
+        };
     }
 
     private ExpectedObject ExpectWorkload(ShardLive shard)
     {
-        var isDaemonSet = context.Desired.OnEachNode;
-        IKubernetesObject<V1ObjectMeta>? rendered = null;
-        return new(isDaemonSet ? NodeSet.Kind : V1StatefulSet.KubeKind, context.Names.GetShardName(shard.Index), _ => rendered ??= Render())
+        var kind = context.Desired.OnEachNode ? NodeSet.Kind : V1StatefulSet.KubeKind;
+        var actionWhenMissing = context.Desired.OnEachNode ? "recreated" : "recreated with the existing volumes";
+        IKubernetesObject<V1ObjectMeta>? cachedWorkload = null;
+        return new(kind, context.Names.GetShardName(shard.Index), _ => cachedWorkload ??= RenderWorkload(shard))
         {
-            WhenMissing = isDaemonSet ? "recreated" : "recreated with the existing volumes",
+            WhenMissing = actionWhenMissing,
             IsSameManifest = context.Pods.IsRolledOut,
             Interpret = fact => context.Pods.IsRolledOut ? fact : AttributeToRollout(fact),
         };
+    }
 
-        IKubernetesObject<V1ObjectMeta> Render()
-        {
-            // During a rollout, the plan controls the replica count, so a count that differs from the manifest is not drift.
-            var isCountPlanned = !IsRevert && (!context.Pods.IsRolledOut || context.Pods.IsSecondReplicaDue);
-            var plannedReplicas = isCountPlanned ? shard.Set?.Replicas : null;
-            var set = rendering.RenderStatefulSet(shard.Index, plannedReplicas ?? context.Pods.GetReplicaCount(shard));
-            return isDaemonSet ? NodeSet.ToDaemonSet(set) : set;
-        }
+    private IKubernetesObject<V1ObjectMeta> RenderWorkload(ShardLive shard)
+    {
+        // During a rollout, the plan controls the replica count, so a count that differs from the manifest is not drift.
+        var isRollingOut = !context.Pods.IsRolledOut || context.Pods.IsSecondReplicaDue;
+        var replicaCount = isRollingOut && !IsRevert && shard.Set is { } liveSet ? liveSet.Replicas : context.Pods.GetReplicaCount(shard);
+        var set = rendering.RenderStatefulSet(shard.Index, replicaCount);
+        return context.Desired.OnEachNode ? NodeSet.ToDaemonSet(set) : set;
     }
 
     /// <summary>A rollout recreates a workload in order to change its immutable fields.</summary>
@@ -118,33 +124,47 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
             _ => fact,
         };
 
-    private IEnumerable<ExpectedObject> ListBudgets() =>
-        from shard in context.Pods.Active
-        where (shard.DisruptionBudgetHash is not null || context.Pods.IsRolledOut) && context.Pods.NeedsDisruptionBudget(shard)
-        let name = context.Names.GetBudgetName(shard.Index)
-        select new ExpectedObject(V1PodDisruptionBudget.KubeKind, name, _ => rendering.RenderBudget(shard.Index));
+    private IEnumerable<ExpectedObject> ListExpectedBudgets()
+    {
+        foreach (var shard in context.Pods.Active)
+        {
+            var wasDeployed = shard.DisruptionBudgetHash is not null || context.Pods.IsRolledOut;
+            if (wasDeployed && context.Pods.NeedsDisruptionBudget(shard))
+            {
+                var budgetName = context.Names.GetBudgetName(shard.Index);
+                yield return new(V1PodDisruptionBudget.KubeKind, budgetName, _ => rendering.RenderBudget(shard.Index));
+            }
+        }
+    }
 
-    private IEnumerable<MountedFiles> ListConfigurations() =>
-        from shard in ListShards()
-        let wasDeployed = context.Pods.IsRolledOut || !shard.Replicas.IsEmpty
-        select new MountedFiles(
-            V1Secret.KubeKind,
-            context.Names.GetSecretName(shard.Index),
-            shard.ConfigurationDigest,
-            generation => rendering.RenderPublished(shard, generation),
-            IsRequired: shard.Set is not null || (ShouldHaveWorkload(shard) && wasDeployed)
-        );
+    private IEnumerable<MountedFiles> ListConfigurationSecrets()
+    {
+        foreach (var shard in ListShards())
+        {
+            var wasDeployed = context.Pods.IsRolledOut || !shard.Replicas.IsEmpty;
+            var awaitsRecreation = wasDeployed && context.IsLost(shard);
+            yield return new(
+                V1Secret.KubeKind,
+                context.Names.GetSecretName(shard.Index),
+                shard.ConfigurationDigest,
+                generation => rendering.RenderPublished(shard, generation),
+                IsRequired: shard.Set is not null || awaitsRecreation
+            );
+        }
+    }
 
     private ExpectedObject ExpectFiles(MountedFiles files)
     {
         var isConfirmed = context.Live.PublishedDigest == context.Live.Confirmed!.Digest;
-        var inputs = files.Inputs ?? (isConfirmed ? context.Live.PublishedDigest : null);
+        var confirmedDigest = isConfirmed ? context.Live.PublishedDigest : null;
+        var contentInputs = files.Inputs ?? confirmedDigest;
+        object? cacheInputs = contentInputs is null ? null : (context.Desired, contentInputs, files.Digest);
         return new(files.Kind, files.Name, _ => files.Render(Generation))
         {
             HoldsFiles = true,
             IsIncomplete = files.Digest is null,
             WhenMissing = files.IsRequired ? "recreated" : null,
-            Inputs = inputs is null ? null : (context.Desired, inputs, files.Digest),
+            Inputs = cacheInputs,
         };
     }
 }

@@ -18,7 +18,8 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
     /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's periodic sync delivers the files.</summary>
     public async Task<string?> RequestSyncAsync(ObjectKey key, OwnerId owner, string generation, CancellationToken cancellationToken)
     {
-        if (view.Pods.Find(key.Namespace, key.Name) is not { } pod || !Ownership.IsOwned(pod.Metadata, owner))
+        var pod = view.Pods.Find(key.Namespace, key.Name);
+        if (pod is null || !Ownership.IsOwned(pod.Metadata, owner))
         {
             return null;
         }
@@ -28,13 +29,13 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
         try
         {
             // A mutating webhook can change an image during any update of a pod, which restarts the container.
-            var previewedPod = await PatchAsync(dryRun: "All");
+            var previewedPod = await PatchPodAsync(key, patch, dryRun: "All", cancellationToken);
             if (!ListImages(previewedPod).SequenceEqual(ListImages(pod)))
             {
                 return "cannot annotate the pod to speed up the delivery, because an admission webhook would change its images";
             }
 
-            await PatchAsync(dryRun: null);
+            await PatchPodAsync(key, patch, dryRun: null, cancellationToken);
             return null;
         }
         catch (HttpOperationException exception)
@@ -42,19 +43,19 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
             var failure = new KubernetesCallException($"annotate Pod/{key} to speed up the delivery", exception);
             return failure.Message;
         }
+    }
 
-        Task<V1Pod> PatchAsync(string? dryRun)
-        {
-            leadership.EnsureLeader();
-            return client.CoreV1.PatchNamespacedPodAsync(
-                patch,
-                key.Name,
-                key.Namespace,
-                dryRun: dryRun,
-                fieldManager: ObjectLabels.FieldManager,
-                cancellationToken: cancellationToken
-            );
-        }
+    private Task<V1Pod> PatchPodAsync(ObjectKey key, V1Patch patch, string? dryRun, CancellationToken cancellationToken)
+    {
+        leadership.EnsureLeader();
+        return client.CoreV1.PatchNamespacedPodAsync(
+            patch,
+            key.Name,
+            key.Namespace,
+            dryRun: dryRun,
+            fieldManager: ObjectLabels.FieldManager,
+            cancellationToken: cancellationToken
+        );
     }
 
     private static IEnumerable<string> ListImages(V1Pod pod) =>
