@@ -37,9 +37,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     where TLive : ServersLive
     where TContext : ServerComparison
 {
-    private readonly SpecFollower _specs = new(services.Kubernetes, kind);
-    private readonly UnknownFieldGuard _unknownFields = new(kind);
-    private readonly UpstreamStatusWriter _statuses = new(services, kind);
+    private readonly SpecFollower _specFollower = new(services.Kubernetes, kind);
+    private readonly UnknownFieldGuard _unknownFieldGuard = new(kind);
+    private readonly UpstreamStatusWriter _statusWriter = new(services, kind);
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
@@ -70,18 +70,24 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// </summary>
     public sealed override bool IsChange(ClusterManifest manifest)
     {
-        var alreadyFollowsCluster =
-            manifest.AwaitsSpec
-            && ReadStoredManifest(manifest.Key)?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
-        if (alreadyFollowsCluster || FindLastApplied(manifest.Key) is not { } lastApplied)
+        if (manifest.AwaitsSpec && IsStoredSpecFromCluster(manifest.Key))
         {
             return false;
         }
 
-        return Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
-            && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
-            && hash != ServerObjects.ComputeDesiredHash(CreateDesired(manifest, new("", "")));
+        var lastApplied = FindLastApplied(manifest.Key);
+        if (lastApplied is null || !Ownership.IsOwned(lastApplied.Metadata, Services.Owner))
+        {
+            return false;
+        }
+
+        var appliedHash = lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation);
+        return appliedHash is not null
+            && appliedHash != ServerObjects.ComputeDesiredHash(CreateDesired(manifest, new(Repository: "", Commit: "")));
     }
+
+    private bool IsStoredSpecFromCluster(ClusterKey cluster) =>
+        ReadStoredManifest(cluster)?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
 
     protected abstract ServerNames GetNames(ClusterKey cluster);
 
@@ -108,18 +114,20 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
     /// notifications.
     /// </summary>
-    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before) =>
-        CreateDesired(before is null ? manifest : manifest.WithLastKnownGood(before.Source), source) with
-        {
-            Reviewed = source.Reviewed,
-        };
+    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before)
+    {
+        var effectiveManifest = before is null ? manifest : manifest.WithLastKnownGood(before.Source);
+        return CreateDesired(effectiveManifest, source) with { Reviewed = source.Reviewed };
+    }
 
     protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken)
     {
-        var resolved = desired.Source.AwaitsSpec ? await _specs.ResolveSpecAsync(desired, ReadAccepted, cancellationToken) : desired;
-        return (TDesired)_unknownFields.ChooseSpec(resolved, ReadAccepted);
+        StoredManifest? ReadAcceptedManifest() => ReadStoredManifest(desired.Cluster);
 
-        StoredManifest? ReadAccepted() => ReadStoredManifest(desired.Cluster);
+        var desiredWithSpec = desired.Source.AwaitsSpec
+            ? await _specFollower.ResolveSpecAsync(desired, ReadAcceptedManifest, cancellationToken)
+            : desired;
+        return (TDesired)_unknownFieldGuard.ChooseSpec(desiredWithSpec, ReadAcceptedManifest);
     }
 
     protected sealed override Task ExportStatusAsync(
@@ -127,11 +135,15 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         TLive? live,
         ClusterReport report,
         CancellationToken cancellationToken
-    ) => _statuses.WriteAsync(desired, live is null ? null : Compare(desired, live), report, cancellationToken);
+    )
+    {
+        var comparison = live is null ? null : Compare(desired, live);
+        return _statusWriter.WriteAsync(desired, comparison, report, cancellationToken);
+    }
 
     protected sealed override void ExpireReferences() => Referenced.Clear();
 
-    protected sealed override void ResetCluster(ClusterKey cluster) => _statuses.RemoveCluster(cluster);
+    protected sealed override void ResetCluster(ClusterKey cluster) => _statusWriter.RemoveCluster(cluster);
 
     protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
 
@@ -145,9 +157,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
         var proposedPod = new ServerReplacements(context, CreateRendering(context), View).FindProposedPod();
+        var stateDrift = CreateDriftDetection(context);
+        var objectDrifts = await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken);
         live = live with
         {
-            Drifts = CreateDriftDetection(context).Detect(await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken)),
+            Drifts = stateDrift.Detect(objectDrifts),
             PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken),
         };
         return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
@@ -167,20 +181,21 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
     protected sealed override TDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
     {
-        if (ReadStoredManifest(cluster) is not { } accepted)
+        if (ReadStoredManifest(cluster) is not { } storedManifest)
         {
             return null;
         }
 
-        var manifest = RestoreManifest(cluster, accepted) with
+        var manifest = RestoreManifest(cluster, storedManifest) with
         {
             Policy = source.Policy,
-            UnknownFields = [.. accepted.UnknownFields ?? []],
+            UnknownFields = [.. storedManifest.UnknownFields ?? []],
         };
 
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.
-        return BuildDesired(manifest, new(source.Repository, accepted.Commit, source.Mode), before: null) with
+        var acceptedRevision = new ManifestRevision(source.Repository, storedManifest.Commit, source.Mode);
+        return BuildDesired(manifest, acceptedRevision, before: null) with
         {
             WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
@@ -207,12 +222,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         Func<ServerStep, bool> mayRun
     )
     {
-        if (Decide(desired, live).Decision is not Decision<ServerStep>.Act { Step: var postponed })
+        if (Decide(desired, live).Decision is not Decision<ServerStep>.Act { Step: var postponedStep })
         {
             return null;
         }
 
-        return DecideInstead(Compare(desired, live), postponed, mayRun) is { } decision ? (decision, "repair") : null;
+        var substitute = DecideInstead(Compare(desired, live), postponedStep, mayRun);
+        return substitute is null ? null : (Decision: substitute, Rule: "repair");
     }
 
     /// <inheritdoc cref="ServerPlanner{TContext}.DecideInstead"/>
@@ -239,7 +255,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     {
         if (!desired.Paused && live is { OtherOperator: null, ForeignObjects.IsEmpty: true })
         {
-            Annotator.EnqueueCluster(desired.Cluster, [.. live.Shards.SelectMany(shard => shard.Claims).Select(claim => claim.Uid)]);
+            var claimUids = live.Shards.SelectMany(shard => shard.Claims).Select(claim => claim.Uid);
+            Annotator.EnqueueCluster(desired.Cluster, [.. claimUids]);
         }
 
         return CreateReport(desired, live, decision, note);
@@ -263,8 +280,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns the lines that <c>explain</c> shows between the selected resources and the plan.</summary>
     protected virtual IEnumerable<string> ExplainConfiguration(TDesired desired, TLive live) => [];
 
-    protected sealed override ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
+    protected sealed override ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries)
+    {
+        var pausedAction = desired.Paused ? "no action while spec.paused is true" : null;
+        return ClusterReport.ExplainDrift(entries, desired.RepositoryMode, pausedAction);
+    }
 
     protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>
         from shard in live.Shards

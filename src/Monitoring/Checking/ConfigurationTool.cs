@@ -34,15 +34,15 @@ public static partial class ConfigurationTool
     /// <summary>
     /// The maximum number of concurrent runs across all clusters. All runs share the disk space and memory of the operator's container.
     /// </summary>
-    private const int MaxRuns = 2;
+    private const int MaxConcurrentRuns = 2;
 
-    private static readonly SemaphoreSlim Runs = new(MaxRuns);
+    private static readonly SemaphoreSlim GlobalQueue = new(MaxConcurrentRuns);
 
     /// <summary>
     /// One queue of tool runs for each service account. A run waits in its account's queue before it enters the global queue. A team with
     /// many pending runs therefore cannot delay other teams for long.
     /// </summary>
-    private static readonly ConcurrentDictionary<string, SemaphoreSlim> RunsByAccount = [];
+    private static readonly ConcurrentDictionary<string, SemaphoreSlim> QueuesByAccount = [];
 
     /// <summary>
     /// The wall-clock timeout of a tool run. A run that times out indicates an overloaded machine, not an invalid configuration.
@@ -50,7 +50,7 @@ public static partial class ConfigurationTool
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     /// <summary>Runs that were terminated for lack of memory restart one at a time.</summary>
-    private static readonly SemaphoreSlim Restarts = new(1);
+    private static readonly SemaphoreSlim RestartQueue = new(1);
 
     /// <summary>The operator's memory limit, which all runs in this process count toward. Null in a CLI command.</summary>
     public static ChildMemory? SharedMemory { get; set; }
@@ -70,15 +70,23 @@ public static partial class ConfigurationTool
     /// <param name="imageFolder">The folder in the container image, which is searched after the PATH.</param>
     public static string? FindProgram(string program, string? location, string imageFolder)
     {
-        var searchPath = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
-        var folder = location ?? imageFolder;
-        var versions = DomainTool
-            .ListVersionFolders(folder, program)
-            .OrderByDescending(name => Version.TryParse(name, out var version) ? version : null);
-        var folders = (location is null ? searchPath : [location]).Concat(versions.Select(version => Path.Combine(folder, version)));
+        if (File.Exists(location))
+        {
+            return location;
+        }
+
+        var pathFolders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
+        var preferredFolders = location is null ? pathFolders : [location];
+        var versionFolders = ListVersionFoldersNewestFirst(location ?? imageFolder, program);
         var fileName = OperatingSystem.IsWindows() ? $"{program}.exe" : program;
-        return folders.Select(candidate => Path.Combine(candidate, fileName)).Prepend(location).FirstOrDefault(File.Exists);
+        return preferredFolders.Concat(versionFolders).Select(folder => Path.Combine(folder, fileName)).FirstOrDefault(File.Exists);
     }
+
+    private static IEnumerable<string> ListVersionFoldersNewestFirst(string parentFolder, string program) =>
+        DomainTool
+            .ListVersionFolders(parentFolder, program)
+            .OrderByDescending(folderName => Version.TryParse(folderName, out var version) ? version : null)
+            .Select(folderName => Path.Combine(parentFolder, folderName));
 
     /// <param name="texts">The configurations to validate. Each one is passed to the program as a file.</param>
     /// <param name="command">The arguments that precede the file paths.</param>
@@ -116,17 +124,17 @@ public static partial class ConfigurationTool
         CancellationToken cancellationToken
     )
     {
-        if (texts.Sum(text => (long)Encoding.UTF8.GetByteCount(text)) > MaxTextBytes)
+        var totalBytes = texts.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
+        if (totalBytes > MaxTextBytes)
         {
             return new(IsDone: true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
         }
 
-        var accountQueue = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
-        return await RunThrottledAsync(
-            accountQueue,
-            () => RunThrottledAsync(Runs, () => RunToolAsync(program, texts, command, limits, cancellationToken), cancellationToken),
-            cancellationToken
-        );
+        Task<RunResult> RunInGlobalQueueAsync() =>
+            RunThrottledAsync(GlobalQueue, () => RunToolAsync(program, texts, command, limits, cancellationToken), cancellationToken);
+
+        var accountQueue = QueuesByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxConcurrentRuns));
+        return await RunThrottledAsync(accountQueue, RunInGlobalQueueAsync, cancellationToken);
     }
 
     private static async Task<T> RunThrottledAsync<T>(SemaphoreSlim semaphore, Func<Task<T>> work, CancellationToken cancellationToken)
@@ -210,7 +218,7 @@ public static partial class ConfigurationTool
 
         await memory.WaitForFreeMemoryAsync(neededBytes, cancellationToken);
         var secondRun = command with { SharedMemory = claim };
-        return await RunThrottledAsync(Restarts, () => ChildProcess.RunAsync(secondRun, cancellationToken), cancellationToken);
+        return await RunThrottledAsync(RestartQueue, () => ChildProcess.RunAsync(secondRun, cancellationToken), cancellationToken);
     }
 
     private static RunResult ClassifyExit(ChildExit exit, string toolName, string[] files, ParsingLimits limits) =>
@@ -240,8 +248,13 @@ public static partial class ConfigurationTool
     {
         // Remove the tool's log lines from the error message. Log lines start with a timestamp, so they would make the message differ on
         // every run.
-        var words = files
-            .Aggregate(LogLineRegex().Replace(output, ""), (text, file) => text.Replace(file, "the file", StringComparison.Ordinal))
+        var message = LogLineRegex().Replace(output, "");
+        foreach (var file in files)
+        {
+            message = message.Replace(file, "the file", StringComparison.Ordinal);
+        }
+
+        var words = message
             .Replace("FAILED:", "", StringComparison.Ordinal)
             .Replace("Checking the file", "", StringComparison.Ordinal)
             .Replace("Checking 'the file'", "", StringComparison.Ordinal)

@@ -29,7 +29,7 @@ public sealed partial record StandaloneTool(string Path, string Version)
         try
         {
             // A file name is always appended. Both programs accept it after "help", and print only the version.
-            var output = await ConfigurationTool.ReadOutputAsync(path, "", ["--version", "help"], Limits, cancellationToken);
+            var output = await ConfigurationTool.ReadOutputAsync(path, text: "", ["--version", "help"], Limits, cancellationToken);
             var match = VersionRegex().Match(output ?? "");
             return match.Success ? new(path, match.Groups[1].Value) : null;
         }

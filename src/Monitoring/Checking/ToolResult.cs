@@ -29,7 +29,11 @@ public abstract partial record ToolResult
             : new Invalid(error);
     }
 
-    public ToolResult Combine(ToolResult other) => this is Valid || (this is NotChecked && other is Invalid) ? other : this;
+    public ToolResult Combine(ToolResult other)
+    {
+        var isOtherWorse = this is NotChecked && other is Invalid;
+        return this is Valid || isOtherWorse ? other : this;
+    }
 
     public ToolResult MaskSecrets(Func<string, string> mask) =>
         this switch

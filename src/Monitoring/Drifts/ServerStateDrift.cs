@@ -18,21 +18,19 @@ public abstract class ServerStateDrift(ServerComparison context)
     {
         if (ServerExpectedObjects.FindSkipReason(context) is { } reason)
         {
-            return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
+            return [DriftFact.CreateNotChecked(DriftFact.AllTargets, path: "", reason)];
         }
 
-        return
-        [
-            .. FindDesiredChange(),
-            .. objectFacts,
-            .. context.Pods.RunningShards.SelectMany(shard => shard.Replicas.SelectMany(replica => CompareReplica(shard, replica))),
-        ];
-
-        IEnumerable<DriftFact> CompareReplica(ShardLive shard, ReplicaLive replica) =>
-            replica.Server is null or { IsAssumed: true }
-                ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
-                : CompareProcess(shard, replica);
+        return [.. ListPendingGitChanges(), .. objectFacts, .. context.Pods.RunningShards.SelectMany(ListReplicaDrifts)];
     }
+
+    private IEnumerable<DriftFact> ListReplicaDrifts(ShardLive shard) =>
+        shard.Replicas.SelectMany(replica => CompareReplica(shard, replica));
+
+    private IEnumerable<DriftFact> CompareReplica(ShardLive shard, ReplicaLive replica) =>
+        replica.Server is null or { IsAssumed: true }
+            ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
+            : CompareProcess(shard, replica);
 
     /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
     protected abstract (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica);
@@ -59,30 +57,41 @@ public abstract class ServerStateDrift(ServerComparison context)
             return [CreateNotCheckedFact(shard, replica, "a rejected configuration is being rolled back")];
         }
 
-        var (published, loaded) = DescribeUnloaded(shard, replica);
+        var (publishedId, loadedId) = DescribeUnloaded(shard, replica);
         var path = $"{context.GetPodName(shard, replica)}.configuration";
-        return [CreateProcessFact(path, published, loaded, "reloaded with the published configuration")];
+        return [CreateProcessFact(path, publishedId, loadedId, "reloaded with the published configuration")];
     }
 
     protected DriftFact CreateProcessFact(string path, string? desired, string actual, string action) =>
-        new(ProcessTarget, path, DriftClass.Domain, desired, actual, null, Reverts: false, action);
+        new(ProcessTarget, path, DriftClass.Domain, desired, actual, Actor: null, Reverts: false, action);
 
     private DriftFact CreateNotCheckedFact(ShardLive shard, ReplicaLive replica, string reason) =>
         DriftFact.CreateNotChecked(ProcessTarget, context.GetPodName(shard, replica), reason);
 
-    private IEnumerable<DriftFact> FindDesiredChange()
+    private IEnumerable<DriftFact> ListPendingGitChanges()
     {
-        var target = $"{context.Desired.Kind}/{context.Desired.Cluster.Name}";
         var confirmedDigest = context.Live.Confirmed!.Digest;
-        var desired = context.FilePlan.Desired!.Digest;
-        if (confirmedDigest != desired)
+        var desiredDigest = context.FilePlan.Desired!.Digest;
+        if (confirmedDigest != desiredDigest)
         {
-            return [CreateIntentFact("configuration", desired, confirmedDigest)];
+            return [CreateIntentFact("configuration", desiredDigest, confirmedDigest)];
         }
 
         return context.Pods.IsRolledOut ? [] : [CreateIntentFact("spec", context.Pods.DesiredHash, context.Live.ReachedHash)];
+    }
 
-        DriftFact CreateIntentFact(string path, string desiredValue, string? actual) =>
-            new(target, path, DriftClass.Intent, desiredValue, actual, null, Reverts: false, "applied according to the plan");
+    private DriftFact CreateIntentFact(string path, string desiredValue, string? actualValue)
+    {
+        var target = $"{context.Desired.Kind}/{context.Desired.Cluster.Name}";
+        return new(
+            target,
+            path,
+            DriftClass.Intent,
+            desiredValue,
+            actualValue,
+            Actor: null,
+            Reverts: false,
+            "applied according to the plan"
+        );
     }
 }

@@ -29,16 +29,17 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
     public static IEnumerable<string> ReadNames(string yaml, string listKey, string key)
     {
         var isInList = false;
-        foreach (Match field in FieldRegex().Matches(yaml))
+        foreach (Match match in FieldRegex().Matches(yaml))
         {
-            var text = field.Groups["field"];
-            if (!field.Groups["indent"].Success)
+            var field = match.Groups["field"];
+            var isTopLevel = !match.Groups["indent"].Success;
+            if (isTopLevel)
             {
-                isInList = text.ValueSpan.StartsWith($"{listKey}:", StringComparison.Ordinal);
+                isInList = field.ValueSpan.StartsWith($"{listKey}:", StringComparison.Ordinal);
             }
-            else if (isInList && text.ValueSpan.StartsWith($"{key}:", StringComparison.Ordinal))
+            else if (isInList && field.ValueSpan.StartsWith($"{key}:", StringComparison.Ordinal))
             {
-                yield return ParseValue(text.Value, key);
+                yield return ParseValue(field.Value, key);
             }
         }
     }
@@ -49,8 +50,9 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
         var rawValue = field[(key.Length + 1)..].Trim();
         try
         {
-            var item = (ConfigParser.Parse($"- {field}\n") as ConfigSequence)?.First() as ConfigMapping;
-            return item?[key] is ConfigScalar name ? name.Text : rawValue;
+            var singleItemList = ConfigParser.Parse($"- {field}\n") as ConfigSequence;
+            var mapping = singleItemList?.First() as ConfigMapping;
+            return mapping?[key] is ConfigScalar scalar ? scalar.Text : rawValue;
         }
         catch (InvalidDataException)
         {

@@ -14,7 +14,7 @@ public static class FailingPods
     private const string RebootReason = "Unknown";
 
     /// <summary>The time for which a crash explains why a server is not ready.</summary>
-    private static readonly TimeSpan CrashRelevance = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RecentCrashWindow = TimeSpan.FromHours(1);
 
     /// <summary>The limit for a container that has exited or cannot be started, for example because its image cannot be pulled.</summary>
     private static readonly TimeSpan ErrorLimit = TimeSpan.FromMinutes(1);
@@ -27,43 +27,50 @@ public static class FailingPods
 
     public static bool IsFailing(V1Pod pod, string container, DateTime now)
     {
-        var server = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
-        if (server?.Ready == true || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeUnresponsive(pod))
+        var serverStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
+        if (serverStatus is { Ready: true } || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeUnresponsive(pod))
         {
             return false;
         }
 
-        return IsInCrashLoop(server, now) || now - FindStartOfWait(pod) >= FindTimeLimit(pod, server);
+        if (IsInCrashLoop(serverStatus, now))
+        {
+            return true;
+        }
+
+        var timeWithoutProgress = now - FindLastProgressTime(pod);
+        return timeWithoutProgress >= FindTimeLimit(pod, serverStatus);
     }
 
-    private static bool IsInCrashLoop(V1ContainerStatus? server, DateTime now) =>
-        server is { RestartCount: >= PodMessages.CrashLoopRestarts }
-        && GetLastExit(server) is { Reason: not RebootReason } exit
-        && now - exit.FinishedAt < CrashRelevance;
+    private static bool IsInCrashLoop(V1ContainerStatus? serverStatus, DateTime now) =>
+        serverStatus is { RestartCount: >= PodMessages.CrashLoopRestarts }
+        && GetLastExit(serverStatus) is { Reason: not RebootReason } exit
+        && now - exit.FinishedAt < RecentCrashWindow;
 
     /// <summary>Returns the time at which the pod last made progress or stopped being ready.</summary>
-    private static DateTime? FindStartOfWait(V1Pod pod)
+    private static DateTime? FindLastProgressTime(V1Pod pod)
     {
         var conditions = (pod.Status?.Conditions ?? []).Where(condition => condition.Type is "PodScheduled" or "Initialized" or "Ready");
         return conditions.Select(condition => condition.LastTransitionTime).Append(pod.Metadata.CreationTimestamp).Max();
     }
 
     /// <summary>Returns how long the pod's current problem may last, or null if the pod shows no problem.</summary>
-    private static TimeSpan? FindTimeLimit(V1Pod pod, V1ContainerStatus? server)
+    private static TimeSpan? FindTimeLimit(V1Pod pod, V1ContainerStatus? serverStatus)
     {
-        if (server?.State?.Running is not null)
+        if (serverStatus?.State?.Running is not null)
         {
             return null;
         }
 
         var initStatuses = pod.Status?.InitContainerStatuses ?? [];
-        var hasError = server?.State?.Terminated is not null || initStatuses.Append(server).Any(HasError);
-        if (hasError && GetLastExit(server)?.Reason != RebootReason)
+        var hasError = serverStatus?.State?.Terminated is not null || initStatuses.Append(serverStatus).Any(HasError);
+        if (hasError && GetLastExit(serverStatus)?.Reason != RebootReason)
         {
             return ErrorLimit;
         }
 
-        if (pod.Status?.Conditions?.Any(condition => condition is { Type: "PodScheduled", Status: "False" }) == true)
+        var conditions = pod.Status?.Conditions ?? [];
+        if (conditions.Any(condition => condition is { Type: "PodScheduled", Status: "False" }))
         {
             return SchedulingLimit;
         }

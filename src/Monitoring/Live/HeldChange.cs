@@ -26,8 +26,12 @@ public sealed record HeldChange(
     /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
     /// because the operator assumes that the commit's author has read why the change was on hold.
     /// </summary>
-    public bool MatchesManifest(string desiredHash, string commit) =>
-        Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
+    public bool MatchesManifest(string desiredHash, string commit)
+    {
+        var heldManifestHash = Change.Split('/')[0];
+        var matchesCommit = Commit is null || Commit == commit;
+        return heldManifestHash == desiredHash && matchesCommit;
+    }
 
     /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
     public static HeldChange? Parse(string? text) =>

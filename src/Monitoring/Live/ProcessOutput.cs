@@ -14,27 +14,34 @@ public sealed class ProcessOutput(KubernetesView view, string configurationKey, 
     public string Mask(string message, ServersLive live, int shard)
     {
         var secret = view.Secrets?.Find(live.Cluster.Namespace, live.Names.GetSecretName(shard));
-        string[] mountedTexts =
-            secret?.Data?.TryGetValue(configurationKey, out var content) == true ? [Encoding.UTF8.GetString(content)] : [];
-        return mountedTexts.Concat(live.ListKnownTexts(shard)).DefaultIfEmpty("").Distinct().Aggregate(message, maskSecrets);
+        var configurations = live.ListKnownTexts(shard);
+        if (secret?.Data is { } files && files.TryGetValue(configurationKey, out var mountedFile))
+        {
+            configurations = configurations.Prepend(Encoding.UTF8.GetString(mountedFile));
+        }
+
+        var maskedMessage = message;
+        foreach (var configuration in configurations.DefaultIfEmpty("").Distinct())
+        {
+            maskedMessage = maskSecrets(maskedMessage, configuration);
+        }
+
+        return maskedMessage;
     }
 
     public TLive Mask<TLive>(TLive live)
-        where TLive : ServersLive
+        where TLive : ServersLive => live with { Shards = [.. live.Shards.Select(shard => MaskShardErrors(shard, live))] };
+
+    private ShardLive MaskShardErrors(ShardLive shard, ServersLive live) =>
+        shard with
+        {
+            Replicas = [.. shard.Replicas.Select(replica => MaskReplicaErrors(replica, live, shard.Index))],
+        };
+
+    private ReplicaLive MaskReplicaErrors(ReplicaLive replica, ServersLive live, int shardIndex)
     {
-        return live with { Shards = [.. live.Shards.Select(MaskShard)] };
-
-        ShardLive MaskShard(ShardLive shard) =>
-            shard with
-            {
-                Replicas = [.. shard.Replicas.Select(replica => MaskReplica(replica, shard.Index))],
-            };
-
-        ReplicaLive MaskReplica(ReplicaLive replica, int shard) =>
-            replica with
-            {
-                NotReadyReason = replica.NotReadyReason is { } reason ? Mask(reason, live, shard) : null,
-                StartError = replica.StartError is { } error ? Mask(error, live, shard) : null,
-            };
+        var maskedReason = replica.NotReadyReason is { } reason ? Mask(reason, live, shardIndex) : null;
+        var maskedError = replica.StartError is { } error ? Mask(error, live, shardIndex) : null;
+        return replica with { NotReadyReason = maskedReason, StartError = maskedError };
     }
 }

@@ -13,7 +13,8 @@ public abstract record RenderingOutcome(string? Refusal, ImmutableArray<Selected
     public ImmutableArray<string> Warnings =>
         Validation is ToolResult.NotChecked skipped ? [$"the configuration was not validated: {skipped.Reason}", .. Notes] : Notes;
 
-    public ImmutableArray<SkippedResource> SkippedResources => [.. Selection.Select(item => item.Skipped).OfType<SkippedResource>()];
+    public ImmutableArray<SkippedResource> SkippedResources =>
+        [.. Selection.Select(resource => resource.Skipped).OfType<SkippedResource>()];
 }
 
 /// <summary>The selection result of one monitor, rule or AlertmanagerConfig.</summary>

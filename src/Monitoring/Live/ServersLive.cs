@@ -88,20 +88,25 @@ public abstract record ServersLive
     public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
         MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt));
 
-    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> applies, Func<ReplicaLive, bool> isRequested)
+    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> causesRestart, Func<ReplicaLive, bool> isRestartRequested)
     {
+        ReplicaLive MarkReplica(ShardLive shard, ReplicaLive replica) =>
+            replica with
+            {
+                IsRestartDue = isRestartRequested(replica) || HasDriftToRestart(shard, replica, causesRestart),
+            };
+
+        ShardLive MarkShard(ShardLive shard) =>
+            shard with
+            {
+                Replicas = [.. shard.Replicas.Select(replica => MarkReplica(shard, replica))],
+            };
+
         return [.. Shards.Select(MarkShard)];
-
-        ShardLive MarkShard(ShardLive shard)
-        {
-            var replicas = shard.Replicas.Select(replica => replica with { IsRestartDue = IsDue(shard, replica) });
-            return shard with { Replicas = [.. replicas] };
-        }
-
-        bool IsDue(ShardLive shard, ReplicaLive replica) =>
-            isRequested(replica)
-            || Drifts.Any(fact => fact.PodToRestart is { } pod && applies(fact) && pod == GetPodName(shard.Index, replica.Ordinal));
     }
+
+    private bool HasDriftToRestart(ShardLive shard, ReplicaLive replica, Func<DriftFact, bool> causesRestart) =>
+        Drifts.Any(fact => fact.PodToRestart is { } podName && causesRestart(fact) && podName == GetPodName(shard.Index, replica.Ordinal));
 
     public bool HasRefusal =>
         Rejected is not null
@@ -137,20 +142,32 @@ public abstract record ServersLive
     public string? GetPostponementReason(string resource, string digest)
     {
         var suspect = Suspects.ByName.GetValueOrDefault(resource);
-        return suspect is { IsReleased: false } && suspect.MatchesDigest(digest) && !IsNewTemplateServing(suspect.Template)
-            ? suspect.Reason
-            : null;
+        if (suspect is null || suspect.IsReleased || !suspect.MatchesDigest(digest))
+        {
+            return null;
+        }
+
+        return IsNewTemplateServing(suspect.Template) ? null : suspect.Reason;
     }
 
     /// <summary>
-    /// Returns true if a serving pod uses a newer pod template than <c>template</c>. Such a pod may accept a resource, such as a monitor,
+    /// Returns true if a serving pod uses a newer pod template than the given one. Such a pod may accept a resource, such as a monitor,
     /// that the old pods rejected. The operator waits until the new pod is serving before it retries the resource, so that the resource
     /// cannot break the pod's startup.
     /// </summary>
-    private bool IsNewTemplateServing(string? template) =>
-        FindShard(0) is { Set.TemplateHash: { } currentHash } firstShard
-        && currentHash != template
-        && firstShard.Replicas.Any(replica => replica.TemplateHash == currentHash && replica is { Terminating: false, Server.Ready: true });
+    private bool IsNewTemplateServing(string? oldTemplateHash)
+    {
+        var firstShard = FindShard(0);
+        var currentHash = firstShard?.Set?.TemplateHash;
+        if (firstShard is null || currentHash is null || currentHash == oldTemplateHash)
+        {
+            return false;
+        }
+
+        return firstShard.Replicas.Any(replica =>
+            replica.TemplateHash == currentHash && replica is { Terminating: false, Server.Ready: true }
+        );
+    }
 
     /// <summary>Returns the name of a replica's pod, even if the pod does not exist.</summary>
     public string GetPodName(int shard, int ordinal) =>

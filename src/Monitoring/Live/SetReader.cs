@@ -56,34 +56,50 @@ public static class SetReader
             return [];
         }
 
-        return from claim in view.Claims.Objects.Values
-            where claim.Metadata.NamespaceProperty == @namespace && claim.Metadata.DeletionTimestamp is null
-            let ordinal = ParseOrdinal(claim.Metadata.Name, template.GetClaimName(podPrefix))
-            where ordinal is not null
-            orderby ordinal
-            select new ReplicaClaimLive(ordinal.Value, claim.Metadata.Uid, ClaimTemplate.GetSize(claim))
+        var claimPrefix = template.GetClaimName(podPrefix);
+        var replicaClaims = new List<ReplicaClaimLive>();
+        foreach (var claim in view.Claims.Objects.Values)
+        {
+            var isCandidate = claim.Metadata.NamespaceProperty == @namespace && claim.Metadata.DeletionTimestamp is null;
+            if (isCandidate && ParseOrdinal(claim.Metadata.Name, claimPrefix) is { } ordinal)
             {
-                Capacity = ClaimRequest.GetCapacity(claim),
-                ExpansionError = ClaimRequest.FindExpansionError(claim),
-            };
+                replicaClaims.Add(ReadClaim(claim, ordinal));
+            }
+        }
+
+        return replicaClaims.OrderBy(claim => claim.Ordinal);
     }
+
+    private static ReplicaClaimLive ReadClaim(V1PersistentVolumeClaim claim, int ordinal) =>
+        new(ordinal, claim.Metadata.Uid, ClaimTemplate.GetSize(claim))
+        {
+            Capacity = ClaimRequest.GetCapacity(claim),
+            ExpansionError = ClaimRequest.FindExpansionError(claim),
+        };
 
     /// <summary>Returns the ordinal at the end of a name, or null if the name does not belong to a replica.</summary>
     /// <param name="prefix">The name without its ordinal.</param>
-    public static int? ParseOrdinal(string name, string prefix) =>
-        name.StartsWith(prefix, StringComparison.Ordinal)
-        && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
-            ? ordinal
-            : null;
+    public static int? ParseOrdinal(string name, string prefix)
+    {
+        if (!name.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var suffix = name.AsSpan(prefix.Length);
+        return int.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal) ? ordinal : null;
+    }
 
     /// <summary>
     /// Returns the time at which the operator last applied an object, with a precision of one second. The time comes from the API server's
     /// clock, so it can be compared with pod creation times. Patches are ignored, because they do not write configuration files.
     /// </summary>
-    public static DateTime? GetLastApplyTime(IKubernetesObject<V1ObjectMeta>? item) =>
-        item
-            ?.Metadata.ManagedFields?.Where(entry => entry is { Manager: ObjectLabels.FieldManager, Operation: not "Update" })
-            .Max(entry => entry.Time);
+    public static DateTime? GetLastApplyTime(IKubernetesObject<V1ObjectMeta>? resource)
+    {
+        var managedFields = resource?.Metadata.ManagedFields ?? [];
+        var operatorApplies = managedFields.Where(write => write is { Manager: ObjectLabels.FieldManager, Operation: not "Update" });
+        return operatorApplies.Max(write => write.Time);
+    }
 
     private static string? FindValue(IDictionary<string, string>? entries, string key) =>
         entries is not null && entries.TryGetValue(key, out var value) ? value : null;

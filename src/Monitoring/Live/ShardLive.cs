@@ -28,8 +28,7 @@ public sealed record ShardLive(int Index)
     /// The replicas whose ordinals are below the StatefulSet's replica count. After a scale-down, the other replicas keep serving until
     /// they terminate, but the planner must not rely on them.
     /// </summary>
-    public IEnumerable<ReplicaLive> RetainedReplicas =>
-        Replicas.Where(replica => Set is not { Replicas: var count } || replica.Ordinal < count);
+    public IEnumerable<ReplicaLive> RetainedReplicas => Replicas.Where(replica => Set is null || replica.Ordinal < Set.Replicas);
 
     /// <summary>The shard's PVCs, including the PVCs of replicas that no longer exist.</summary>
     public ImmutableArray<ReplicaClaimLive> Claims { get; init; } = [];

@@ -31,15 +31,25 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
     /// Returns a copy that marks resources for a retry. This affects only resources that the operator held back together to isolate an
     /// error and has not retried yet.
     /// </summary>
-    public SuspectResources WithUntriedReleased() =>
-        With(
-            ByName
-                .Where(suspect => suspect.Value.IsUntried)
-                .Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { IsReleased = true }))
-        );
+    public SuspectResources WithUntriedReleased()
+    {
+        var suspectsByName = ByName;
+        foreach (var (name, suspect) in ByName)
+        {
+            if (suspect.IsUntried)
+            {
+                suspectsByName = suspectsByName.SetItem(name, suspect with { IsReleased = true });
+            }
+        }
 
-    public SuspectResources WithoutExpired(DateTimeOffset now) =>
-        new(ByName.RemoveRange(ByName.Where(suspect => now - suspect.Value.RejectedAt >= RetryDelay).Select(suspect => suspect.Key)));
+        return new(suspectsByName);
+    }
+
+    public SuspectResources WithoutExpired(DateTimeOffset now)
+    {
+        var expiredNames = ByName.Keys.Where(name => now - ByName[name].RejectedAt >= RetryDelay);
+        return new(ByName.RemoveRange(expiredNames));
+    }
 
     /// <summary>Parses the Secret entry. Returns an empty collection if the entry is missing or invalid.</summary>
     public static SuspectResources Parse(byte[]? content) =>

@@ -28,14 +28,29 @@ public sealed class UpstreamSets(IKubernetes client)
     public Task<OperatedSet?> ReadAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
     {
         var namespaceName = names.Cluster.Namespace;
-        return names.Upstream.ReadStatefulSetAsync(client, namespaceName, ReadWorkloadAsync, names.Cluster.Name, cancellationToken);
+        return names.Upstream.ReadStatefulSetAsync(
+            client,
+            namespaceName,
+            () => ReadAsStatefulSetAsync(kind, namespaceName, name, cancellationToken),
+            names.Cluster.Name,
+            cancellationToken
+        );
+    }
 
-        async Task<V1StatefulSet> ReadWorkloadAsync() =>
-            kind == NodeSet.Kind
-                ? NodeSet.AsStatefulSet(
-                    await client.AppsV1.ReadNamespacedDaemonSetAsync(name, namespaceName, cancellationToken: cancellationToken)
-                )
-                : await client.AppsV1.ReadNamespacedStatefulSetAsync(name, namespaceName, cancellationToken: cancellationToken);
+    private async Task<V1StatefulSet> ReadAsStatefulSetAsync(
+        string kind,
+        string namespaceName,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        if (kind == NodeSet.Kind)
+        {
+            var daemonSet = await client.AppsV1.ReadNamespacedDaemonSetAsync(name, namespaceName, cancellationToken: cancellationToken);
+            return NodeSet.AsStatefulSet(daemonSet);
+        }
+
+        return await client.AppsV1.ReadNamespacedStatefulSetAsync(name, namespaceName, cancellationToken: cancellationToken);
     }
 
     /// <inheritdoc cref="OtherOperator.HasCreatedSecretAsync"/>

@@ -20,7 +20,8 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
     /// The complete PodDisruptionBudget objects, cached by namespace. The operator watches only the metadata of the budgets, which is
     /// enough to detect that a cached budget is outdated.
     /// </summary>
-    private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _cache = [];
+    private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _budgetsByNamespace =
+    [];
 
     /// <summary>
     /// Returns true if a PodDisruptionBudget that this operator does not own selects any of the pods. Also returns true if such a budget
@@ -28,13 +29,17 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
     /// </summary>
     public async Task<bool> HasConflictAsync(
         ServersDesired desired,
-        IEnumerable<string> names,
+        IEnumerable<string> neededNames,
         IReadOnlyCollection<V1Pod> pods,
         CancellationToken cancellationToken
     )
     {
+        // The operator's budgets cannot overlap, because each budget selects the pods of only one cluster.
+        bool IsForeign(V1PodDisruptionBudget budget) => !Ownership.IsOwned(budget.Metadata, desired.Owner);
+
         var @namespace = desired.Cluster.Namespace;
-        if (names.Any(name => view.DisruptionBudgets.Find(@namespace, name) is { } budget && IsForeign(budget)))
+        var isNameTaken = neededNames.Any(name => view.DisruptionBudgets.Find(@namespace, name) is { } budget && IsForeign(budget));
+        if (isNameTaken)
         {
             return true;
         }
@@ -50,16 +55,25 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
         }
 
         var versions = string.Join(' ', foreignBudgets.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}"));
-        if (!_cache.TryGetValue(@namespace, out var cacheEntry) || cacheEntry.Versions != versions)
+        var completeBudgets = await GetOrListBudgetsAsync(@namespace, versions, cancellationToken);
+        var foreignSelectors = completeBudgets.Where(IsForeign).Select(budget => budget.Spec?.Selector);
+        return foreignSelectors.Any(selector => pods.Any(pod => SelectsPod(selector, pod)));
+    }
+
+    private async Task<ImmutableArray<V1PodDisruptionBudget>> GetOrListBudgetsAsync(
+        string @namespace,
+        string versions,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_budgetsByNamespace.TryGetValue(@namespace, out var cacheEntry) && cacheEntry.Versions == versions)
         {
-            cacheEntry = (versions, await ListBudgetsAsync(@namespace, cancellationToken));
-            _cache[@namespace] = cacheEntry;
+            return cacheEntry.Budgets;
         }
 
-        return cacheEntry.Budgets.Where(IsForeign).Any(budget => pods.Any(pod => SelectsPod(budget.Spec?.Selector, pod)));
-
-        // The operator's budgets cannot overlap, because each budget selects the pods of only one cluster.
-        bool IsForeign(V1PodDisruptionBudget budget) => !Ownership.IsOwned(budget.Metadata, desired.Owner);
+        var budgets = await ListBudgetsAsync(@namespace, cancellationToken);
+        _budgetsByNamespace[@namespace] = (versions, budgets);
+        return budgets;
     }
 
     /// <summary>

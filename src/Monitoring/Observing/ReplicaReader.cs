@@ -29,12 +29,12 @@ public abstract class ReplicaReader(
     /// The last reload error of each pod. A server returns the error only in its response to the reload request. If the operator loses this
     /// cache, the operator repeats the reload.
     /// </summary>
-    private readonly ConcurrentDictionary<string, (ReloadError Error, long At)> _refusals = [];
+    private readonly ConcurrentDictionary<string, (ReloadError Error, long At)> _refusalsByPodUid = [];
 
     /// <summary>The time at which each replica was first observed to be ready or serving.</summary>
-    private readonly ConcurrentDictionary<string, long> _readySince = [];
+    private readonly ConcurrentDictionary<string, long> _readySinceByPodUid = [];
 
-    private readonly UnresponsivePods _unresponsive = new(time);
+    private readonly UnresponsivePods _unresponsivePods = new(time);
 
     public ServingContainer Container => container;
 
@@ -50,11 +50,11 @@ public abstract class ReplicaReader(
     {
         if (refusal is null)
         {
-            _refusals.TryRemove(podUid, out _);
+            _refusalsByPodUid.TryRemove(podUid, out _);
         }
         else
         {
-            _refusals[podUid] = (refusal, time.GetTimestamp());
+            _refusalsByPodUid[podUid] = (refusal, time.GetTimestamp());
         }
     }
 
@@ -68,9 +68,9 @@ public abstract class ReplicaReader(
         CancellationToken cancellationToken
     ) =>
         Task.WhenAll(
-            from entry in pods
-            let replica = ReadPodStatus(desired, entry.Pod, entry.Ordinal, filesWrittenAt)
-            select AddStatusAsync(desired, entry.Pod, replica, inferStatus, cancellationToken)
+            from numberedPod in pods
+            let replica = ReadPodStatus(desired, numberedPod.Pod, numberedPod.Ordinal, filesWrittenAt)
+            select AddServerStatusAsync(desired, numberedPod.Pod, replica, inferStatus, cancellationToken)
         );
 
     /// <summary>Queries a server for an observation, which can need more details than <see cref="GetStatusAsync"/> returns.</summary>
@@ -81,7 +81,7 @@ public abstract class ReplicaReader(
         CancellationToken cancellationToken
     ) => GetStatusAsync(address, cancellationToken);
 
-    private async Task<ReplicaLive> AddStatusAsync(
+    private async Task<ReplicaLive> AddServerStatusAsync(
         ServersDesired desired,
         V1Pod pod,
         ReplicaLive replica,
@@ -91,7 +91,7 @@ public abstract class ReplicaReader(
     {
         if (!container.CanBeQueried(pod))
         {
-            return WithTimeReady(desired, replica with { Server = inferStatus(pod, replica) });
+            return TrackReadyTime(desired, replica with { Server = inferStatus(pod, replica) });
         }
 
         if (container.FindAddress(pod) is not { } address)
@@ -115,24 +115,29 @@ public abstract class ReplicaReader(
         }
 
         var isUnresponsive = replica is { Ready: true, Server: null };
-        var isUnreachable = _unresponsive.RecordAndCheckUnreachable(replica.PodUid, isUnresponsive);
-        return WithTimeReady(desired, replica with { IsUnreachable = isUnreachable });
+        var isUnreachable = _unresponsivePods.RecordAndCheckUnreachable(replica.PodUid, isUnresponsive);
+        return TrackReadyTime(desired, replica with { IsUnreachable = isUnreachable });
     }
 
     private ReplicaLive ReadPodStatus(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
     {
-        var status = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name);
+        var serverStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name);
         var isNodeUnresponsive = PodMessages.IsNodeUnresponsive(pod);
 
         // Container statuses are stale if the node is unresponsive.
-        var ready = status?.Ready == true && !isNodeUnresponsive;
-        var unreadyContainer = ready ? FindUnreadyContainer(pod) : null;
+        var isServerReady = serverStatus is { Ready: true } && !isNodeUnresponsive;
+        var unreadyContainer = isServerReady ? FindUnreadyContainer(pod) : null;
+        var notReadyReason = unreadyContainer is null
+            ? PodMessages.FindNotReadyReason(pod, serverStatus)
+            : DescribeUnreadyContainer(pod, unreadyContainer);
+        var startError = isServerReady ? null : PodMessages.FindConfigurationError(serverStatus);
+        var containers = pod.Spec?.Containers ?? [];
         return new(
             ordinal,
             pod.Metadata.Uid,
             pod.GetAnnotation(ObjectLabels.SpecHashAnnotation),
-            Running: status?.State?.Running is not null,
-            ready,
+            Running: serverStatus?.State?.Running is not null,
+            Ready: isServerReady,
             Terminating: pod.Metadata.DeletionTimestamp is not null,
             Address: null
         )
@@ -143,28 +148,31 @@ public abstract class ReplicaReader(
             IsPodReady = PodMessages.IsReady(pod),
             IsNodeUnresponsive = isNodeUnresponsive,
             IsFailing = FailingPods.IsFailing(pod, container.Name, time.GetUtcNow().UtcDateTime),
-            HasNeverStarted = !isNodeUnresponsive && HasNeverStarted(status),
+            HasNeverStarted = !isNodeUnresponsive && HasNeverStarted(serverStatus),
             HasBeenReady = false,
             DataInPod = HasDataInPod(pod),
-            Arguments = [.. pod.Spec?.Containers?.SelectMany(candidate => candidate.Args ?? []) ?? []],
-            NotReadyReason = unreadyContainer is null
-                ? PodMessages.FindNotReadyReason(pod, status)
-                : DescribeUnready(pod, unreadyContainer),
-            StartError = ready ? null : PodMessages.FindConfigurationError(status),
+            Arguments = [.. containers.SelectMany(podContainer => podContainer.Args ?? [])],
+            NotReadyReason = notReadyReason,
+            StartError = startError,
             CreatedAfterFiles = pod.Metadata.CreationTimestamp > filesWrittenAt,
             Refusal = FindRecentRefusal(pod.Metadata.Uid),
         };
     }
 
     private ReloadError? FindRecentRefusal(string podUid) =>
-        _refusals.TryGetValue(podUid, out var refusal) && time.GetElapsedTime(refusal.At) < RefusalLifetime ? refusal.Error : null;
+        _refusalsByPodUid.TryGetValue(podUid, out var refusal) && time.GetElapsedTime(refusal.At) < RefusalLifetime ? refusal.Error : null;
 
     /// <summary>The kubelet reports a waiting container of a deleted pod as terminated with an unknown status.</summary>
     private static bool HasNeverStarted(V1ContainerStatus? status)
     {
-        var isFirstAttempt = status is { RestartCount: 0, LastState: null or { Terminated: null } };
-        var isWaiting = status?.State is { Waiting: not null } or { Terminated.Reason: "ContainerStatusUnknown" };
-        return status is null || (isFirstAttempt && isWaiting);
+        if (status is null)
+        {
+            return true;
+        }
+
+        var isFirstAttempt = status.RestartCount == 0 && status.LastState?.Terminated is null;
+        var isWaiting = status.State is { Waiting: not null } or { Terminated.Reason: "ContainerStatusUnknown" };
+        return isFirstAttempt && isWaiting;
     }
 
     /// <summary>Returns a container that keeps the pod from being ready. Native sidecars count toward a pod's readiness.</summary>
@@ -174,40 +182,52 @@ public abstract class ReplicaReader(
             .Concat(pod.Status.ContainerStatuses)
             .FirstOrDefault(status => !status.Ready);
 
-    private static string DescribeUnready(V1Pod pod, V1ContainerStatus status) =>
+    private static string DescribeUnreadyContainer(V1Pod pod, V1ContainerStatus status) =>
         $"container {status.Name}: {PodMessages.FindNotReadyReason(pod, status) ?? "not ready"}";
 
-    private ReplicaLive WithTimeReady(ServersDesired desired, ReplicaLive replica) =>
-        replica with
-        {
-            HasBeenReady = (replica.Ready || replica.Server is { Ready: true }) && RecordReadyAndCheckMinTime(desired, replica.PodUid),
-        };
-
-    private bool RecordReadyAndCheckMinTime(ServersDesired desired, string podUid)
+    private ReplicaLive TrackReadyTime(ServersDesired desired, ReplicaLive replica)
     {
-        if (!_readySince.ContainsKey(podUid))
+        var isReadyOrServing = replica.Ready || replica.Server is { Ready: true };
+        if (!isReadyOrServing)
         {
-            RemoveDeletedPods();
+            return replica with { HasBeenReady = false };
         }
 
-        var readySince = _readySince.GetOrAdd(podUid, _ => time.GetTimestamp());
-        return time.GetElapsedTime(readySince) >= TimeSpan.FromSeconds(desired.Spec["minReadySeconds"].WholeNumber ?? 0);
+        var readySince = GetOrRecordReadyTimestamp(replica.PodUid);
+        var minReadyTime = TimeSpan.FromSeconds(desired.Spec["minReadySeconds"].WholeNumber ?? 0);
+        return replica with { HasBeenReady = time.GetElapsedTime(readySince) >= minReadyTime };
     }
 
-    private void RemoveDeletedPods()
+    private long GetOrRecordReadyTimestamp(string podUid)
+    {
+        if (!_readySinceByPodUid.ContainsKey(podUid))
+        {
+            ForgetDeletedPods();
+        }
+
+        return _readySinceByPodUid.GetOrAdd(podUid, _ => time.GetTimestamp());
+    }
+
+    private void ForgetDeletedPods()
     {
         var liveUids = view.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-        foreach (var deletedUid in _readySince.Keys.Concat(_refusals.Keys).Where(uid => !liveUids.Contains(uid)))
+        foreach (var deletedUid in _readySinceByPodUid.Keys.Concat(_refusalsByPodUid.Keys).Where(uid => !liveUids.Contains(uid)))
         {
-            _readySince.TryRemove(deletedUid, out _);
-            _refusals.TryRemove(deletedUid, out _);
+            _readySinceByPodUid.TryRemove(deletedUid, out _);
+            _refusalsByPodUid.TryRemove(deletedUid, out _);
         }
     }
 
     private bool HasDataInPod(V1Pod pod)
     {
-        var server = pod.Spec?.Containers?.FirstOrDefault(candidate => candidate.Name == container.Name);
-        return server?.VolumeMounts?.FirstOrDefault(mount => mount.MountPath == dataFolder) is { } dataMount
-            && pod.Spec?.Volumes?.FirstOrDefault(volume => volume.Name == dataMount.Name) is { PersistentVolumeClaim: null };
+        var serverContainer = pod.Spec?.Containers?.FirstOrDefault(candidate => candidate.Name == container.Name);
+        var dataMount = serverContainer?.VolumeMounts?.FirstOrDefault(mount => mount.MountPath == dataFolder);
+        if (dataMount is null)
+        {
+            return false;
+        }
+
+        var dataVolume = pod.Spec?.Volumes?.FirstOrDefault(volume => volume.Name == dataMount.Name);
+        return dataVolume is { PersistentVolumeClaim: null };
     }
 }

@@ -22,9 +22,9 @@ public sealed class ServerObserver<TLive>(
 {
     private const string StatefulSet = "StatefulSet";
 
-    private readonly UpstreamSets _upstream = new(client);
-    private readonly PodRefusals _refusals = new(client, time);
-    private readonly OtherBudgets _budgets = new(client, view);
+    private readonly UpstreamSets _upstreamSets = new(client);
+    private readonly PodRefusals _podRefusals = new(client, time);
+    private readonly OtherBudgets _otherBudgets = new(client, view);
 
     public ReplicaReader Replicas => replicas;
 
@@ -37,7 +37,7 @@ public sealed class ServerObserver<TLive>(
         var otherModeWorkloads = await FindSetsAsync(desired, objects, otherKind, cancellationToken);
         var service = view.Services.Find(desired.Cluster.Namespace, desired.Names.GoverningService);
         var isServiceUpstream = desired.IsUpstream(service);
-        var serviceIsForeign = service is not null && !isServiceUpstream && !Ownership.IsOwned(service.Metadata, desired.Owner);
+        var isServiceForeign = service is not null && !isServiceUpstream && !Ownership.IsOwned(service.Metadata, desired.Owner);
         var names = desired.Names with
         {
             UsesSeparateFileNames = await NeedsSeparateNamesAsync(desired, objects, sets, isServiceUpstream, cancellationToken),
@@ -45,28 +45,24 @@ public sealed class ServerObserver<TLive>(
         var live = ReadStoredState(objects, names);
         var shards = FindShards(desired, objects, names, sets);
         var budgetNames = shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName);
-        var pods = shards.SelectMany(shard => shard.Pods).Select(entry => entry.Pod).ToList();
+        var pods = shards.SelectMany(shard => shard.Pods).Select(numberedPod => numberedPod.Pod).ToList();
+        var foreignSets = sets.Where(set => set.IsForeign).Select(set => $"{kind}/{set.Set.Metadata.Name}");
+        string[] foreignServices = isServiceForeign ? [$"Service/{names.GoverningService}"] : [];
         return live with
         {
-            ForeignObjects =
-            [
-                .. sets.Where(set => set.IsForeign).Select(set => $"{kind}/{set.Set.Metadata.Name}"),
-                .. serviceIsForeign ? new[] { $"Service/{names.GoverningService}" } : [],
-            ],
+            ForeignObjects = [.. foreignSets, .. foreignServices],
             OtherOperator = sets.Concat(otherModeWorkloads).Max(set => set.Upstream?.Hold),
-            OtherMode =
-            [
-                .. from set in otherModeWorkloads
-                where !set.IsForeign
-                select new OtherModeLive(otherKind, set.Set.Metadata.Name, set.Set.Metadata.Uid) { IsUpstream = set.Upstream is not null },
-            ],
+            OtherMode = [.. otherModeWorkloads.Where(set => !set.IsForeign).Select(set => ToOtherModeLive(otherKind, set))],
             IsServiceUpstream = isServiceUpstream,
             ServiceHash = service?.GetAnnotation(ObjectLabels.SpecHashAnnotation),
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
-            HasOtherBudget = await _budgets.HasConflictAsync(desired, budgetNames, pods, cancellationToken),
+            HasOtherBudget = await _otherBudgets.HasConflictAsync(desired, budgetNames, pods, cancellationToken),
             Shards = [.. await Task.WhenAll(shards.Select(shard => ReadShardAsync(desired, objects, live, shard, cancellationToken)))],
         };
     }
+
+    private static OtherModeLive ToOtherModeLive(string kind, FoundSet workload) =>
+        new(kind, workload.Set.Metadata.Name, workload.Set.Metadata.Uid) { IsUpstream = workload.Upstream is not null };
 
     private TLive ReadStoredState(OwnObjects objects, ServerNames names)
     {
@@ -94,17 +90,18 @@ public sealed class ServerObserver<TLive>(
         var cachedSets =
             kind == StatefulSet ? view.StatefulSets.Objects.Values : view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet);
         var sets = new List<FoundSet>();
-        foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(entry => entry.Key))
+        foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(indexedSet => indexedSet.Key))
         {
             var isUpstream = desired.Names.Upstream.IsCreator(set.Metadata);
-            var upstream = isUpstream ? await _upstream.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken) : null;
-            if (isUpstream && upstream is null && !objects.IsOwned(set))
+            var upstream = isUpstream ? await _upstreamSets.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken) : null;
+            var isForeign = upstream is null && !objects.IsOwned(set);
+            if (isUpstream && isForeign)
             {
                 // A takeover has deleted the workload, but the cache still contains it.
                 continue;
             }
 
-            sets.Add(new(index, upstream?.Set ?? set, upstream, IsForeign: upstream is null && !objects.IsOwned(set)));
+            sets.Add(new(index, upstream?.Set ?? set, upstream, isForeign));
         }
 
         return sets;
@@ -139,32 +136,45 @@ public sealed class ServerObserver<TLive>(
     /// </summary>
     private List<FoundShard> FindShards(ServersDesired desired, OwnObjects objects, ServerNames names, List<FoundSet> sets)
     {
-        var storedIndexes = sets.Select(set => set.Index)
-            .Concat(objects.Secrets.Keys.Select(names.ParseSecretIndex).OfType<int>())
-            .ToHashSet();
-        return
-        [
-            .. from index in storedIndexes.Union(Enumerable.Range(0, desired.Shards)).Order()
-            let set = sets.Find(set => set.Index == index && !set.IsForeign)
-            let pods = FindPods(desired, set?.Upstream?.Pods ?? objects.Pods.Values, $"{names.GetShardName(index)}-")
-            where storedIndexes.Contains(index) || pods.Count > 0 || objects.Budgets.ContainsKey(names.GetBudgetName(index))
-            select new FoundShard(index, set, pods),
-        ];
+        var secretIndexes = objects.Secrets.Keys.Select(names.ParseSecretIndex).OfType<int>();
+        var storedIndexes = sets.Select(set => set.Index).Concat(secretIndexes).ToHashSet();
+        var shards = new List<FoundShard>();
+        foreach (var index in storedIndexes.Union(Enumerable.Range(0, desired.Shards)).Order())
+        {
+            var workload = sets.Find(set => set.Index == index && !set.IsForeign);
+            var candidatePods = workload?.Upstream?.Pods ?? objects.Pods.Values;
+            var pods = ListPodsWithOrdinals(desired, candidatePods, $"{names.GetShardName(index)}-");
+            if (storedIndexes.Contains(index) || pods.Count > 0 || objects.Budgets.ContainsKey(names.GetBudgetName(index)))
+            {
+                shards.Add(new(index, workload, pods));
+            }
+        }
+
+        return shards;
     }
 
     /// <summary>Returns a shard's pods by ordinal. DaemonSet pods have no ordinals, so they are numbered by name.</summary>
-    private List<(V1Pod Pod, int Ordinal)> FindPods(ServersDesired desired, IEnumerable<V1Pod> pods, string prefix) =>
-        [
-            .. pods.Where(pod => pod.Metadata.Name.StartsWith(prefix, StringComparison.Ordinal))
-                .Where(pod => view.DaemonSets is null || NodeSet.IsDaemonSetPod(pod) == desired.OnEachNode)
-                .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal)
-                .Select(
-                    (pod, index) =>
-                        (Pod: pod, Ordinal: desired.OnEachNode ? index : SetReader.ParseOrdinal(pod.Metadata.Name, prefix) ?? -1)
-                )
-                .Where(entry => entry.Ordinal >= 0)
-                .OrderBy(entry => entry.Ordinal),
-        ];
+    private List<(V1Pod Pod, int Ordinal)> ListPodsWithOrdinals(ServersDesired desired, IEnumerable<V1Pod> pods, string namePrefix)
+    {
+        var shardPods = pods.Where(pod => pod.Metadata.Name.StartsWith(namePrefix, StringComparison.Ordinal))
+            .Where(pod => view.DaemonSets is null || NodeSet.IsDaemonSetPod(pod) == desired.OnEachNode)
+            .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal);
+        if (desired.OnEachNode)
+        {
+            return [.. shardPods.Select((pod, position) => (pod, position))];
+        }
+
+        var numberedPods = new List<(V1Pod Pod, int Ordinal)>();
+        foreach (var pod in shardPods)
+        {
+            if (SetReader.ParseOrdinal(pod.Metadata.Name, namePrefix) is { } ordinal)
+            {
+                numberedPods.Add((pod, ordinal));
+            }
+        }
+
+        return [.. numberedPods.OrderBy(numberedPod => numberedPod.Ordinal)];
+    }
 
     private async Task<ShardLive> ReadShardAsync(
         ServersDesired desired,
@@ -178,38 +188,42 @@ public sealed class ServerObserver<TLive>(
         var namespaceName = desired.Cluster.Namespace;
         var names = live.Names;
         var shard = codec.ReadShard(objects, live, desired, index);
-        var writtenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
-        var liveReplicas = await replicas.ReadAsync(desired, foundShard.Pods, writtenAt, InferStatus, cancellationToken);
-        var set = foundShard.Set is { Set: var workload, Upstream: var upstream }
-            ? SetReader.Read(workload, replicas.Container.Name, isUpstream: upstream is not null) with
-            {
-                Layout = codec.ReadLayout(workload.Spec.Template.Spec, live),
-            }
-            : null;
-        if (set is not null && liveReplicas.Length < set.Replicas)
+        var pods = foundShard.Pods.Select(numberedPod => numberedPod.Pod);
+
+        ServerLive? InferStatus(V1Pod pod, ReplicaLive replica)
         {
-            set = set with { PodRefusal = await _refusals.ReadAsync(namespaceName, set.Uid, cancellationToken) };
+            var assumedServer = AssumedServer.Infer(pod, replica, codec.FindLastWrite(objects, live, index), time.GetUtcNow());
+            return assumedServer is null ? null : codec.InferStatus(assumedServer, objects, live, shard, pods) with { IsAssumed = true };
         }
 
-        var budget = objects.Budgets.GetValueOrDefault(names.GetBudgetName(index));
+        var filesWrittenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
+        var liveReplicas = await replicas.ReadAsync(desired, foundShard.Pods, filesWrittenAt, InferStatus, cancellationToken);
+        var set = foundShard.Set is null ? null : ReadWorkload(foundShard.Set, live);
+        if (set is not null && liveReplicas.Length < set.Replicas)
+        {
+            set = set with { PodRefusal = await _podRefusals.ReadAsync(namespaceName, set.Uid, cancellationToken) };
+        }
+
         return shard with
         {
             Set = set,
-            DisruptionBudgetHash = budget is null ? null : budget.GetAnnotation(ObjectLabels.SpecHashAnnotation) ?? "",
+            DisruptionBudgetHash = FindBudgetHash(objects, names.GetBudgetName(index)),
             Claims = [.. SetReader.ListClaims(view, namespaceName, set?.Claim, $"{names.GetShardName(index)}-")],
-            Replicas =
-            [
-                .. liveReplicas.Zip(foundShard.Pods, (replica, entry) => replica with { Layout = codec.ReadLayout(entry.Pod.Spec, live) }),
-            ],
+            Replicas = [.. liveReplicas.Zip(pods, (replica, pod) => replica with { Layout = codec.ReadLayout(pod.Spec, live) })],
         };
+    }
 
-        ServerLive? InferStatus(V1Pod pod, ReplicaLive replica) =>
-            AssumedServer.Infer(pod, replica, codec.FindLastWrite(objects, live, index), time.GetUtcNow()) is { } server
-                ? codec.InferStatus(server, objects, live, shard, foundShard.Pods.Select(entry => entry.Pod)) with
-                {
-                    IsAssumed = true,
-                }
-                : null;
+    private ShardSetLive ReadWorkload(FoundSet workload, TLive live)
+    {
+        var set = SetReader.Read(workload.Set, replicas.Container.Name, isUpstream: workload.Upstream is not null);
+        return set with { Layout = codec.ReadLayout(workload.Set.Spec.Template.Spec, live) };
+    }
+
+    /// <summary>Returns null if the budget does not exist, and an empty string if the budget has no hash.</summary>
+    private static string? FindBudgetHash(OwnObjects objects, string budgetName)
+    {
+        var budget = objects.Budgets.GetValueOrDefault(budgetName);
+        return budget is null ? null : budget.GetAnnotation(ObjectLabels.SpecHashAnnotation) ?? "";
     }
 
     /// <param name="Upstream">The workload and its pods if prometheus-operator created them, otherwise null.</param>

@@ -20,11 +20,22 @@ public static class ShardSets
     public static Dictionary<int, V1StatefulSet> IndexByShard(ServersDesired desired, IEnumerable<V1StatefulSet> sets)
     {
         var names = desired.Names;
-        return sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace)
-            .Select(set => (Set: set, Index: names.ParseShardIndex(set.Metadata.Name)))
-            .Where(entry => entry.Index is not null)
-            .Where(entry => entry.Index < desired.Shards || !BelongsToOtherCluster(desired, entry.Set))
-            .ToDictionary(entry => entry.Index!.Value, entry => entry.Set);
+        var setsByShardIndex = new Dictionary<int, V1StatefulSet>();
+        foreach (var set in sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace))
+        {
+            if (names.ParseShardIndex(set.Metadata.Name) is not { } shardIndex)
+            {
+                continue;
+            }
+
+            var isDesiredShard = shardIndex < desired.Shards;
+            if (isDesiredShard || !BelongsToOtherCluster(desired, set))
+            {
+                setsByShardIndex.Add(shardIndex, set);
+            }
+        }
+
+        return setsByShardIndex;
     }
 
     /// <summary>
@@ -32,12 +43,12 @@ public static class ShardSets
     /// </summary>
     public static bool BelongsToOtherCluster(ServersDesired desired, IKubernetesObject<V1ObjectMeta> set)
     {
-        var cluster = Ownership.IsOwned(set.Metadata, desired.Owner)
+        var clusterName = Ownership.IsOwned(set.Metadata, desired.Owner)
             ? set.GetLabel(ObjectLabels.Cluster)
-            : set.Metadata.OwnerReferences?.FirstOrDefault(IsUpstream)?.Name;
-        return cluster is not null && cluster != desired.Cluster.Name;
+            : set.Metadata.OwnerReferences?.FirstOrDefault(IsUpstreamController)?.Name;
+        return clusterName is not null && clusterName != desired.Cluster.Name;
     }
 
-    private static bool IsUpstream(V1OwnerReference owner) =>
-        owner.Controller == true && owner.ApiVersion.StartsWith(UpstreamGroup, StringComparison.Ordinal);
+    private static bool IsUpstreamController(V1OwnerReference owner) =>
+        owner is { Controller: true } && owner.ApiVersion.StartsWith(UpstreamGroup, StringComparison.Ordinal);
 }

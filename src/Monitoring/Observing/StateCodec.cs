@@ -14,7 +14,8 @@ public abstract class StateCodec<TLive>
 
     public abstract ShardLive ReadShard(OwnObjects objects, TLive live, ServersDesired desired, int index);
 
-    public virtual FileLayout ReadLayout(V1PodSpec? pod, TLive live) => new(0, 0) { UsesSeparateFileNames = live.UsesSeparateFileNames };
+    public virtual FileLayout ReadLayout(V1PodSpec? pod, TLive live) =>
+        new(RuleMaps: 0, JobSecrets: 0) { UsesSeparateFileNames = live.UsesSeparateFileNames };
 
     /// <summary>Returns the time at which the operator last wrote any file that a shard mounts, or null if no file exists.</summary>
     public virtual DateTime? FindLastWrite(OwnObjects objects, TLive live, int shard) =>

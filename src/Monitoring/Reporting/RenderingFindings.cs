@@ -4,11 +4,11 @@ using GitOpsOperator.Monitoring.Live;
 namespace GitOpsOperator.Monitoring.Reporting;
 
 /// <summary>Converts the result of rendering a server's configuration to the output of <c>validate</c>.</summary>
-/// <param name="resources">The resources in Git that the server may select, keyed by <see cref="SelectedObject.Name"/>.</param>
+/// <param name="manifestsByName">The resources in Git that the server may select, keyed by <see cref="SelectedObject.Name"/>.</param>
 public sealed class RenderingFindings(
     ClusterManifest server,
     RenderingOutcome outcome,
-    IReadOnlyDictionary<string, ClusterManifest> resources
+    IReadOnlyDictionary<string, ClusterManifest> manifestsByName
 )
 {
     public IEnumerable<Finding> ListErrors(Rule rule)
@@ -18,10 +18,10 @@ public sealed class RenderingFindings(
             yield return new(FindingSeverity.Error, server.Location, "spec", refusal, rule.Id, server.Key);
         }
 
-        foreach (var rejected in outcome.Selection.Where(item => item.Error is not null))
+        foreach (var invalidResource in outcome.Selection.Where(resource => resource.Error is not null))
         {
-            var manifest = resources.GetValueOrDefault(rejected.Name, server);
-            var message = $"{server.Key} cannot use {rejected.Name}: {rejected.Error}";
+            var manifest = manifestsByName.GetValueOrDefault(invalidResource.Name, server);
+            var message = $"{server.Key} cannot use {invalidResource.Name}: {invalidResource.Error}";
             yield return new(FindingSeverity.Error, manifest.Location, "spec", message, rule.Id, manifest.Key);
         }
     }
@@ -29,15 +29,15 @@ public sealed class RenderingFindings(
     /// <param name="toolOption">The flag that sets the folder of promtool or amtool.</param>
     public IEnumerable<string> ListNotChecked(string toolOption)
     {
-        if (outcome.Validation is ToolResult.NotChecked skipped)
+        if (outcome.Validation is ToolResult.NotChecked skippedValidation)
         {
             yield return LogLine.Sanitize(
-                $"Not checked: whether {server.Key} loads its configuration: {skipped.Reason}. See {toolOption}."
+                $"Not checked: whether {server.Key} loads its configuration: {skippedValidation.Reason}. See {toolOption}."
             );
         }
 
-        var undecidedCount = outcome.Selection.Count(item =>
-            item is { IsIncluded: false, Error: null } && resources.ContainsKey(item.Name)
+        var undecidedCount = outcome.Selection.Count(resource =>
+            resource is { IsIncluded: false, Error: null } && manifestsByName.ContainsKey(resource.Name)
         );
         if (undecidedCount > 0)
         {

@@ -46,11 +46,11 @@ public sealed class ServerReport(ServerComparison context)
             Desired = context.DescribeDesired() + originSuffix,
             Spec = Spec.ToJsonString(),
             Phase = phase,
-            Summary = $"{readyCount}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
+            Summary = $"{readyCount}/{desired.Shards * desired.Replicas} ready{GetPhaseSuffix(phase)}{Health.SummarySuffix}",
             Conditions =
             [
-                .. Conditions.Select(IncludeHealth),
-                .. ReportOutage(),
+                .. Conditions.Select(MergeHealthIntoDegradedCondition),
+                .. ListOutageConditions(),
                 .. Health.Conditions,
                 ServerConditions.CreateAccepted(decision),
             ],
@@ -59,23 +59,32 @@ public sealed class ServerReport(ServerComparison context)
             CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
             Blocker = decision.Blocker,
             Skipped = live.Outcome.SkippedResources,
-            Findings = Truncate([.. desired.SpecOrigin?.Warnings ?? [], .. live.Outcome.Warnings]),
+            Findings = TruncateFindings([.. desired.SpecOrigin?.Warnings ?? [], .. live.Outcome.Warnings]),
         };
     }
 
     /// <summary>A shard that is still being created has never served, so it is not an outage.</summary>
-    private Condition[] ReportOutage()
+    private Condition[] ListOutageConditions()
     {
-        var confirmedShards = context.Pods.ActiveShards.Where(index =>
-            context.Desired.Replicas > 0 && index < context.Live.Confirmed?.ShardCount
-        );
-        var cause = confirmedShards
+        var cause = FindOutageCause();
+        var readyCondition = Conditions.First(condition => condition.Type == "Ready");
+        var readyWithCause = readyCondition with { Message = $"{readyCondition.Message}: {cause}" };
+        return Condition.ReportOutage(readyWithCause, shouldServe: cause is not null);
+    }
+
+    private string? FindOutageCause()
+    {
+        if (context.Desired.Replicas <= 0)
+        {
+            return null;
+        }
+
+        var confirmedShardIndexes = context.Pods.ActiveShards.Where(index => index < context.Live.Confirmed?.ShardCount);
+        return confirmedShardIndexes
             .Select(context.Live.FindShard)
-            .Where(shard => shard?.Replicas.Any(ProcessComparison.IsReady) != true)
+            .Where(shard => shard is null || !shard.Replicas.Any(ProcessComparison.IsReady))
             .Select(DescribeOutage)
             .FirstOrDefault();
-        var ready = Conditions.First(condition => condition.Type == "Ready");
-        return Condition.ReportOutage(ready with { Message = $"{ready.Message}: {cause}" }, shouldServe: cause is not null);
     }
 
     /// <summary>The blocker may concern a later commit, so the condition itself must name the cause.</summary>
@@ -89,7 +98,7 @@ public sealed class ServerReport(ServerComparison context)
             _ => "Kubernetes has not created a pod. Check the workload's events",
         };
 
-    private Condition IncludeHealth(Condition condition) =>
+    private Condition MergeHealthIntoDegradedCondition(Condition condition) =>
         condition is { Type: "Degraded", Status: not true } ? Health.Degraded ?? condition : condition;
 
     private MemberReport CreateMember(ShardLive shard, ReplicaLive replica) =>
@@ -115,18 +124,19 @@ public sealed class ServerReport(ServerComparison context)
             { Server.Ready: false } => DescribeProcess(shard, replica),
             { TemplateHash: null } when !runsPublished => "runs the configuration of prometheus-operator",
             { Refusal: { } refusal } when !runsPublished => $"rejected the configuration: {refusal.Error}",
-            { Server.IsAssumed: true } => runsPublished
-                ? "ready, presumably with the published configuration (unverified, because the replica listens only on localhost)"
-                : "ready, and will load the published configuration automatically",
-            _ => runsPublished ? DescribeProcess(shard, replica) : "runs an older configuration",
+            { Server.IsAssumed: true } when runsPublished =>
+                "ready, presumably with the published configuration (unverified, because the replica listens only on localhost)",
+            { Server.IsAssumed: true } => "ready, and will load the published configuration automatically",
+            _ when runsPublished => DescribeProcess(shard, replica),
+            _ => "runs an older configuration",
         };
 
-    private static ImmutableArray<string> Truncate(ImmutableArray<string> notes) =>
+    private static ImmutableArray<string> TruncateFindings(ImmutableArray<string> notes) =>
         notes.Length <= MaxFindings
             ? notes
             : [.. notes.Take(MaxFindings), $"and {notes.Length - MaxFindings} more (the explain command lists all warnings)"];
 
-    private static string GetSuffix(ClusterPhase phase) =>
+    private static string GetPhaseSuffix(ClusterPhase phase) =>
         phase switch
         {
             ClusterPhase.Progressing => ", settling",
