@@ -29,7 +29,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
     public async Task WaitForFreeMemoryAsync(long neededBytes, CancellationToken cancellationToken)
     {
         var startedAt = Stopwatch.GetTimestamp();
-        while (AreChildrenBlocking(neededBytes) && Stopwatch.GetElapsedTime(startedAt) < MaxWait)
+        while (MustWaitForChildren(neededBytes) && Stopwatch.GetElapsedTime(startedAt) < MaxWait)
         {
             await Task.Delay(Interval, cancellationToken);
         }
@@ -48,7 +48,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
             if (!_isWatching)
             {
                 // Use a dedicated thread, because the thread pool may be busy while a child process allocates memory.
-                new Thread(WatchAll) { IsBackground = true, Name = "child memory" }.Start();
+                new Thread(EnforceLimitWhileChildrenRun) { IsBackground = true, Name = "child memory" }.Start();
                 _isWatching = true;
             }
         }
@@ -64,21 +64,23 @@ public sealed class ChildMemory(long bytes, long share, string option)
         }
     }
 
-    private void WatchAll()
+    private void EnforceLimitWhileChildrenRun()
     {
         lock (_children)
         {
             // Monitor.Wait releases the lock while waiting. No code calls Monitor.Pulse, so each wait lasts the full interval.
-            while (!Monitor.Wait(_children, Interval) && _children.Count > 0)
+            Monitor.Wait(_children, Interval);
+            while (_children.Count > 0)
             {
                 TerminateLargestIfOverLimit();
+                Monitor.Wait(_children, Interval);
             }
 
             _isWatching = false;
         }
     }
 
-    private bool AreChildrenBlocking(long neededBytes)
+    private bool MustWaitForChildren(long neededBytes)
     {
         lock (_children)
         {
@@ -112,8 +114,12 @@ public sealed class ChildMemory(long bytes, long share, string option)
             .Where(usage => usage.Child.Claim.Repository is not null)
             .GroupBy(usage => usage.Child.Claim.Repository)
             .MaxBy(SumBytes);
-        var isOverShare = largestRepository is not null && SumBytes(largestRepository) > share;
-        return isOverShare ? largestRepository!.MaxBy(usage => usage.Bytes)!.Child : null;
+        if (largestRepository is null || SumBytes(largestRepository) <= share)
+        {
+            return null;
+        }
+
+        return largestRepository.MaxBy(usage => usage.Bytes)!.Child;
     }
 
     private List<Usage> MeasureChildren() => _children.ConvertAll(child => new Usage(child, ProcessMemory.MeasureTree(child.ProcessId)));

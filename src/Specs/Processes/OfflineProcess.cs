@@ -35,7 +35,7 @@ public static class OfflineProcess
 
         // Register a signal handler to make .NET create its signal handling thread now. Otherwise, the first call to Process.Start would
         // create that thread, and the thread would inherit the seccomp filter.
-        PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
+        EnsureSignalThreadStarted();
 
         Process? process = null;
         ExceptionDispatchInfo? failure = null;
@@ -57,29 +57,39 @@ public static class OfflineProcess
         return process!;
     }
 
+    private static void EnsureSignalThreadStarted() => PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
+
     private static void DenySocketsOnThisThread()
     {
-        uint? socket = RuntimeInformation.ProcessArchitecture switch
+        uint? socketSyscallNumber = RuntimeInformation.ProcessArchitecture switch
         {
             Architecture.X64 => 41,
             Architecture.Arm64 => 198,
             _ => null,
         };
-        if (socket is null || Prctl(SetNoNewPrivileges, 1, 0, 0, 0) != 0)
+        if (socketSyscallNumber is null)
         {
             return;
         }
 
+        var hasDeniedNewPrivileges = Prctl(SetNoNewPrivileges, second: 1, third: 0, fourth: 0, fifth: 0) == 0;
+        if (!hasDeniedNewPrivileges)
+        {
+            return;
+        }
+
+        const uint SyscallNumberOffset = 0;
         Instruction[] filter =
         [
-            new(LoadWord, 0, 0, 0),
-            new(JumpIfEqual, 0, 1, socket.Value),
-            new(Return, 0, 0, FailWithAccessDenied),
-            new(Return, 0, 0, Allow),
+            new(LoadWord, IfTrue: 0, IfFalse: 0, SyscallNumberOffset),
+            new(JumpIfEqual, IfTrue: 0, IfFalse: 1, socketSyscallNumber.Value),
+            new(Return, IfTrue: 0, IfFalse: 0, FailWithAccessDenied),
+            new(Return, IfTrue: 0, IfFalse: 0, Allow),
         ];
-        var pinned = GCHandle.Alloc(filter, GCHandleType.Pinned);
-        _ = InstallFilter(SetSeccomp, FilterMode, new((ushort)filter.Length, pinned.AddrOfPinnedObject()), 0, 0);
-        pinned.Free();
+        var pinnedFilter = GCHandle.Alloc(filter, GCHandleType.Pinned);
+        var program = new FilterProgram((ushort)filter.Length, pinnedFilter.AddrOfPinnedObject());
+        _ = InstallFilter(SetSeccomp, FilterMode, program, fourth: 0, fifth: 0);
+        pinnedFilter.Free();
     }
 
     [DllImport("libc", EntryPoint = "prctl")]

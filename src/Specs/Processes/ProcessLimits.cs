@@ -5,14 +5,14 @@ namespace GitOpsOperator.Specs.Processes;
 /// <summary>Sets kernel resource limits on a process. Any child process that it starts afterward inherits the limits.</summary>
 public static class ProcessLimits
 {
-    private const int FileSize = 1;
-    private const int CoreSize = 4;
+    private const int FileSizeResource = 1;
+    private const int CoreSizeResource = 4;
 
     /// <summary>
     /// RLIMIT_DATA. On Linux 4.7 and later, this limit applies to writable memory but not to address space that is only reserved. See
     /// setrlimit(2).
     /// </summary>
-    private const int Data = 2;
+    private const int DataSizeResource = 2;
 
     /// <summary>
     /// Returns a command that sets its own limits and then runs the given command. Use this method on macOS, which cannot change the limits
@@ -23,7 +23,8 @@ public static class ProcessLimits
     /// </param>
     public static string[] WrapInShell(string[] command, long maxFileBytes)
     {
-        var blocks = maxFileBytes == long.MaxValue ? "unlimited" : FormattableString.Invariant($"{(maxFileBytes / 512) + 1}");
+        const int BlockBytes = 512;
+        var blocks = maxFileBytes == long.MaxValue ? "unlimited" : FormattableString.Invariant($"{(maxFileBytes / BlockBytes) + 1}");
 
         // ulimit fails if the existing hard limit is lower. That limit then remains in effect.
         return ["/bin/sh", "-c", $"ulimit -c 0; ulimit -f {blocks} 2>/dev/null; exec \"$@\"", "sh", .. command];
@@ -35,27 +36,27 @@ public static class ProcessLimits
     /// <exception cref="IOException">The kernel rejected the limits.</exception>
     public static void Set(int process, long maxMemoryBytes, long maxFileBytes)
     {
-        LowerLimit(process, Data, (ulong)maxMemoryBytes);
-        LowerLimit(process, FileSize, (ulong)maxFileBytes);
+        LowerLimit(process, DataSizeResource, (ulong)maxMemoryBytes);
+        LowerLimit(process, FileSizeResource, (ulong)maxFileBytes);
 
         // Disable core dumps. A process that exceeds the file size limit would otherwise leave a core file in the repository.
-        LowerLimit(process, CoreSize, 0);
+        LowerLimit(process, CoreSizeResource, maxValue: 0);
     }
 
     private static void LowerLimit(int process, int resource, ulong maxValue)
     {
-        var isSet = Read(process, resource, 0, out var oldLimit) == 0;
-        if (isSet)
+        var hasSucceeded = GetLimit(process, resource, limit: 0, out var oldLimit) == 0;
+        if (hasSucceeded)
         {
             // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
-            var value = Math.Min(maxValue, oldLimit.Hard);
-            isSet = Change(process, resource, new() { Soft = value, Hard = value }, 0) == 0;
+            var newValue = Math.Min(maxValue, oldLimit.Hard);
+            hasSucceeded = SetLimit(process, resource, new() { Soft = newValue, Hard = newValue }, oldLimit: 0) == 0;
         }
 
-        var error = Marshal.GetLastPInvokeError();
-        if (!isSet && error != NoSuchProcess)
+        var errno = Marshal.GetLastPInvokeError();
+        if (!hasSucceeded && errno != NoSuchProcess)
         {
-            throw new IOException($"Cannot set resource limits for a child process (errno {error}).");
+            throw new IOException($"Cannot set resource limits for a child process (errno {errno}).");
         }
     }
 
@@ -64,11 +65,11 @@ public static class ProcessLimits
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Read(int process, int resource, nint limit, out Limit oldLimit);
+    private static extern int GetLimit(int process, int resource, nint limit, out Limit oldLimit);
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Change(int process, int resource, in Limit limit, nint oldLimit);
+    private static extern int SetLimit(int process, int resource, in Limit limit, nint oldLimit);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Limit

@@ -7,14 +7,14 @@ internal static class ProcessMemory
     public static long Measure(int process)
     {
         // The second field counts resident pages, and the third counts resident file-backed pages. See proc_pid_statm(5).
-        return ReadNumbers($"/proc/{process}/statm") is [_, var resident, var shared, ..]
-            ? (resident - shared) * Environment.SystemPageSize
+        return ReadNumbers($"/proc/{process}/statm") is [_, var residentPages, var fileBackedPages, ..]
+            ? (residentPages - fileBackedPages) * Environment.SystemPageSize
             : 0;
     }
 
     /// <summary>Returns bytes. A child process is counted only if the main thread of its parent started it.</summary>
     public static long MeasureTree(int process) =>
-        Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(child => MeasureTree((int)child));
+        Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(childId => MeasureTree((int)childId));
 
     private static long[] ReadNumbers(string path)
     {
