@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sync;
 internal sealed class PrivateAuthority(string file, bool trustsSystemCas)
 {
     /// <summary>Implements <see cref="RemoteCertificateValidationCallback"/>.</summary>
-    public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors)
+    public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presentedChain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None && trustsSystemCas)
         {
@@ -27,6 +27,6 @@ internal sealed class PrivateAuthority(string file, bool trustsSystemCas)
             throw new HttpRequestException($"cannot read CA certificates from {file} ({exception.GetType().Name})", exception);
         }
 
-        return new TrustedAuthorities(authorities).Accepts(sender, certificate, presented, errors);
+        return new TrustedAuthorities(authorities).Accepts(sender, certificate, presentedChain, errors);
     }
 }

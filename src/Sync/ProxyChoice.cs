@@ -46,7 +46,7 @@ public static class ProxyChoice
             return TryParse(setting, out var configuredProxy) ? configuredProxy : null;
         }
 
-        return TryParse(FromEnvironment(url, environment), out var proxy) ? proxy : null;
+        return TryParse(FindEnvironmentProxy(url, environment), out var proxy) ? proxy : null;
     }
 
     /// <summary>
@@ -55,11 +55,15 @@ public static class ProxyChoice
     /// </summary>
     public static string DescribeIgnored(Uri url, string setting, Func<string, string?> environment)
     {
-        var environmentProxy = url.Scheme == "https" && setting.Length == 0 ? FromEnvironment(url, environment) : null;
-        return environmentProxy is null || TryParse(environmentProxy, out _)
-            ? ""
-            : " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
-                + "Specify an http:// URL in the environment variable or in the proxy setting.";
+        var usesEnvironment = url.Scheme == "https" && setting.Length == 0;
+        var environmentProxy = usesEnvironment ? FindEnvironmentProxy(url, environment) : null;
+        if (environmentProxy is null || TryParse(environmentProxy, out _))
+        {
+            return "";
+        }
+
+        return " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
+            + "Specify an http:// URL in the environment variable or in the proxy setting.";
     }
 
     /// <summary>Without an explicit proxy, .NET would interpret the environment variables by its own rules.</summary>
@@ -76,12 +80,21 @@ public static class ProxyChoice
     }
 
     /// <summary>Returns the proxy from the environment variables, or null if no proxy applies to the URL.</summary>
-    private static string? FromEnvironment(Uri url, Func<string, string?> environment)
+    private static string? FindEnvironmentProxy(Uri url, Func<string, string?> environment)
     {
-        return IsExempt(url, ReadVariable("no_proxy") ?? "") ? null : ReadVariable("https_proxy") ?? ReadVariable("all_proxy");
+        var noProxy = ReadVariable("no_proxy", environment) ?? "";
+        if (IsExempt(url, noProxy))
+        {
+            return null;
+        }
 
-        string? ReadVariable(string name) =>
-            (environment(name) ?? environment(name.ToUpperInvariant())) is { Length: > 0 } value ? value : null;
+        return ReadVariable("https_proxy", environment) ?? ReadVariable("all_proxy", environment);
+    }
+
+    private static string? ReadVariable(string name, Func<string, string?> environment)
+    {
+        var value = environment(name) ?? environment(name.ToUpperInvariant());
+        return string.IsNullOrEmpty(value) ? null : value;
     }
 
     /// <param name="noProxy">
@@ -89,34 +102,47 @@ public static class ProxyChoice
     /// and addresses can have a port. The entry <c>*</c> matches every host.
     /// </param>
     private static bool IsExempt(Uri url, string noProxy) =>
-        noProxy.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => Exempts(url, entry));
+        noProxy
+            .Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Any(entry => MatchesNoProxyEntry(url, entry));
 
-    private static bool Exempts(Uri url, string entry)
+    private static bool MatchesNoProxyEntry(Uri url, string noProxyEntry)
     {
         var host = url.Host.Trim('[', ']');
-        if (entry == "*")
+        if (noProxyEntry == "*")
         {
             return true;
         }
 
-        if (IPAddress.TryParse(host, out var address))
-        {
-            if (IPNetwork.TryParse(entry, out var network))
-            {
-                return network.Contains(address);
-            }
+        return IPAddress.TryParse(host, out var address)
+            ? MatchesAddress(noProxyEntry, address, url.Port)
+            : MatchesHostName(noProxyEntry, host, url.Port);
+    }
 
-            return IPAddress.TryParse(entry, out var exemptAddress)
-                ? exemptAddress.Equals(address)
-                : IPEndPoint.TryParse(entry, out var endpoint) && endpoint.Address.Equals(address) && endpoint.Port == url.Port;
+    private static bool MatchesAddress(string noProxyEntry, IPAddress address, int port)
+    {
+        if (IPNetwork.TryParse(noProxyEntry, out var network))
+        {
+            return network.Contains(address);
         }
 
-        var (name, port) = entry.Split(':', 2) is [var before, var after] ? (before, after) : (entry, "");
-        name = name.TrimStart('*').TrimStart('.');
-        var matchesPort = port.Length == 0 || port == $"{url.Port}";
+        if (IPAddress.TryParse(noProxyEntry, out var exemptAddress))
+        {
+            return exemptAddress.Equals(address);
+        }
+
+        return IPEndPoint.TryParse(noProxyEntry, out var endpoint) && endpoint.Address.Equals(address) && endpoint.Port == port;
+    }
+
+    private static bool MatchesHostName(string noProxyEntry, string host, int port)
+    {
+        var domainAndPort = noProxyEntry.Split(':', 2);
+        var domain = domainAndPort[0].TrimStart('*').TrimStart('.');
+        var exemptPort = domainAndPort.ElementAtOrDefault(1) ?? "";
+        var matchesPort = exemptPort.Length == 0 || exemptPort == $"{port}";
         var matchesDomain =
-            host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + name, StringComparison.OrdinalIgnoreCase);
-        return name.Length > 0 && matchesPort && matchesDomain;
+            host.Equals(domain, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + domain, StringComparison.OrdinalIgnoreCase);
+        return domain.Length > 0 && matchesPort && matchesDomain;
     }
 
     /// <summary>Parses a proxy URL. The scheme is optional, as it is in most other programs.</summary>

@@ -25,7 +25,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     {
         lock (_lock)
         {
-            return ListKeys(call).Select(_entries.GetValueOrDefault).OfType<Entry>().Where(IsActive).MaxBy(GetRemaining)?.Backoff;
+            return ListKeys(call).Select(_entries.GetValueOrDefault).OfType<Entry>().Where(IsActive).MaxBy(GetRemainingDelay)?.Backoff;
         }
     }
 
@@ -44,14 +44,18 @@ public sealed class ServerBackoffs(TimeProvider time)
         lock (_lock)
         {
             // A call that fails during a backoff was sent before the backoff started, so it does not count as another failure.
-            var previous = _entries.GetValueOrDefault(key);
-            var isDuringBackoff = previous is not null && IsActive(previous);
-            var previousFailures = previous?.Failures ?? 0;
-            var failures = isDuringBackoff ? previousFailures : previousFailures + 1;
+            var previousEntry = _entries.GetValueOrDefault(key);
+            var isDuringBackoff = previousEntry is not null && IsActive(previousEntry);
+            var previousFailureCount = previousEntry?.Failures ?? 0;
+            var failureCount = isDuringBackoff ? previousFailureCount : previousFailureCount + 1;
             var requestedTicks = Math.Min(failure.RetryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
-            var delay = TimeSpan.FromTicks(Math.Max(backoff.GetDelay(failures).Ticks, requestedTicks));
-            var entry = new Entry(new(failure, time.GetUtcNow() + delay), time.GetTimestamp(), delay, failures);
-            _entries[key] = previous is not null && GetRemaining(previous) > delay ? previous : entry;
+            var delay = TimeSpan.FromTicks(Math.Max(backoff.GetDelay(failureCount).Ticks, requestedTicks));
+            var entry = new Entry(new(failure, time.GetUtcNow() + delay), time.GetTimestamp(), delay, failureCount);
+            var hasLongerBackoff = previousEntry is not null && GetRemainingDelay(previousEntry) > delay;
+            if (!hasLongerBackoff)
+            {
+                _entries[key] = entry;
+            }
             return entry.Backoff;
         }
     }
@@ -61,9 +65,12 @@ public sealed class ServerBackoffs(TimeProvider time)
     {
         lock (_lock)
         {
-            foreach (var key in ListKeys(call).Where(key => _entries.TryGetValue(key, out var entry) && !IsActive(entry)))
+            foreach (var key in ListKeys(call))
             {
-                _entries.Remove(key);
+                if (_entries.TryGetValue(key, out var entry) && !IsActive(entry))
+                {
+                    _entries.Remove(key);
+                }
             }
         }
     }
@@ -76,7 +83,7 @@ public sealed class ServerBackoffs(TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        var queue = _writes.GetOrAdd(CreateKey(call, BackoffScope.Login), _ => new(new(1, 1)));
+        var queue = _writes.GetOrAdd(CreateKey(call, BackoffScope.Login), _ => new WriteQueue(new SemaphoreSlim(1, 1)));
         await queue.Semaphore.WaitAsync(cancellationToken);
         try
         {
@@ -101,10 +108,10 @@ public sealed class ServerBackoffs(TimeProvider time)
     private static Key CreateKey(ServerCall call, BackoffScope scope) =>
         new(call.Server, call.Login, scope, scope == BackoffScope.Login ? "" : call.Repository);
 
-    private bool IsActive(Entry entry) => GetRemaining(entry) > TimeSpan.Zero;
+    private bool IsActive(Entry entry) => GetRemainingDelay(entry) > TimeSpan.Zero;
 
     /// <summary>Uses the monotonic clock, so that a change of the system time does not extend a backoff.</summary>
-    private TimeSpan GetRemaining(Entry entry) => entry.Delay - time.GetElapsedTime(entry.Since);
+    private TimeSpan GetRemainingDelay(Entry entry) => entry.Delay - time.GetElapsedTime(entry.Since);
 
     private sealed record Key(string Server, string Login, BackoffScope Scope, string Repository);
 

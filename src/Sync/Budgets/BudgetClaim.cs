@@ -44,8 +44,8 @@ public sealed class BudgetClaim : IDisposable
 
     private long Grow(long minBytes, long maxBytes, double fraction)
     {
-        var granted = _budget.Grant(_repository, minBytes, maxBytes, fraction, _isTemporary);
-        Interlocked.Add(ref _bytes, granted);
-        return granted;
+        var grantedBytes = _budget.Grant(_repository, minBytes, maxBytes, fraction, _isTemporary);
+        Interlocked.Add(ref _bytes, grantedBytes);
+        return grantedBytes;
     }
 }

@@ -10,14 +10,14 @@ namespace GitOpsOperator.Sync.Budgets;
 /// <param name="guaranteedFraction">The fraction of the budget that is split into shares, from 0 to 1.</param>
 public sealed class SharedBudget(string resource, string option, long bytes, double guaranteedFraction, IEnumerable<string> repositories)
 {
-    private readonly Dictionary<string, Usage> _usage = repositories.ToDictionary(name => name, _ => new Usage());
+    private readonly Dictionary<string, Usage> _usageByRepository = repositories.ToDictionary(name => name, _ => new Usage());
     private readonly Lock _lock = new();
 
     /// <summary>The total size of the budget. Lowering the value does not revoke bytes that were already granted.</summary>
     public long Bytes { get; set; } = bytes;
 
     /// <summary>The number of bytes guaranteed to each repository.</summary>
-    public long Share => (long)(Bytes * guaranteedFraction / Math.Max(1, _usage.Count));
+    public long Share => (long)(Bytes * guaranteedFraction / Math.Max(1, _usageByRepository.Count));
 
     public BudgetAccount this[string repository] => new(this, repository);
 
@@ -25,22 +25,24 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
     {
         lock (_lock)
         {
-            return _usage[repository].Total;
+            return _usageByRepository[repository].Total;
         }
     }
 
     /// <param name="fraction">The fraction of the budget to treat as the limit.</param>
     internal long GetAvailableBytes(string repository, double fraction, bool withTemporary)
     {
-        var share = (long)(Share * fraction);
-        var pool = (long)(Bytes * fraction) - (share * _usage.Count);
+        long CountUsedBytes(Usage usage) => withTemporary ? usage.Total : usage.LongTerm;
+
+        var shareBytes = (long)(Share * fraction);
+        var poolBytes = (long)(Bytes * fraction) - (shareBytes * _usageByRepository.Count);
         lock (_lock)
         {
-            var borrowed = _usage.Where(other => other.Key != repository).Sum(other => Math.Max(0, CountBytes(other.Value) - share));
-            return Math.Max(0, share + Math.Max(0, pool - borrowed) - CountBytes(_usage[repository]));
+            var otherUsages = _usageByRepository.Where(usage => usage.Key != repository).Select(usage => usage.Value);
+            var bytesBorrowedByOthers = otherUsages.Sum(usage => Math.Max(0, CountUsedBytes(usage) - shareBytes));
+            var freePoolBytes = Math.Max(0, poolBytes - bytesBorrowedByOthers);
+            return Math.Max(0, shareBytes + freePoolBytes - CountUsedBytes(_usageByRepository[repository]));
         }
-
-        long CountBytes(Usage usage) => withTemporary ? usage.Total : usage.LongTerm;
     }
 
     /// <summary>Returns the number of bytes granted, or 0 if fewer than <paramref name="minBytes"/> bytes are available.</summary>
@@ -48,14 +50,14 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
     {
         lock (_lock)
         {
-            var granted = Math.Min(maxBytes, GetAvailableBytes(repository, fraction, withTemporary: true));
-            if (granted < minBytes)
+            var grantedBytes = Math.Min(maxBytes, GetAvailableBytes(repository, fraction, withTemporary: true));
+            if (grantedBytes < minBytes)
             {
                 return 0;
             }
 
-            Add(repository, granted, isTemporary);
-            return granted;
+            Add(repository, grantedBytes, isTemporary);
+            return grantedBytes;
         }
     }
 
@@ -63,8 +65,8 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
     {
         lock (_lock)
         {
-            _usage[repository].Total += addedBytes;
-            _usage[repository].LongTerm += isTemporary ? 0 : addedBytes;
+            _usageByRepository[repository].Total += addedBytes;
+            _usageByRepository[repository].LongTerm += isTemporary ? 0 : addedBytes;
         }
     }
 

@@ -5,14 +5,14 @@ namespace GitOpsOperator.Sync.Files;
 
 /// <summary>A file or folder in a Git working directory. The content includes uncommitted changes.</summary>
 /// <param name="isRoot">True for the top-level folder. That folder contains <c>.git</c> but must not be treated as a submodule.</param>
-internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : SourceEntry
+internal sealed class DiskEntry(FileSystemInfo fileOrFolder, bool isRoot = false) : SourceEntry
 {
     private const string GitFolder = ".git";
 
-    public override string Name => item.Name;
+    public override string Name => fileOrFolder.Name;
 
     public override SourceEntryKind Kind =>
-        item switch
+        fileOrFolder switch
         {
             { LinkTarget: not null } => SourceEntryKind.SymbolicLink,
             DirectoryInfo folder when !isRoot && Path.Exists(Path.Combine(folder.FullName, GitFolder)) => SourceEntryKind.Submodule,
@@ -22,7 +22,7 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
 
     /// <summary>The folder's entries in Git's sort order, excluding <c>.git</c>.</summary>
     public override IEnumerable<SourceEntry> Entries =>
-        item is DirectoryInfo folder
+        fileOrFolder is DirectoryInfo folder
             ? folder
                 .EnumerateFileSystemInfos()
                 .Where(entry => entry.Name != GitFolder)
@@ -30,25 +30,25 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
                 .Select(entry => new DiskEntry(entry))
             : [];
 
-    public override long? Size => (item as FileInfo)?.Length;
+    public override long? Size => (fileOrFolder as FileInfo)?.Length;
 
     public override SourceEntry? FindChild(string name)
     {
-        if (item is not DirectoryInfo || name is GitFolder or "" or "." or "..")
+        if (fileOrFolder is not DirectoryInfo || name is GitFolder or "" or "." or "..")
         {
             return null;
         }
 
-        var path = Path.Combine(item.FullName, name);
+        var path = Path.Combine(fileOrFolder.FullName, name);
         FileSystemInfo child = Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path);
         return child.Exists ? new DiskEntry(child) : null;
     }
 
-    public override string ReadLink() => item.LinkTarget ?? base.ReadLink();
+    public override string ReadLink() => fileOrFolder.LinkTarget ?? base.ReadLink();
 
     public override (string BlobId, byte[] Content) Read()
     {
-        var content = File.ReadAllBytes(item.FullName);
+        var content = File.ReadAllBytes(fileOrFolder.FullName);
         return (ComputeBlobId(content), content);
     }
 

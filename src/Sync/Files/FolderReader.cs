@@ -20,10 +20,10 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 {
     private readonly ImmutableArray<SourceFile>.Builder _files = ImmutableArray.CreateBuilder<SourceFile>();
     private readonly ImmutableArray<Finding>.Builder _findings = ImmutableArray.CreateBuilder<Finding>();
-    private readonly ImmutableArray<string>.Builder _refused = ImmutableArray.CreateBuilder<string>();
+    private readonly ImmutableArray<string>.Builder _refusedPaths = ImmutableArray.CreateBuilder<string>();
     private readonly IgnoreFiles _ignoreFiles = new(repository);
-    private int _entries;
-    private long _bytes;
+    private int _entryCount;
+    private long _totalBytes;
     private long _inspectedBytes;
 
     /// <summary>
@@ -46,23 +46,21 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         try
         {
             LoadParentIgnoreFiles(root, path);
-            if (path.Length == 0)
-            {
-                ReadFolder(root, "", 0);
-            }
-            else if (root.Find(path) is not { } entry)
+            var entry = path.Length == 0 ? root : root.Find(path);
+            if (entry is null)
             {
                 return new RevisionFiles.PathMissing(
                     $"The path '{path}' does not exist in {name}. No changes are applied. Restore the path, or correct the configuration."
                 );
             }
-            else if (entry.Kind == SourceEntryKind.Folder)
+
+            if (path.Length == 0 || entry.Kind == SourceEntryKind.Folder)
             {
-                ReadFolder(entry, path, 0);
+                ReadFolder(entry, path, depth: 0);
             }
             else
             {
-                ReadEntry(entry, path, 0);
+                ReadEntry(entry, path, depth: 0);
             }
         }
         catch (LimitExceededException exception)
@@ -70,14 +68,17 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return RevisionFiles.TooLarge.Create(name, exception.Message);
         }
 
+        if (_files.Count > 0 || _refusedPaths.Count > 0)
+        {
+            return new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refusedPaths.ToImmutable());
+        }
+
         var displayPath = path.Length == 0 ? "/" : path;
-        return _files.Count == 0 && _refused.Count == 0
-            ? new RevisionFiles.Empty(
-                $"No YAML files were found under '{displayPath}' in {name}, so no changes are applied. "
-                    + "If you meant to stop managing the last cluster, add a placeholder YAML file that contains only a comment.",
-                _findings.ToImmutable()
-            )
-            : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
+        return new RevisionFiles.Empty(
+            $"No YAML files were found under '{displayPath}' in {name}, so no changes are applied. "
+                + "If you meant to stop managing the last cluster, add a placeholder YAML file that contains only a comment.",
+            _findings.ToImmutable()
+        );
     }
 
     /// <summary>The patterns of parent folders also apply to the files under the path.</summary>
@@ -130,8 +131,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         var entries = new List<SourceEntry>();
         foreach (var entry in folder.Entries)
         {
-            _entries++;
-            if (_entries > limits.MaxTreeEntries)
+            _entryCount++;
+            if (_entryCount > limits.MaxTreeEntries)
             {
                 throw new LimitExceededException($"contains more than {limits.MaxTreeEntries} files and folders");
             }
@@ -220,12 +221,12 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         var sizeError = limits.ExplainTooLarge(size);
-        if (ManifestReader.IsJsonFile(path) && !CheckJsonRelevance(entry, path, size))
+        if (ManifestReader.IsJsonFile(path) && !AcceptRelevantJsonOrWarn(entry, path, size))
         {
             return;
         }
 
-        if (sizeError is not null && !IsForeign(entry, size))
+        if (sizeError is not null && !BelongsToOtherTool(entry, size))
         {
             RefuseEntry(path, RepositoryLimits.FileTooLargeRule, sizeError);
             return;
@@ -248,8 +249,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
-        _bytes += size;
-        if (_bytes > limits.MaxTotalBytes)
+        _totalBytes += size;
+        if (_totalBytes > limits.MaxTotalBytes)
         {
             throw new LimitExceededException($"contains more than {limits.MaxTotalBytes} bytes of YAML files");
         }
@@ -259,11 +260,16 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         _files.Add(new(path, blobId, content));
     }
 
-    private bool CheckJsonRelevance(SourceEntry entry, string path, long size)
+    private bool AcceptRelevantJsonOrWarn(SourceEntry entry, string path, long size)
     {
         if (PeekText(entry, size) is { } text)
         {
-            return Filter!.ContainsOwnManifest(text) || (size <= limits.MaxFileBytes && KeepsJson(text));
+            if (Filter!.ContainsOwnManifest(text))
+            {
+                return true;
+            }
+
+            return size <= limits.MaxFileBytes && KeepsJson(text);
         }
 
         var message = $"skipped this JSON file because it is too large to check for manifests ({size} bytes). Add it to .gitopsignore";
@@ -271,7 +277,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         return false;
     }
 
-    private bool IsForeign(SourceEntry entry, long size) =>
+    private bool BelongsToOtherTool(SourceEntry entry, long size) =>
         PeekText(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
 
     /// <summary>
@@ -300,14 +306,14 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             // Report the symbolic link or submodule, because it may lead to manifests. Use a warning instead of an error, because a
             // harmless link, such as a link to a README, must not block changes.
-            _refused.Add(path);
+            _refusedPaths.Add(path);
             _findings.Add(new(FindingSeverity.Warning, new(Redaction.Sanitize(path), 1, 1), "", message, rule));
         }
     }
 
     private void RefuseEntry(string path, string rule, string message)
     {
-        _refused.Add(path);
+        _refusedPaths.Add(path);
         _findings.Add(new(FindingSeverity.Error, new(Redaction.Sanitize(path), 1, 1), "", message, rule));
     }
 

@@ -23,13 +23,9 @@ internal sealed class IgnoreFiles(Repository repository)
     public void Add(string folder, byte[] content)
     {
         var prefix = folder.Length == 0 ? "" : $"/{Escape(folder)}";
-        var rules = Encoding
-            .UTF8.GetString(content)
-            .Split('\n')
-            .Select(line => line.TrimEnd('\r', ' '))
-            .Where(line => line.Length > 0 && line[0] != '#')
-            .Select(line => prefix.Length == 0 ? line : ScopePattern(prefix, line))
-            .ToArray();
+        var lines = Encoding.UTF8.GetString(content).Split('\n').Select(line => line.TrimEnd('\r', ' '));
+        var patterns = lines.Where(line => line.Length > 0 && line[0] != '#');
+        var rules = patterns.Select(pattern => prefix.Length == 0 ? pattern : ScopePattern(prefix, pattern)).ToArray();
         if (rules.Length > 0)
         {
             repository.Ignore.AddTemporaryRules(rules);
@@ -46,7 +42,8 @@ internal sealed class IgnoreFiles(Repository repository)
     private static string ScopePattern(string folder, string line)
     {
         var (negation, pattern) = line[0] == '!' ? ("!", line[1..]) : ("", line);
-        return pattern.TrimEnd('/').Contains('/') ? $"{negation}{folder}/{pattern.TrimStart('/')}" : $"{negation}{folder}/**/{pattern}";
+        var isAnchored = pattern.TrimEnd('/').Contains('/');
+        return isAnchored ? $"{negation}{folder}/{pattern.TrimStart('/')}" : $"{negation}{folder}/**/{pattern}";
     }
 
     private static string Escape(string folder) =>

@@ -11,8 +11,8 @@ public static class RealPath
             return folder.FullName;
         }
 
-        var resolved = Path.Combine(Resolve(parent.FullName), folder.Name);
-        var linkTarget = Directory.Exists(resolved) ? Directory.ResolveLinkTarget(resolved, returnFinalTarget: true) : null;
-        return linkTarget is null ? resolved : Resolve(linkTarget.FullName);
+        var pathInRealParent = Path.Combine(Resolve(parent.FullName), folder.Name);
+        var linkTarget = Directory.Exists(pathInRealParent) ? Directory.ResolveLinkTarget(pathInRealParent, returnFinalTarget: true) : null;
+        return linkTarget is null ? pathInRealParent : Resolve(linkTarget.FullName);
     }
 }

@@ -15,9 +15,10 @@ public abstract record RevisionFiles
             return this;
         }
 
-        return files.Sources.FindLostSource(before, IsOmitted) is { } error ? new BuildFailed(error) : this;
-
         bool IsOmitted(string path) => exists(path) && !files.Refused.Contains(path) && !files.Files.Any(file => file.Path == path);
+
+        var error = files.Sources.FindLostSource(before, IsOmitted);
+        return error is null ? this : new BuildFailed(error);
     }
 
     /// <param name="Findings">The errors and warnings. A file or folder with an error was not read.</param>

@@ -40,46 +40,67 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     /// <param name="isOmitted">Returns true if a file exists, but the operator does not read it.</param>
     public Finding? FindLostSource(SourceSummary before, Func<string, bool> isOmitted)
     {
-        var skippedBefore = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
-        var newlySkipped = Skipped.RemoveAll(source => skippedBefore.Contains((source.Owner, source.Reference)));
-        var lostSource = newlySkipped.FirstOrDefault(source =>
-            ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner)
-        );
-
-        // A skipped source with a new name may have replaced the source that read a file.
-        var localSource = newlySkipped.FirstOrDefault(source => !source.IsExternal);
-        if (lostSource is null && localSource is not null && HasLostFile())
+        var warning = FindNewlySkippedProvider(before, isOmitted)?.Warning ?? FindNewClaimWarning(before);
+        if (warning is null)
         {
-            lostSource = localSource;
+            return null;
         }
 
-        var warning = lostSource?.Warning ?? FindNewClaimWarning(before);
-        return warning is null
-            ? null
-            : warning with
-            {
-                Severity = FindingSeverity.Error,
-                Message =
-                    "this change makes the operator skip a source that used to provide manifests. Revert the change. If you meant to stop "
-                    + $"managing those manifests, first remove them in a separate commit. Details: {warning.Message}",
-            };
+        return warning with
+        {
+            Severity = FindingSeverity.Error,
+            Message =
+                "this change makes the operator skip a source that used to provide manifests. Revert the change. If you meant to stop "
+                + $"managing those manifests, first remove them in a separate commit. Details: {warning.Message}",
+        };
+    }
 
-        bool HasLostFile() => before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(HasLostReader);
-        bool HasLostReader(KeyValuePair<string, int> file) =>
-            ReaderCounts.TryGetValue(file.Key, out var count) ? count < file.Value : PlainFiles.Contains(file.Key) || isOmitted(file.Key);
+    private SkippedSource? FindNewlySkippedProvider(SourceSummary before, Func<string, bool> isOmitted)
+    {
+        var previouslySkippedKeys = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
+        var newlySkippedSources = Skipped.RemoveAll(source => previouslySkippedKeys.Contains((source.Owner, source.Reference)));
+        foreach (var source in newlySkippedSources)
+        {
+            if (ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner))
+            {
+                return source;
+            }
+        }
+
+        // A skipped source with a new name may have replaced the source that read a file.
+        var localSource = newlySkippedSources.FirstOrDefault(source => !source.IsExternal);
+        return localSource is not null && HasLostFile(before, isOmitted) ? localSource : null;
+    }
+
+    private bool HasLostFile(SourceSummary before, Func<string, bool> isOmitted) =>
+        before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(file => HasLostReader(file.Key, file.Value, isOmitted));
+
+    private bool HasLostReader(string file, int previousReaderCount, Func<string, bool> isOmitted)
+    {
+        if (ReaderCounts.TryGetValue(file, out var readerCount))
+        {
+            return readerCount < previousReaderCount;
+        }
+
+        return PlainFiles.Contains(file) || isOmitted(file);
     }
 
     /// <summary>Finds a plain file that a source now claims, or a file that may have moved into a skipped source.</summary>
     private Finding? FindNewClaimWarning(SourceSummary before)
     {
-        var missingFiles = before
-            .PlainFiles.Union(before.ReaderCounts.Keys)
-            .Except([.. PlainFiles, .. ReaderCounts.Keys, .. ClaimedFiles.Keys]);
-        var movedNames = Skipped.Any(source => !source.IsExternal) ? missingFiles.Select(Path.GetFileName).ToHashSet() : [];
-        return ClaimedFiles
-            .RemoveRange(before.ClaimedFiles.Keys)
-            .OrderBy(file => file.Key, StringComparer.Ordinal)
-            .FirstOrDefault(file => before.PlainFiles.Contains(file.Key) || movedNames.Contains(Path.GetFileName(file.Key)))
-            .Value;
+        var previousFiles = before.PlainFiles.Union(before.ReaderCounts.Keys);
+        var missingFiles = previousFiles.Except([.. PlainFiles, .. ReaderCounts.Keys, .. ClaimedFiles.Keys]);
+        var skipsLocalSource = Skipped.Any(source => !source.IsExternal);
+        var movedFileNames = skipsLocalSource ? missingFiles.Select(Path.GetFileName).ToHashSet() : [];
+        var newlyClaimedFiles = ClaimedFiles.RemoveRange(before.ClaimedFiles.Keys);
+        foreach (var (file, warning) in newlyClaimedFiles.OrderBy(claim => claim.Key, StringComparer.Ordinal))
+        {
+            if (before.PlainFiles.Contains(file) || movedFileNames.Contains(Path.GetFileName(file)))
+            {
+                return warning;
+            }
+        }
+
+        return null;
     }
 }

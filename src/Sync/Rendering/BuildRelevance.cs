@@ -12,18 +12,25 @@ namespace GitOpsOperator.Sync.Rendering;
 /// </summary>
 internal sealed partial class BuildRelevance(SourceTree tree)
 {
-    private readonly Dictionary<string, FileSummary> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FileSummary> _summariesByFile = new(StringComparer.Ordinal);
 
     /// <summary>The names of the ConfigMaps and Secrets that Flux Kustomizations take variables from.</summary>
     public HashSet<string> VariableSourceNames { get; } = new(StringComparer.Ordinal);
 
-    public bool IsRelevant(Kustomization root) =>
-        root.All.Any(kustomization =>
-            kustomization.Resources.Select(Summarize).Any(summary => summary.IsDamaged || IsRelevant(summary))
-            || kustomization.Settings.Any(file => tree.Find(file)?.Size is not null && IsRelevant(Summarize(file)))
-        );
+    public bool IsRelevant(Kustomization root) => root.All.Any(HasRelevantInput);
 
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
+
+    private bool HasRelevantInput(Kustomization kustomization)
+    {
+        if (kustomization.Resources.Select(Summarize).Any(summary => summary.IsDamaged || IsRelevant(summary)))
+        {
+            return true;
+        }
+
+        var readableSettingsFiles = kustomization.Settings.Where(file => tree.Find(file)?.Size is not null);
+        return readableSettingsFiles.Select(Summarize).Any(IsRelevant);
+    }
 
     /// <summary>Names of ConfigMaps and Secrets are matched as substrings, because Kustomize can add a prefix or suffix.</summary>
     private bool IsRelevant(FileSummary summary) =>
@@ -33,7 +40,7 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
     private FileSummary Summarize(string file)
     {
-        if (_files.TryGetValue(file, out var summary))
+        if (_summariesByFile.TryGetValue(file, out var summary))
         {
             return summary;
         }
@@ -43,8 +50,13 @@ internal sealed partial class BuildRelevance(SourceTree tree)
         string[] dataNames = DefinesDataPattern().IsMatch(text)
             ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
             : [];
-        _files[file] = new(tree.Filter.MentionsOwnKind(text), DeliveryManifests.MayContain(text, tree.Filter), isDamaged, dataNames);
-        return _files[file];
+        _summariesByFile[file] = new(
+            tree.Filter.MentionsOwnKind(text),
+            DeliveryManifests.MayContain(text, tree.Filter),
+            isDamaged,
+            dataNames
+        );
+        return _summariesByFile[file];
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]

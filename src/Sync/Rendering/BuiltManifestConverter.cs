@@ -26,23 +26,25 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         }
 
         var variables = manifest.SkipsSubstitution ? null : source.Variables;
-        var result = variables is null
-            ? new(manifest.Text, [])
+        var substitution = variables is null
+            ? new SubstitutionResult(manifest.Text, Problems: [])
             : VariableSubstitution.Apply(manifest.Text, variables.Values.GetValueOrDefault);
-        tree.ChargeBytes(ReferenceEquals(result.Text, manifest.Text) ? 0 : result.Text.Length * (long)sizeof(char));
+        var allocatedBytes = ReferenceEquals(substitution.Text, manifest.Text) ? 0 : substitution.Text.Length * (long)sizeof(char);
+        tree.ChargeBytes(allocatedBytes);
         if (manifest.IsOwn)
         {
-            AddOwnManifest(manifest.Text, trace, result, variables);
+            AddOwnManifest(manifest.Text, trace, substitution, variables);
         }
         else
         {
-            AddDelivery(trace, variables is null ? result : WithoutUntrustedDefaults(manifest.Text, result, variables), variables);
+            var trustedSubstitution = variables is null ? substitution : WithoutUntrustedDefaults(manifest.Text, substitution, variables);
+            AddDeliveryManifest(trace, trustedSubstitution, variables);
         }
     }
 
-    private void AddOwnManifest(string builtText, ManifestSources trace, SubstitutionResult result, VariableSet? variables)
+    private void AddOwnManifest(string builtText, ManifestSources trace, SubstitutionResult substitution, VariableSet? variables)
     {
-        var content = Encoding.UTF8.GetBytes(result.Text);
+        var content = Encoding.UTF8.GetBytes(substitution.Text);
         if (tree.Limits.ExplainTooLarge(content.Length) is { } sizeError)
         {
             RefuseFile(trace.File, RepositoryLimits.FileTooLargeRule, sizeError);
@@ -53,9 +55,9 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         var defaultNamespace = source.DefaultNamespace;
 
         var identity = BuildInput.ComputeDigest([
-            result.Text,
+            substitution.Text,
             defaultNamespace?.Text ?? "",
-            .. result.Problems.Select(problem => $"{problem}"),
+            .. substitution.Problems.Select(problem => $"{problem}"),
         ]);
         rendered.Files.Add(
             new(trace.File, content, identity, GetInputs(trace))
@@ -72,12 +74,12 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             manifest.ReplaceRoot(root);
             manifest.Findings.MoveTo(root.Location);
             DefaultNamespace.Apply(manifest, defaultNamespace);
-            if (variables is not null && !result.Problems.IsEmpty)
+            if (variables is not null && !substitution.Problems.IsEmpty)
             {
                 // Look for the variables in the original text. A variable that was replaced by its default value no longer appears in the
                 // substituted text.
-                var original = trace.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
-                FluxVariables.ReportProblems(original, result.Problems, variables, manifest.Findings);
+                var unsubstitutedRoot = trace.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
+                FluxVariables.ReportProblems(unsubstitutedRoot, substitution.Problems, variables, manifest.Findings);
             }
         }
     }
@@ -86,27 +88,30 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
     /// Repeats the variable substitution, but ignores the default value of any variable for which Flux might use a different value. Such a
     /// variable remains unresolved, which causes an error in the manifests that depend on the variable.
     /// </summary>
-    private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult result, VariableSet variables)
+    private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult substitution, VariableSet variables)
     {
-        var untrusted = result
+        var untrustedDefaults = substitution
             .Problems.Where(problem => problem.Kind == VariableProblemKind.DefaultUsed && FluxVariables.IsError(problem, variables))
             .ToList();
-        if (untrusted.Count == 0)
+        if (untrustedDefaults.Count == 0)
         {
-            return result;
+            return substitution;
         }
 
-        var strictText = untrusted.Aggregate(
-            text,
-            (edited, problem) => edited.Replace(problem.Expression, $"${{{problem.Name}}}", StringComparison.Ordinal)
-        );
+        var strictText = text;
+        foreach (var problem in untrustedDefaults)
+        {
+            var expressionWithoutDefault = "${" + problem.Name + "}";
+            strictText = strictText.Replace(problem.Expression, expressionWithoutDefault, StringComparison.Ordinal);
+        }
         return VariableSubstitution.Apply(strictText, variables.Values.GetValueOrDefault);
     }
 
-    private void AddDelivery(ManifestSources trace, SubstitutionResult result, VariableSet? variables)
+    private void AddDeliveryManifest(ManifestSources trace, SubstitutionResult substitution, VariableSet? variables)
     {
-        var document = YamlTrees.Parse(tree.ToDisplay(trace.File), new(result.Text, 1));
-        if (!document.IsComplete || trace.MapToSources(document.Root!) is not YamlMapping root)
+        var document = YamlTrees.Parse(tree.ToDisplay(trace.File), new(substitution.Text, 1));
+        var root = document.IsComplete ? trace.MapToSources(document.Root!) as YamlMapping : null;
+        if (root is null)
         {
             throw new BuildException(
                 tree.GetStart(trace.File),
@@ -114,18 +119,24 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             );
         }
 
-        List<string> unresolved =
+        List<string> unresolvedExpressions =
         [
-            .. result.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(problem => problem.Expression),
+            .. substitution.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(problem => problem.Expression),
         ];
         var inputs = GetInputs(trace).Append(trace.File).Where(file => tree.Find(file) is not null);
-        rendered.DeliveryManifests.Add(new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolved));
+        rendered.DeliveryManifests.Add(new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolvedExpressions));
     }
 
-    private IReadOnlyList<string> GetInputs(ManifestSources trace) =>
-        _inputs.TryGetValue(trace.Inputs, out var inputs)
-            ? inputs
-            : _inputs[trace.Inputs] = [.. trace.Inputs, .. source.Variables?.Inputs ?? []];
+    private IReadOnlyList<string> GetInputs(ManifestSources trace)
+    {
+        if (!_inputs.TryGetValue(trace.Inputs, out var inputs))
+        {
+            inputs = [.. trace.Inputs, .. source.Variables?.Inputs ?? []];
+            _inputs[trace.Inputs] = inputs;
+        }
+
+        return inputs;
+    }
 
     private void RefuseFile(string file, string rule, string message)
     {

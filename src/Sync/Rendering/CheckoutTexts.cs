@@ -12,23 +12,29 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignored, IReadO
         StringComparer.OrdinalIgnoreCase
     );
 
-    private readonly HashSet<string> _visited = [];
-    private readonly Dictionary<string, string?> _texts = [];
+    private readonly HashSet<string> _visitedPaths = [];
+    private readonly Dictionary<string, string?> _textsByPath = [];
 
     /// <returns>The texts by path. A text is null for a submodule, a symbolic link, and a binary or oversized configuration.</returns>
     public Dictionary<string, string?> Read(IEnumerable<string> paths)
     {
         foreach (var path in paths)
         {
-            Visit(path, tree.Find(path));
+            CollectTexts(path, tree.Find(path));
         }
 
-        return _texts;
+        return _textsByPath;
     }
 
-    private void Visit(string path, SourceEntry? entry)
+    private void CollectTexts(string path, SourceEntry? entry)
     {
-        if (entry is null || !_visited.Add(path) || ignored.IsIgnored(path, entry.Kind == SourceEntryKind.Folder))
+        if (entry is null)
+        {
+            return;
+        }
+
+        var isFirstVisit = _visitedPaths.Add(path);
+        if (!isFirstVisit || ignored.IsIgnored(path, isFolder: entry.Kind == SourceEntryKind.Folder))
         {
             return;
         }
@@ -39,15 +45,15 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignored, IReadO
                 AddFile(path, entry);
                 break;
             case SourceEntryKind.Folder when !changedPaths.Contains(path) || entry.Entries.Any():
-                entry.Entries.ToList().ForEach(child => Visit(TreePath.GetChild(path, child.Name), child));
+                entry.Entries.ToList().ForEach(child => CollectTexts(TreePath.GetChild(path, child.Name), child));
                 break;
             case SourceEntryKind.SymbolicLink when tree.Resolve("", path, []) is (PathKind.File or PathKind.Folder, var target):
-                AddUnreadable(path);
-                Visit(target, tree.Find(target));
+                AddUnreadablePathIfChanged(path);
+                CollectTexts(target, tree.Find(target));
                 break;
             default:
                 // A submodule that is not checked out is an empty folder.
-                AddUnreadable(path);
+                AddUnreadablePathIfChanged(path);
                 break;
         }
     }
@@ -55,28 +61,28 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignored, IReadO
     private void AddFile(string path, SourceEntry entry)
     {
         var isConfiguration = ConfigurationExtensions.Contains(Path.GetExtension(path));
-        var isSpecifiedPath = _visited.Count == 1;
+        var isSpecifiedPath = _visitedPaths.Count == 1;
         if (!isConfiguration && !isSpecifiedPath && !changedPaths.Contains(path))
         {
             return;
         }
 
         var text = entry.Size <= RepositoryLimits.MaxInspectedFileBytes ? tree.Decode(entry.Read().Content) : null;
-        if (text?.Contains('\0') == false)
+        if (text is not null && !text.Contains('\0'))
         {
-            _texts[path] = text;
+            _textsByPath[path] = text;
         }
         else if (isConfiguration)
         {
-            AddUnreadable(path);
+            AddUnreadablePathIfChanged(path);
         }
     }
 
-    private void AddUnreadable(string path)
+    private void AddUnreadablePathIfChanged(string path)
     {
         if (changedPaths.Contains(path))
         {
-            _texts[path] = null;
+            _textsByPath[path] = null;
         }
     }
 }

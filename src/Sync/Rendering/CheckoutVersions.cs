@@ -78,17 +78,17 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
     {
         using var repository = new Repository(Repository.Init(scratch, isBare: true));
         var withoutCharts = new FilteredEntry(rootEntry, isHidden: entry => IsChartTemplates(rootEntry, entry));
-        var rendered = renderer.Render(CreateTree(withoutCharts), repository, new(name, path, mode, identity));
-        var result = rendered as RevisionFiles.Read;
-        var hasUnknownInputs = rendered is RevisionFiles.BuildFailed || result?.Findings.Any(SkipsSource) == true;
+        var renderResult = renderer.Render(CreateTree(withoutCharts), repository, new(name, path, mode, identity));
+        var renderedFiles = renderResult as RevisionFiles.Read;
+        var hasSkippedSource = renderedFiles is not null && renderedFiles.Findings.Any(SkipsSource);
+        var hasUnknownInputs = renderResult is RevisionFiles.BuildFailed || hasSkippedSource;
 
         var tree = CreateTree(rootEntry);
-        using var ignored = new IgnoreRules(tree, repository.Info.Path, IgnoreFiles.FileName);
-        return new(
-            rendered,
-            new CheckoutTexts(tree, ignored, changedPaths).Read([path, .. result?.Inputs ?? []]),
-            new CheckoutTexts(tree, ignored, changedPaths).Read(hasUnknownInputs ? changedPaths : [])
-        );
+        using var ignoreRules = new IgnoreRules(tree, repository.Info.Path, IgnoreFiles.FileName);
+        var inputTexts = new CheckoutTexts(tree, ignoreRules, changedPaths).Read([path, .. renderedFiles?.Inputs ?? []]);
+        var possibleInputPaths = hasUnknownInputs ? changedPaths : [];
+        var otherChanges = new CheckoutTexts(tree, ignoreRules, changedPaths).Read(possibleInputPaths);
+        return new(renderResult, inputTexts, otherChanges);
     }
 
     private static bool SkipsSource(Finding finding) =>

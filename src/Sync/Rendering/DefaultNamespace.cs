@@ -13,10 +13,15 @@ internal static class DefaultNamespace
             return;
         }
 
-        var items = root.Find("items") is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(ApplyToItem)) : null;
-        document.ReplaceRoot(items is null ? Apply(root, @namespace) : root.With("items", items));
-
-        YamlNode ApplyToItem(YamlNode item) => item is YamlMapping manifest ? Apply(manifest, @namespace) : item;
+        if (root.Find("items") is YamlSequence list)
+        {
+            var namespacedItems = list.Items.Select(item => item is YamlMapping manifest ? Apply(manifest, @namespace) : item);
+            document.ReplaceRoot(root.With("items", YamlTrees.ToSequence(list.Location, namespacedItems)));
+        }
+        else
+        {
+            document.ReplaceRoot(Apply(root, @namespace));
+        }
     }
 
     public static YamlMapping Apply(YamlMapping manifest, YamlScalar? @namespace) =>

@@ -26,13 +26,13 @@ internal sealed class FolderRenderer(
     /// <summary>
     /// The files that are already rendered through a Flux Kustomization or Argo CD Application, and are therefore not read directly.
     /// </summary>
-    private readonly HashSet<string> _included = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _includedFiles = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The files that must be read directly even though another file includes them. If two files include each other, skipping both would
     /// lose their manifests.
     /// </summary>
-    private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _alwaysReadFiles = new(StringComparer.Ordinal);
 
     private readonly FolderClaims _claims = new(tree, path);
 
@@ -51,55 +51,58 @@ internal sealed class FolderRenderer(
     {
         var (buildFolders, buildInputs) = FindTopLevelBuilds(kustomizeFolders);
         var files = plainFiles.Files.RemoveAll(file => buildInputs.Contains(file.Path));
-        SourceWalk? previous = null;
+        SourceWalk? previousWalk = null;
         for (var pass = 0; pass < MaxPasses; pass++)
         {
             var fileEntries = files.Where(file => IsVisible(file.Path)).Select(RenderFile);
             var buildEntries = buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild);
-            var (walk, directSources, isStable) = RunPass([.. fileEntries, .. buildEntries], previous);
-            if (isStable)
+            var (walk, directSources, isStable) = RunPass([.. fileEntries, .. buildEntries], previousWalk);
+            if (isStable && walk.Failure is { } failure)
             {
-                return walk.Failure is { } failure
-                    ? new RevisionFiles.BuildFailed(failure)
-                    : Combine(plainFiles, [.. directSources, .. walk.Followed.Values], walk);
+                return new RevisionFiles.BuildFailed(failure);
             }
 
-            previous = walk;
+            if (isStable)
+            {
+                return CombineRenderedFiles(plainFiles, [.. directSources, .. walk.Followed.Values], walk);
+            }
+
+            previousWalk = walk;
         }
 
         throw new RenderLimitException("has a circular dependency between Flux variables");
     }
 
-    private (SourceWalk Walk, List<ReachedSource> DirectSources, bool IsStable) RunPass(
-        List<(string Path, ReachedSource Source)> entries,
-        SourceWalk? previous
-    )
+    private PassResult RunPass(List<EntryPoint> entryPoints, SourceWalk? previousWalk)
     {
-        var directSources = entries
-            .Where(entry => !_included.Contains(entry.Path))
-            .Select(entry => _claims.Covers(entry.Path) ? KeepOnlySources(entry.Source) : entry.Source)
+        var directSources = entryPoints
+            .Where(entryPoint => !_includedFiles.Contains(entryPoint.Path))
+            .Select(entryPoint => _claims.Covers(entryPoint.Path) ? KeepOnlyDeliveryManifests(entryPoint.Source) : entryPoint.Source)
             .ToList();
-        var claimCount = _claims.Count;
-        var walk = new SourceWalk(tree, sources, identity, _claims, previous, IsSkipped);
-        walk.Run(directSources, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
-        var hasChanged = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
-        hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
-        hasChanged |= _claims.Count != claimCount;
-        var followsSameSources = walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>());
-        return (walk, directSources, IsStable: !hasChanged && followsSameSources);
+        var includedEntryPoints = entryPoints.Where(entryPoint => _includedFiles.Contains(entryPoint.Path));
+        var previousClaimCount = _claims.Count;
+        var walk = new SourceWalk(tree, sources, identity, _claims, previousWalk, IsSkipped);
+        walk.Run(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
+
+        var hasNewVariableSources = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
+        var hasChangedIncludedFiles = UpdateIncludedFiles(walk, entryPoints.Select(entryPoint => entryPoint.Path));
+        var hasNewClaims = _claims.Count != previousClaimCount;
+        var followsSameSources = walk.Followed.Keys.ToHashSet().SetEquals(previousWalk?.Followed.Keys ?? Enumerable.Empty<string>());
+        var isStable = !hasNewVariableSources && !hasChangedIncludedFiles && !hasNewClaims && followsSameSources;
+        return new(walk, directSources, isStable);
     }
 
-    private RevisionFiles.Read Combine(RevisionFiles.Read plainFiles, List<ReachedSource> reachedSources, SourceWalk walk)
+    private RevisionFiles.Read CombineRenderedFiles(RevisionFiles.Read plainFiles, List<ReachedSource> reachedSources, SourceWalk walk)
     {
         var usedFiles = reachedSources.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
         var reportedFiles = plainFiles.Findings.Select(finding => finding.Location.Path);
-        var omitted = new OmittedManifests(tree, scanner, _claims).Find(path, usedFiles.Concat(reportedFiles));
-        return new RenderedFiles(tree).Combine(plainFiles, reachedSources, [.. walk.Warnings, .. omitted], walk.Skipped);
+        var omissionWarnings = new OmittedManifests(tree, scanner, _claims).Find(path, usedFiles.Concat(reportedFiles));
+        return new RenderedFiles(tree).Combine(plainFiles, reachedSources, [.. walk.Warnings, .. omissionWarnings], walk.Skipped);
     }
 
     private bool IsVisible(string file) => !_claims.Hides(file);
 
-    private static ReachedSource KeepOnlySources(ReachedSource source)
+    private static ReachedSource KeepOnlyDeliveryManifests(ReachedSource source)
     {
         var rendered = new RenderedSource { Failure = source.Rendered.Failure };
         rendered.DeliveryManifests.AddRange(source.Rendered.DeliveryManifests);
@@ -108,8 +111,11 @@ internal sealed class FolderRenderer(
     }
 
     /// <summary>A source is redundant if it applies the configured folder without changing any manifest.</summary>
-    private bool IsSkipped(ManifestSource source) =>
-        scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
+    private bool IsSkipped(ManifestSource source)
+    {
+        var isRedundant = source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null };
+        return scanner.IsIgnored(source.Folder) || isRedundant;
+    }
 
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {
@@ -119,33 +125,44 @@ internal sealed class FolderRenderer(
             .OfType<Kustomization>()
             .Where(build => !build.IsComponent || build.Folder == path)
             .ToList();
-        var included = builds.SelectMany(build => build.All.Skip(1)).Select(build => build.Folder).ToHashSet();
-        var buildsAndInvalid = candidates.Where(candidate => candidate.Kustomization is null || builds.Contains(candidate.Kustomization));
-        var topLevel = buildsAndInvalid.Where(candidate => !included.Contains(candidate.Folder));
-        return ([.. topLevel.Select(build => build.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
+        var includedFolders = builds.SelectMany(build => build.All.Skip(1)).Select(build => build.Folder).ToHashSet();
+        var nonComponentCandidates = candidates.Where(candidate =>
+            candidate.Kustomization is null || builds.Contains(candidate.Kustomization)
+        );
+        var topLevelCandidates = nonComponentCandidates.Where(candidate => !includedFolders.Contains(candidate.Folder));
+        return ([.. topLevelCandidates.Select(build => build.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
     }
 
-    private (string Path, ReachedSource Source) RenderFile(SourceFile file)
+    private EntryPoint RenderFile(SourceFile file)
     {
         var rendered = new RenderedSource { PlainFile = file };
         rendered.DeliveryManifests.AddRange(sources.FindDeliveryManifests(file, defaultNamespace: null));
-        return (file.Path, new(rendered, tree.GetStart(file.Path), []));
+        return new(file.Path, new ReachedSource(rendered, tree.GetStart(file.Path), []));
     }
 
     private string FindKustomizationFile(string folder) => TreePath.GetChild(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
 
-    private (string Path, ReachedSource Source) RenderBuild(string file) =>
-        (file, new(sources.Render(new(TreePath.GetParent(file), tree.GetStart(file))), tree.GetStart(file), []));
-
-    /// <returns>True if <c>_included</c> has changed.</returns>
-    private bool UpdateIncluded(SourceWalk walk, IEnumerable<string> entries)
+    private EntryPoint RenderBuild(string kustomizationFile)
     {
-        var inputs = walk.Followed.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
-        _alwaysRead.UnionWith(_included.Where(entry => !inputs.Contains(entry)));
-        var included = entries.Where(entry => inputs.Contains(entry) && !_alwaysRead.Contains(entry)).ToHashSet();
-        var hasChanged = !_included.SetEquals(included);
-        _included.Clear();
-        _included.UnionWith(included);
+        var location = tree.GetStart(kustomizationFile);
+        var renderedSource = sources.Render(new ManifestSource(TreePath.GetParent(kustomizationFile), location));
+        return new(kustomizationFile, new ReachedSource(renderedSource, location, []));
+    }
+
+    /// <returns>True if <c>_includedFiles</c> has changed.</returns>
+    private bool UpdateIncludedFiles(SourceWalk walk, IEnumerable<string> entryFiles)
+    {
+        var followedInputs = walk.Followed.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
+        _alwaysReadFiles.UnionWith(_includedFiles.Where(file => !followedInputs.Contains(file)));
+        var includedFiles = entryFiles.Where(file => followedInputs.Contains(file) && !_alwaysReadFiles.Contains(file)).ToHashSet();
+        var hasChanged = !_includedFiles.SetEquals(includedFiles);
+        _includedFiles.Clear();
+        _includedFiles.UnionWith(includedFiles);
         return hasChanged;
     }
+
+    /// <summary>A plain file or an outermost kustomization, from which rendering starts.</summary>
+    private sealed record EntryPoint(string Path, ReachedSource Source);
+
+    private sealed record PassResult(SourceWalk Walk, List<ReachedSource> DirectSources, bool IsStable);
 }

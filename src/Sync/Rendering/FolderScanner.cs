@@ -52,13 +52,14 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     public List<string>? ListFiles(string path)
     {
         var files = new List<string>();
-        return Read(path, CollectFile, _ => true) is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
-
-        bool CollectFile(string file)
+        bool CollectWithoutReading(string file)
         {
             files.Add(file);
             return false;
         }
+
+        var scan = Read(path, readsFile: CollectWithoutReading, readsFolder: _ => true);
+        return scan is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
     }
 
     public void Dispose()
@@ -73,12 +74,10 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     {
         if (IsBuildFolder(path))
         {
-            return new(new RevisionFiles.Read([], [], []), [path]);
+            return new(new RevisionFiles.Read(Files: [], Findings: [], Refused: []), BuildFolders: [path]);
         }
 
         var buildFolders = new List<string>();
-        return new(Read(path, readsFile, folder => readsFolder(folder) && !TryAddBuildFolder(folder)), buildFolders);
-
         bool TryAddBuildFolder(string folder)
         {
             if (!IsBuildFolder(folder))
@@ -89,6 +88,9 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             buildFolders.Add(folder);
             return true;
         }
+
+        var plainFiles = Read(path, readsFile, folder => readsFolder(folder) && !TryAddBuildFolder(folder));
+        return new(plainFiles, buildFolders);
     }
 
     private RevisionFiles Read(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder) =>

@@ -10,25 +10,35 @@ namespace GitOpsOperator.Sync.Rendering;
 /// </param>
 internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string fileName) : IDisposable
 {
-    private readonly HashSet<string> _loaded = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _loadedFolders = new(StringComparer.Ordinal);
     private Repository? _handle;
     private IgnoreFiles? _patterns;
 
     public bool IsIgnored(string path, bool isFolder)
     {
-        foreach (var folder in TreePath.ListFromRoot(TreePath.GetParent(path)).Where(_loaded.Add))
+        foreach (var folder in TreePath.ListFromRoot(TreePath.GetParent(path)))
         {
-            var file = TreePath.GetChild(folder, fileName);
-            if (tree.Find(file) is { Kind: SourceEntryKind.File, Size: <= IgnoreFiles.MaxBytes })
-            {
-                _handle ??= new(gitFolder);
-                _patterns ??= new(_handle);
-                _patterns.Add(folder, tree.ReadBytes(file));
-            }
+            LoadIgnoreFileOnce(folder);
         }
 
         return path.Length > 0 && _patterns is { HasPatterns: true } && _patterns.IsIgnored(path, isFolder);
     }
 
     public void Dispose() => _handle?.Dispose();
+
+    private void LoadIgnoreFileOnce(string folder)
+    {
+        if (!_loadedFolders.Add(folder))
+        {
+            return;
+        }
+
+        var file = TreePath.GetChild(folder, fileName);
+        if (tree.Find(file) is { Kind: SourceEntryKind.File, Size: <= IgnoreFiles.MaxBytes })
+        {
+            _handle ??= new(gitFolder);
+            _patterns ??= new(_handle);
+            _patterns.Add(folder, tree.ReadBytes(file));
+        }
+    }
 }

@@ -27,10 +27,8 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
-        if (
-            TreePath.ListFromRoot(request.Path).FirstOrDefault(prefix => tree.Find(prefix)?.Kind == SourceEntryKind.SymbolicLink) is
-            { } link
-        )
+        var link = TreePath.ListFromRoot(request.Path).FirstOrDefault(prefix => tree.Find(prefix)?.Kind == SourceEntryKind.SymbolicLink);
+        if (link is not null)
         {
             var message =
                 $"the configured path uses a symbolic link to {DisplayText.Quote(tree.Find(link)!.ReadLink())}. "
@@ -45,10 +43,11 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
             return WithDisplayPaths(tree, scanner.ScanPlain(request.Path));
         }
 
-        var builder = new KustomizeBuilder(tree, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
+        var budget = new BuildBudget(tree.Limits, request.Share, request.IsPullRequest);
+        var builder = new KustomizeBuilder(tree, Program, _cache, budget, time);
         try
         {
-            var sources = new SourceRenderer(tree, scanner, new(tree), builder);
+            var sources = new SourceRenderer(tree, scanner, new BuildRelevance(tree), builder);
             return new FolderRenderer(tree, scanner, sources, request.Identity, request.Path).Render();
         }
         catch (BuildException failure)

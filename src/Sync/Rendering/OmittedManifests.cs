@@ -23,29 +23,30 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
     public IEnumerable<Finding> Find(string folder, IEnumerable<string> usedFiles)
     {
         var files = scanner.ListFiles(folder);
-        var isComplete = files is not null;
+        var hasCheckedAllFiles = files is not null;
         var remainingBytes = tree.Limits.MaxInspectedBytes;
         foreach (var file in (files ?? []).Except(usedFiles))
         {
             tree.ChargeBytes(0);
             if (tree.Root.Find(file) is not { Size: <= RepositoryLimits.MaxInspectedFileBytes and { } size } entry)
             {
-                isComplete = false;
+                hasCheckedAllFiles = false;
                 continue;
             }
 
             remainingBytes -= size;
             if (remainingBytes < 0)
             {
-                isComplete = false;
+                hasCheckedAllFiles = false;
             }
             else if (IsRelevant(file, tree.Decode(entry.Read().Content)))
             {
-                yield return CreateWarning(tree.GetStart(file), claims.Covers(file) ? ClaimedReason : UnlistedReason);
+                var reason = claims.Covers(file) ? ClaimedReason : UnlistedReason;
+                yield return CreateWarning(tree.GetStart(file), reason);
             }
         }
 
-        if (!isComplete)
+        if (!hasCheckedAllFiles)
         {
             yield return RenderRules.CreateWarning(
                 RenderRules.ManifestOmitted,

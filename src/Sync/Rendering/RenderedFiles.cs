@@ -10,46 +10,37 @@ internal sealed class RenderedFiles(SourceTree tree)
 {
     private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];
 
-    /// <param name="scanned">
+    /// <param name="scannedFiles">
     /// The plain files in the configured folder, including files that were also rendered through Kustomize, Flux or Argo CD.
     /// </param>
-    /// <param name="skipped">The Flux and Argo CD sources that the operator skipped.</param>
+    /// <param name="skippedSources">The Flux and Argo CD sources that the operator skipped.</param>
     public RevisionFiles.Read Combine(
-        RevisionFiles.Read scanned,
+        RevisionFiles.Read scannedFiles,
         List<ReachedSource> sources,
         IReadOnlyList<Finding> warnings,
-        IEnumerable<SkippedSource> skipped
+        IEnumerable<SkippedSource> skippedSources
     )
     {
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
         var plainFiles = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.ToDisplay).ToList();
 
         // Remove duplicates, because two Flux or Argo CD sources may apply the same file with the same result.
-        var renderedFiles = sources
-            .SelectMany(source => source.Rendered.Files, (source, file) => (Source: source, File: file))
-            .DistinctBy(entry => (entry.File.Path, entry.File.Identity))
-            .Select(entry => ToSourceFile(entry.Source, entry.File))
-            .ToList();
+        var renderedFiles = CollectDistinctFiles(sources);
         if (renderedFiles.Count > tree.Limits.MaxFiles)
         {
             throw new RenderLimitException($"renders more than {tree.Limits.MaxFiles} manifests and files");
         }
 
-        var findings = scanned
+        var findings = scannedFiles
             .Findings.Where(finding => !inputs.Contains(finding.Location.Path))
             .Select(tree.ToDisplay)
             .Concat(sources.SelectMany(source => source.Rendered.Findings))
             .Concat(sources.SelectMany(source => source.Rendered.Skipped, (_, skippedSource) => skippedSource.Warning))
             .Concat(warnings);
-        var refusedPaths = scanned
+        var refusedPaths = scannedFiles
             .Refused.Where(path => !inputs.Contains(path))
             .Concat(sources.SelectMany(source => source.Rendered.Refused));
-        var entryPaths = sources
-            .Where(source =>
-                source.Rendered.PlainFile is null
-                || source.Rendered.DeliveryManifests.Exists(delivery => DeliveryManifests.IsDelivery(delivery.Manifest))
-            )
-            .Select(source => source.Entry.Path);
+        var entryPaths = sources.Where(IncludesOtherFiles).Select(source => source.Entry.Path);
         return new(
             [.. plainFiles, .. renderedFiles],
             [.. WarningGroups.Combine(HelmCharts.WithoutRepeatedAdvice(findings))],
@@ -58,41 +49,59 @@ internal sealed class RenderedFiles(SourceTree tree)
         {
             Inputs = [.. inputs.Select(tree.ToDisplay)],
             Entries = [.. entryPaths],
-            Sources = SummarizeSources(sources, plainFiles, warnings, skipped),
+            Sources = SummarizeSources(sources, plainFiles, warnings, skippedSources),
         };
     }
+
+    private List<SourceFile> CollectDistinctFiles(List<ReachedSource> sources) =>
+        sources
+            .SelectMany(source => source.Rendered.Files, (source, file) => (Source: source, File: file))
+            .DistinctBy(output => (output.File.Path, output.File.Identity))
+            .Select(output => ToSourceFile(output.Source, output.File))
+            .ToList();
+
+    private static bool IncludesOtherFiles(ReachedSource source) =>
+        source.Rendered.PlainFile is null
+        || source.Rendered.DeliveryManifests.Exists(delivery => DeliveryManifests.IsDelivery(delivery.Manifest));
 
     private SourceSummary SummarizeSources(
         List<ReachedSource> sources,
         List<SourceFile> plainFiles,
         IReadOnlyList<Finding> warnings,
-        IEnumerable<SkippedSource> skipped
-    ) =>
-        new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)])
+        IEnumerable<SkippedSource> skippedSources
+    )
+    {
+        var skippedBuildInputs = sources.SelectMany(source => source.Rendered.Skipped);
+        var claimWarnings = warnings.Where(warning => warning.Cause == OmittedManifests.ClaimedReason);
+        var plainManifestFiles = plainFiles.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span)));
+        return new(CountManifestsByOwner(sources), [.. skippedSources, .. skippedBuildInputs])
         {
-            ReaderCounts = sources
-                .SelectMany(source => source.Rendered.Files.Where(HasManifests).Select(file => file.Path).Distinct())
-                .CountBy(path => path)
-                .ToImmutableDictionary(),
-            ClaimedFiles = warnings
-                .Where(warning => warning.Cause == OmittedManifests.ClaimedReason)
-                .ToImmutableDictionary(warning => warning.Location.Path),
-            PlainFiles =
-            [
-                .. plainFiles.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
-            ],
+            ReaderCounts = sources.SelectMany(ListManifestPaths).CountBy(path => path).ToImmutableDictionary(),
+            ClaimedFiles = claimWarnings.ToImmutableDictionary(warning => warning.Location.Path),
+            PlainFiles = [.. plainManifestFiles.Select(file => file.Path)],
         };
+    }
 
-    private ImmutableDictionary<string, int> CountManifests(List<ReachedSource> sources) =>
-        (
-            from source in sources
-            from file in source.Rendered.Files
-            where HasManifests(file)
-            from owner in source.Owners.Concat(source.Inputs.Union(file.Inputs).Where(IsKustomization))
-            select owner
-        )
-            .CountBy(owner => owner)
-            .ToImmutableDictionary();
+    private IEnumerable<string> ListManifestPaths(ReachedSource source) =>
+        source.Rendered.Files.Where(HasManifests).Select(file => file.Path).Distinct();
+
+    private ImmutableDictionary<string, int> CountManifestsByOwner(List<ReachedSource> sources)
+    {
+        var countsByOwner = ImmutableDictionary.CreateBuilder<string, int>();
+        foreach (var source in sources)
+        {
+            foreach (var file in source.Rendered.Files.Where(HasManifests))
+            {
+                var kustomizationFiles = source.Inputs.Union(file.Inputs).Where(IsKustomization);
+                foreach (var owner in source.Owners.Concat(kustomizationFiles))
+                {
+                    countsByOwner[owner] = countsByOwner.GetValueOrDefault(owner) + 1;
+                }
+            }
+        }
+
+        return countsByOwner.ToImmutable();
+    }
 
     private bool HasManifests(RenderedFile file) => file.IsBuilt || tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span));
 
@@ -100,23 +109,23 @@ internal sealed class RenderedFiles(SourceTree tree)
 
     private SourceFile ToSourceFile(ReachedSource source, RenderedFile file)
     {
-        if (!_origins.TryGetValue((source, file.Inputs), out var cached))
+        if (!_origins.TryGetValue((source, file.Inputs), out var originAndDigest))
         {
             var inputs = source.Inputs.Union(file.Inputs).ToList();
             var digest = BuildInput.ComputeDigest([
                 $"{source.Entry}",
                 .. inputs.SelectMany(path => (string[])[path, tree.GetBlobId(path)]),
             ]);
-            cached = (new ManifestOrigin(source.Entry, new(inputs.Select(tree.ToDisplay))), digest);
-            _origins[(source, file.Inputs)] = cached;
+            originAndDigest = (new ManifestOrigin(source.Entry, new(inputs.Select(tree.ToDisplay))), digest);
+            _origins[(source, file.Inputs)] = originAndDigest;
         }
 
         // DocumentReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because
         // moving a line in a source file changes the line numbers in findings.
         var blobId = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.GetBlobId(file.Path);
-        return new(tree.ToDisplay(file.Path), BuildInput.ComputeDigest([file.Identity, blobId, cached.Digest]), file.Content)
+        return new(tree.ToDisplay(file.Path), BuildInput.ComputeDigest([file.Identity, blobId, originAndDigest.Digest]), file.Content)
         {
-            Rendering = new Rendering(cached.Origin, file) { ArgoSource = source.ArgoSource },
+            Rendering = new Rendering(originAndDigest.Origin, file) { ArgoSource = source.ArgoSource },
         };
     }
 

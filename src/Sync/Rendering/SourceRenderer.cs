@@ -15,7 +15,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
 
     private readonly KustomizationLoader _loader = new(tree);
-    private readonly Dictionary<string, RenderedSource> _rendered = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RenderedSource> _renderedSourcesByKey = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Registers the names of the ConfigMaps and Secrets that provide Flux variables, so that rendering searches for those objects. Returns
@@ -29,7 +29,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         }
 
         relevance.VariableSourceNames.UnionWith(names);
-        _rendered.Clear();
+        _renderedSourcesByKey.Clear();
         return true;
     }
 
@@ -42,22 +42,22 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// </summary>
     public RenderedSource Render(ManifestSource source)
     {
-        var rendered = new RenderedSource();
+        var renderedSource = new RenderedSource();
         try
         {
-            if (!_rendered.TryAdd(source.Key, rendered))
+            if (!_renderedSourcesByKey.TryAdd(source.Key, renderedSource))
             {
-                return _rendered[source.Key];
+                return _renderedSourcesByKey[source.Key];
             }
 
-            RenderFolder(source, rendered);
+            RenderFolder(source, renderedSource);
         }
         catch (BuildException failure)
         {
-            rendered.Failure = failure.Finding;
+            renderedSource.Failure = failure.Finding;
         }
 
-        return rendered;
+        return renderedSource;
     }
 
     /// <summary>Finds the Flux and Argo CD manifests in a plain file.</summary>
@@ -65,29 +65,37 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = tree.Decode(file.Content.Span).TrimStart('\uFEFF');
-        if (!MayBeNeeded(text))
+        if (!MayDefineSourceOrVariables(text))
         {
             return [];
         }
 
         var isTemplate = tree.Filter.IsForeignHelmTemplate(file.Path, text);
-        return
-        [
-            .. from part in DocumentSplitter.Split(text)
-            where MayBeNeeded(part.Text)
-            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsKustomizeV1))
-            where DeliveryManifests.IsDelivery(manifest) || manifest.GetText("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind
-            select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
-        ];
+        var deliveryManifests = new List<DeliveryManifest>();
+        foreach (var part in DocumentSplitter.Split(text).Where(part => MayDefineSourceOrVariables(part.Text)))
+        {
+            var root = DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsKustomizeV1);
+            foreach (var manifest in YamlTrees.Flatten(root).Where(DefinesSourceOrVariables))
+            {
+                deliveryManifests.Add(
+                    new(DefaultNamespace.Apply(manifest, defaultNamespace), Inputs: [file.Path], UnresolvedExpressions: [])
+                );
+            }
+        }
 
-        bool MayBeNeeded(string part) =>
-            DeliveryManifests.MayContain(part, tree.Filter)
-            || relevance.VariableSourceNames.Any(name => part.Contains(name, StringComparison.Ordinal));
+        return deliveryManifests;
     }
 
-    private void RenderFolder(ManifestSource source, RenderedSource rendered)
+    private bool MayDefineSourceOrVariables(string text) =>
+        DeliveryManifests.MayContain(text, tree.Filter)
+        || relevance.VariableSourceNames.Any(name => text.Contains(name, StringComparison.Ordinal));
+
+    private static bool DefinesSourceOrVariables(YamlMapping manifest) =>
+        DeliveryManifests.IsDelivery(manifest) || manifest.GetText("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind;
+
+    private void RenderFolder(ManifestSource source, RenderedSource renderedSource)
     {
-        var (kind, folder) = tree.Resolve("", source.Folder, rendered.Inputs);
+        var (kind, folder) = tree.Resolve("", source.Folder, renderedSource.Inputs);
         if (kind != PathKind.Folder)
         {
             throw new BuildException(
@@ -100,39 +108,39 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         source = source with { Folder = folder };
         if (source.Directory is null && scanner.IsBuildFolder(folder))
         {
-            AddBuild(_loader.Load(folder, source.Location, source.Overrides), source, rendered);
+            AddBuild(_loader.Load(folder, source.Location, source.Overrides), source, renderedSource);
             return;
         }
 
         var scan = source.Directory is { } selection ? scanner.ScanForArgo(folder, selection) : scanner.ScanForFlux(folder);
-        var files = RecordScannedFiles(scan, source, rendered).ToList();
+        var files = RecordScanAndSelectFiles(scan, source, renderedSource).ToList();
         if (!source.IsPlain)
         {
             // Flux fails on a file that is not a manifest. The operator excludes such a file from the build and validates it like any plain
             // file.
-            var manifests = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
-            files = [.. files.Except(manifests)];
-            AddBuild(_loader.Generate(source, manifests.Select(file => file.Path).Concat(scan.BuildFolders)), source, rendered);
+            var manifestFiles = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
+            files = [.. files.Except(manifestFiles)];
+            AddBuild(_loader.Generate(source, manifestFiles.Select(file => file.Path).Concat(scan.BuildFolders)), source, renderedSource);
         }
         else
         {
             foreach (var subfolder in scan.BuildFolders)
             {
-                AddBuild(_loader.Load(subfolder, source.Location), source, rendered);
+                AddBuild(_loader.Load(subfolder, source.Location), source, renderedSource);
             }
         }
 
-        files.ForEach(file => AddFile(file, source.DefaultNamespace, rendered));
+        files.ForEach(file => AddFile(file, source.DefaultNamespace, renderedSource));
     }
 
-    private IEnumerable<SourceFile> RecordScannedFiles(FolderScan scan, ManifestSource source, RenderedSource rendered)
+    private IEnumerable<SourceFile> RecordScanAndSelectFiles(FolderScan scan, ManifestSource source, RenderedSource renderedSource)
     {
         if (scan.Files is RevisionFiles.TooLarge tooLarge)
         {
             throw new BuildException(source.Location, tooLarge.Message.TrimEnd('.'));
         }
 
-        if (scan.Files is not RevisionFiles.Read result)
+        if (scan.Files is not RevisionFiles.Read scannedFiles)
         {
             return [];
         }
@@ -140,27 +148,29 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         // Without an unreadable override, an earlier source's definition would take effect.
         if (source.ArgoSource?.Index > 0)
         {
-            rendered.Failure = result.Findings.Select(tree.ToDisplay).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+            renderedSource.Failure = scannedFiles
+                .Findings.Select(tree.ToDisplay)
+                .FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
         }
 
-        rendered.Findings.AddRange(result.Findings.Select(tree.ToDisplay));
-        rendered.Refused.AddRange(result.Refused);
-        rendered.Inputs.UnionWith(result.Files.Select(file => file.Path).Concat(result.Refused));
+        renderedSource.Findings.AddRange(scannedFiles.Findings.Select(tree.ToDisplay));
+        renderedSource.Refused.AddRange(scannedFiles.Refused);
+        renderedSource.Inputs.UnionWith(scannedFiles.Files.Select(file => file.Path).Concat(scannedFiles.Refused));
         var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
-        var skippedFiles = result.Files.RemoveAll(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+        var isArgoDirectory = source.Directory is not null;
+        var skippedFiles = scannedFiles.Files.Where(file => isArgoDirectory && file.Content.Span.IndexOf(marker) >= 0).ToList();
         var reason = $"it contains {ArgoSkipMarker}. To manage it, remove that comment";
-        rendered.Findings.AddRange(
-            from file in skippedFiles
-            where tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))
-            select OmittedManifests.CreateWarning(tree.GetStart(file.Path), reason)
-        );
-        return result.Files.Except(skippedFiles);
+        foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))))
+        {
+            renderedSource.Findings.Add(OmittedManifests.CreateWarning(tree.GetStart(file.Path), reason));
+        }
+        return scannedFiles.Files.Except(skippedFiles);
     }
 
-    private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource rendered)
+    private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource renderedSource)
     {
-        rendered.DeliveryManifests.AddRange(FindDeliveryManifests(file, defaultNamespace));
-        rendered.Files.Add(
+        renderedSource.DeliveryManifests.AddRange(FindDeliveryManifests(file, defaultNamespace));
+        renderedSource.Files.Add(
             new(file.Path, file.Content, $"{file.BlobId} {defaultNamespace?.Text}", [])
             {
                 Complete = manifest => DefaultNamespace.Apply(manifest, defaultNamespace),
@@ -168,12 +178,12 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         );
     }
 
-    private void AddBuild(Kustomization root, ManifestSource source, RenderedSource rendered)
+    private void AddBuild(Kustomization root, ManifestSource source, RenderedSource renderedSource)
     {
         var resources = root.All.SelectMany(kustomization => kustomization.Resources).Distinct().ToList();
-        rendered.Inputs.UnionWith(root.Inputs);
-        rendered.Skipped.AddRange(root.All.SelectMany(kustomization => kustomization.Skipped));
-        rendered.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
+        renderedSource.Inputs.UnionWith(root.Inputs);
+        renderedSource.Skipped.AddRange(root.All.SelectMany(kustomization => kustomization.Skipped));
+        renderedSource.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
         if (!relevance.IsRelevant(root))
         {
             return;
@@ -185,7 +195,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         }
 
         var input = new BuildInput(tree, root);
-        var converter = new BuiltManifestConverter(tree, new(tree, input), source, rendered);
+        var converter = new BuiltManifestConverter(tree, new(tree, input), source, renderedSource);
         foreach (var manifest in builder.Build(input))
         {
             converter.Add(manifest);

@@ -75,31 +75,33 @@ internal sealed class SourceWalk
     /// Finds the Flux and Argo CD manifests in the given files and Kustomize folders, and renders the folders that those manifests refer
     /// to.
     /// </summary>
-    /// <param name="entries">The files and Kustomize folders that are read directly.</param>
-    /// <param name="included">
+    /// <param name="directSources">The files and Kustomize folders that are read directly.</param>
+    /// <param name="includedSources">
     /// The files and Kustomize folders that a Flux or Argo CD source already includes, with their paths. A manifest in these files and
     /// folders is used only if it applies a folder that contains the manifest itself. An example is the Kustomization that Flux uses to
     /// manage its own installation.
     /// </param>
-    public void Run(IReadOnlyList<ReachedSource> entries, IEnumerable<(ReachedSource Entry, string Path)> included)
+    public void Run(IReadOnlyList<ReachedSource> directSources, IEnumerable<(ReachedSource Entry, string Path)> includedSources)
     {
-        var level = entries.ToList();
-        level.ForEach(Register);
-        var selfReferences = included
-            .SelectMany(inclusion =>
-                FollowSources(inclusion.Entry, source => TreePath.IsWithin(inclusion.Path, source.Folder), reportsFindings: false)
-            )
-            .ToList();
-        selfReferences.ForEach(Register);
-        level.AddRange(selfReferences);
-        while (level.Count > 0)
+        var sourcesAtDepth = directSources.ToList();
+        sourcesAtDepth.ForEach(RecordFailureAndManifests);
+        var selfReferences = new List<ReachedSource>();
+        foreach (var (includedSource, includedPath) in includedSources)
         {
-            level = [.. level.SelectMany(parent => FollowSources(parent, _ => true, reportsFindings: true))];
-            level.ForEach(Register);
+            selfReferences.AddRange(
+                FollowSources(includedSource, source => TreePath.IsWithin(includedPath, source.Folder), reportsFindings: false)
+            );
+        }
+        selfReferences.ForEach(RecordFailureAndManifests);
+        sourcesAtDepth.AddRange(selfReferences);
+        while (sourcesAtDepth.Count > 0)
+        {
+            sourcesAtDepth = [.. sourcesAtDepth.SelectMany(parent => FollowSources(parent, _ => true, reportsFindings: true))];
+            sourcesAtDepth.ForEach(RecordFailureAndManifests);
         }
     }
 
-    private void Register(ReachedSource source)
+    private void RecordFailureAndManifests(ReachedSource source)
     {
         Failure ??= source.Rendered.Failure;
         source.Rendered.DeliveryManifests.ForEach(Catalog.Add);
@@ -114,7 +116,7 @@ internal sealed class SourceWalk
         {
             try
             {
-                var sources = ToSources(manifest).FindAll(source => shouldFollow(source) && !_isSkipped(source));
+                var sources = ResolveSourcesOrWarn(manifest).FindAll(source => shouldFollow(source) && !_isSkipped(source));
                 sources.ForEach(source => _claims.Add(source.Folder, isFollowed: true));
                 foreach (var source in sources.Where(source => !Followed.ContainsKey(source.Key)))
                 {
@@ -123,7 +125,10 @@ internal sealed class SourceWalk
             }
             catch (BuildException failure)
             {
-                Failure ??= reportsFindings ? failure.Finding : null;
+                if (reportsFindings)
+                {
+                    Failure ??= failure.Finding;
+                }
             }
         }
 
@@ -153,7 +158,7 @@ internal sealed class SourceWalk
         return Followed[source.Key];
     }
 
-    private List<ManifestSource> ToSources(DeliveryManifest delivery)
+    private List<ManifestSource> ResolveSourcesOrWarn(DeliveryManifest delivery)
     {
         var manifest = delivery.Manifest;
         if (HelmCharts.AdviseMigration(manifest, _filter) is { } advice)
@@ -172,7 +177,7 @@ internal sealed class SourceWalk
 
         return (manifest.GetGroup(), delivery.Kind) switch
         {
-            (DeliveryManifests.FluxKustomizeGroup, "Kustomization") => _flux.ToSource(delivery) is { } source ? [source] : [],
+            (DeliveryManifests.FluxKustomizeGroup, "Kustomization") when _flux.ToSource(delivery) is { } source => [source],
             (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(delivery),
             _ => [],
         };

@@ -28,8 +28,9 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
             return new(file, blobId, content) { IsExplicit = true };
         }
 
-        var isForeign = entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file));
-        return isForeign
+        var belongsToOtherTool =
+            entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file));
+        return belongsToOtherTool
             ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsExplicit = true }
             : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {maxBytes} bytes");
     }
@@ -60,7 +61,8 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
         var owner = folders
             .Where(parent => tree.Find(parent) is { } entry && Kustomization.FindFileName(entry) is not null)
             .Select(loader.TryLoad)
-            .FirstOrDefault(kustomization => kustomization?.Settings.Contains(file) == true && kustomization.Path != file);
+            .OfType<Kustomization>()
+            .FirstOrDefault(kustomization => kustomization.Settings.Contains(file) && kustomization.Path != file);
         return owner is null ? null : TreePath.GetRelative(TreePath.GetParent(file), owner.Path);
     }
 

@@ -7,6 +7,7 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
 {
     private const int MaxCharacters = 16 * 1024 * 1024;
+    private const int MaxUnresolvedExpressions = 100;
 
     private static readonly string[] UsedFields = ["source", "sources", "destination", "sourceHydrator"];
 
@@ -20,25 +21,34 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
             return [set];
         }
 
-        var spec = set.Manifest.Find("spec");
         if (tree.IsKustomizeV1)
         {
             matcher.Skip(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
             return [];
         }
 
-        var generators = new SetGenerators(tree, matcher, new(spec.IsTrue("goTemplate"), ChargeCharacters));
-        return from generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(set.Manifest.Location))
-            let overrides = generator.GetEntries().Select(entry => entry.Value.Find("template"))
-            let template = overrides.Aggregate(spec.Find("template"), MergeTemplates)
-            from parameters in generators.Generate(generator)
-            select CreateApplication(set, template, parameters);
+        return GenerateApplications(set);
+    }
+
+    private IEnumerable<DeliveryManifest> GenerateApplications(DeliveryManifest set)
+    {
+        var spec = set.Manifest.Find("spec");
+        var generators = new SetGenerators(tree, matcher, new SetParameters(spec.IsTrue("goTemplate"), ChargeCharacters));
+        foreach (var generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(set.Manifest.Location)))
+        {
+            var templateOverrides = generator.GetEntries().Select(field => field.Value.Find("template"));
+            var template = templateOverrides.Aggregate(spec.Find("template"), MergeTemplates);
+            foreach (var parameters in generators.Generate(generator))
+            {
+                yield return CreateApplication(set, template, parameters);
+            }
+        }
     }
 
     private static DeliveryManifest CreateApplication(DeliveryManifest set, YamlNode? template, SetParameters parameters)
     {
         var location = set.Manifest.Location;
-        var unresolved = new HashSet<string>();
+        var unresolvedExpressions = new HashSet<string>();
         var spec = YamlTrees.ToMapping(location, UsedFields.Select(name => (name, template.Find("spec", name))));
         var name = parameters.Render(YamlTrees.ToScalar(location, template.GetText("metadata", "name")), []);
         var application = YamlTrees.ToMapping(
@@ -46,9 +56,9 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
             ("apiVersion", set.Manifest.Find("apiVersion")),
             ("kind", YamlTrees.ToScalar(location, "Application")),
             ("metadata", YamlTrees.ToMapping(location, ("name", name), ("namespace", set.Manifest.Find("metadata", "namespace")))),
-            ("spec", parameters.Render(spec, unresolved))
+            ("spec", parameters.Render(spec, unresolvedExpressions))
         );
-        return new(application, set.Inputs, [.. unresolved.Take(100)])
+        return new(application, set.Inputs, [.. unresolvedExpressions.Take(MaxUnresolvedExpressions)])
         {
             IsGenerated = true,
             Obstacle = parameters.Obstacle ?? ExplainUnsupportedPatch(set),
@@ -68,15 +78,19 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     private YamlNode? MergeTemplates(YamlNode? template, YamlNode? overrides)
     {
         ChargeCharacters(template.GetEntries().Count * (long)overrides.GetEntries().Count);
-        return (template, overrides) switch
+        if (template is YamlMapping templateMapping && overrides is YamlMapping overrideMapping)
         {
-            (YamlMapping mapping, YamlMapping fields) => fields.Entries.Aggregate(
-                mapping,
-                (merged, entry) => merged.With(entry.Key.Text, MergeTemplates(mapping[entry.Key.Text], entry.Value.Find()))
-            ),
-            (_, null or YamlScalar { Text: "" } or YamlSequence { Items: [] }) => template,
-            _ => overrides,
-        };
+            var mergedMapping = templateMapping;
+            foreach (var (key, overrideValue) in overrideMapping.Entries)
+            {
+                mergedMapping = mergedMapping.With(key.Text, MergeTemplates(templateMapping[key.Text], overrideValue.Find()));
+            }
+
+            return mergedMapping;
+        }
+
+        var isOverrideEmpty = overrides is null or YamlScalar { Text: "" } or YamlSequence { Items: [] };
+        return isOverrideEmpty ? template : overrides;
     }
 
     private void ChargeCharacters(long characters)

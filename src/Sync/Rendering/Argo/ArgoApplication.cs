@@ -34,12 +34,17 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
         // field only provides values files for Helm.
         var gitSources = sourceNodes.FindAll(source => source.GetText("chart").Length == 0);
-        var folders = gitSources.FindAll(source => sourceNodes.Count == 1 || source.Find("path") is not null);
-        var sources = folders.Select(source => ToSource(delivery, source)).OfType<ManifestSource>();
+        var folderSources = gitSources.FindAll(source => sourceNodes.Count == 1 || source.Find("path") is not null);
+        var sources = folderSources.Select(source => ResolveSourceOrSkip(delivery, source)).OfType<ManifestSource>();
 
         // Generated Applications can share a name if the operator cannot evaluate it.
-        var id = ++_applicationCount;
-        return [.. sources.Select((source, index) => tree.IsKustomizeV1 ? source : source with { ArgoSource = (id, index) })];
+        var applicationId = ++_applicationCount;
+        if (tree.IsKustomizeV1)
+        {
+            return [.. sources];
+        }
+
+        return [.. sources.Select((source, index) => source with { ArgoSource = (applicationId, index) })];
     }
 
     /// <summary>A path that starts with a reference to another source, such as <c>$values/</c>, is relative to the root.</summary>
@@ -49,25 +54,37 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         foreach (var file in files.Where(file => !FolderClaims.IsTemplated(file)))
         {
             var parts = file.Split('/', 2);
-            var startsAtRoot = parts is ["" or ['$', ..], _];
+            var isAbsolute = parts is ["", _];
+            var refersToOtherSource = parts.Length == 2 && parts[0].StartsWith('$');
+            var startsAtRoot = isAbsolute || refersToOtherSource;
             matcher.Claim(startsAtRoot ? parts[1] : $"{source.GetText("path")}/{file}");
         }
     }
 
     private static string? ExplainUnresolvedExpression(DeliveryManifest delivery, YamlNode source)
     {
-        YamlNode?[] settings = delivery.IsGenerated ? [source, delivery.Manifest.Find("spec", "destination")] : [];
-        return delivery.UnresolvedExpressions.FirstOrDefault(IsUsed) is { } unresolved
-            ? $"the operator cannot evaluate {DisplayText.Quote(unresolved)}. Use only plain references to the generator's parameters"
-            : null;
+        if (!delivery.IsGenerated)
+        {
+            return null;
+        }
 
-        bool IsUsed(string expression) =>
-            settings.Any(node =>
-                YamlScalars.Find(node, "", text => text.Contains(expression, StringComparison.Ordinal), ["helm", "plugin"]).Count > 0
-            );
+        var destination = delivery.Manifest.Find("spec", "destination");
+        foreach (var expression in delivery.UnresolvedExpressions)
+        {
+            if (UsesExpression(source, expression) || UsesExpression(destination, expression))
+            {
+                return $"the operator cannot evaluate {DisplayText.Quote(expression)}. "
+                    + "Use only plain references to the generator's parameters";
+            }
+        }
+
+        return null;
     }
 
-    private string? FindObstacle(YamlMapping application, YamlNode source)
+    private static bool UsesExpression(YamlNode? settings, string expression) =>
+        YamlScalars.Find(settings, "", text => text.Contains(expression, StringComparison.Ordinal), ["helm", "plugin"]).Count > 0;
+
+    private string? FindReasonToSkip(YamlMapping application, YamlNode source)
     {
         var destination = application.GetText("spec", "destination", "server") + application.GetText("spec", "destination", "name");
         if (!IsThisCluster(destination))
@@ -92,9 +109,14 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// <summary>If Argo CD runs in another cluster, <c>in-cluster</c> refers to that other cluster and must not match.</summary>
     private bool IsThisCluster(string destination)
     {
-        var names = matcher.Identity.ArgoDestinations.DefaultIfEmpty(InCluster).ToList();
-        var acceptsInCluster = tree.IsKustomizeV1 ? names.Contains(InCluster) : names.Exists(IsInCluster);
-        return names.Contains(destination) || (acceptsInCluster && IsInCluster(destination));
+        var ownDestinations = matcher.Identity.ArgoDestinations.DefaultIfEmpty(InCluster).ToList();
+        if (ownDestinations.Contains(destination))
+        {
+            return true;
+        }
+
+        var acceptsInCluster = tree.IsKustomizeV1 ? ownDestinations.Contains(InCluster) : ownDestinations.Exists(IsInCluster);
+        return acceptsInCluster && IsInCluster(destination);
     }
 
     private static bool IsInCluster(string destination) =>
@@ -106,11 +128,11 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         || block.GetText() is not ("" or "false")
         || block.GetEntries().Exists(entry => HasSettings(entry.Value));
 
-    private ManifestSource? ToSource(DeliveryManifest delivery, YamlNode source)
+    private ManifestSource? ResolveSourceOrSkip(DeliveryManifest delivery, YamlNode source)
     {
         var application = delivery.Manifest;
         var path = source.GetText("path");
-        var obstacle = delivery.Obstacle ?? ExplainUnresolvedExpression(delivery, source) ?? FindObstacle(application, source);
+        var obstacle = delivery.Obstacle ?? ExplainUnresolvedExpression(delivery, source) ?? FindReasonToSkip(application, source);
         var url = source.GetText("repoURL");
         if (FolderClaims.IsTemplated(url))
         {
@@ -151,35 +173,35 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         {
             DefaultNamespace = application.Find("spec", "destination", "namespace") as YamlScalar,
         };
-        return hasKustomization && !isDirectory
-            ? baseSource with
-            {
-                Overrides = ReadOverrides(source.Find("kustomize"), folder, location),
-            }
-            : baseSource with
-            {
-                Directory = ReadDirectory(source.Find("directory")),
-            };
+        if (hasKustomization && !isDirectory)
+        {
+            return baseSource with { Overrides = ReadOverrides(source.Find("kustomize"), folder, location) };
+        }
+
+        return baseSource with
+        {
+            Directory = ReadDirectorySelection(source.Find("directory")),
+        };
     }
 
     private void WarnOfUnsupportedFiles(YamlMapping application, string folder)
     {
-        var names = tree.Find(folder)?.Entries.Take(tree.Limits.MaxFiles).Select(entry => entry.Name) ?? [];
-        if (names.Any(name => name.EndsWith(".jsonnet", StringComparison.Ordinal)))
+        var fileNames = tree.Find(folder)?.Entries.Take(tree.Limits.MaxFiles).Select(entry => entry.Name) ?? [];
+        if (fileNames.Any(name => name.EndsWith(".jsonnet", StringComparison.Ordinal)))
         {
             matcher.Skip(application, $"{folder}/*.jsonnet", "the operator does not run Jsonnet", part: "the Jsonnet files of ");
         }
 
-        if (names.FirstOrDefault(name => name.StartsWith(".argocd-source", StringComparison.Ordinal)) is { } overrides)
+        if (fileNames.FirstOrDefault(name => name.StartsWith(".argocd-source", StringComparison.Ordinal)) is { } overrideFileName)
         {
             matcher.Warn(
                 application,
-                $"is rendered without {DisplayText.Quote(overrides)}, because parameter override files are not supported"
+                $"is rendered without {DisplayText.Quote(overrideFileName)}, because parameter override files are not supported"
             );
         }
     }
 
-    private static DirectorySelection ReadDirectory(YamlNode? directory)
+    private static DirectorySelection ReadDirectorySelection(YamlNode? directory)
     {
         var include = directory.GetText("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
         var exclude = ArgoGlob.Compile(directory.GetText("exclude"));
@@ -209,20 +231,25 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private static YamlMapping ReadImage(YamlNode node)
     {
         var renameParts = node.GetText().Split('=', 2);
-        var isRenamed = renameParts.Length > 1;
         var digestParts = renameParts[^1].Split('@', 2);
         var taggedImage = digestParts[0];
-        var colon = taggedImage.LastIndexOf(':');
-        var hasTag = colon > taggedImage.LastIndexOf('/');
-        var image = hasTag ? taggedImage[..colon] : taggedImage;
+        var colonIndex = taggedImage.LastIndexOf(':');
+        var hasTag = colonIndex > taggedImage.LastIndexOf('/');
+        var imageName = hasTag ? taggedImage[..colonIndex] : taggedImage;
+        var newTag = hasTag ? taggedImage[(colonIndex + 1)..] : null;
+
+        var isRenamed = renameParts.Length > 1;
+        var originalName = isRenamed ? renameParts[0] : imageName;
+        var newName = isRenamed ? imageName : null;
+
+        YamlScalar? ToOptionalScalar(string? text) => text is null ? null : YamlTrees.ToScalar(node.Location, text);
+
         return YamlTrees.ToMapping(
             node.Location,
-            ("name", ToScalar(isRenamed ? renameParts[0] : image)),
-            ("newName", isRenamed ? ToScalar(image) : null),
-            ("newTag", hasTag ? ToScalar(taggedImage[(colon + 1)..]) : null),
-            ("digest", digestParts.Length > 1 ? ToScalar(digestParts[1]) : null)
+            ("name", ToOptionalScalar(originalName)),
+            ("newName", ToOptionalScalar(newName)),
+            ("newTag", ToOptionalScalar(newTag)),
+            ("digest", ToOptionalScalar(digestParts.ElementAtOrDefault(1)))
         );
-
-        YamlScalar ToScalar(string text) => YamlTrees.ToScalar(node.Location, text);
     }
 }

@@ -44,9 +44,21 @@ internal static class ArgoGlob
                 _ => Regex.Escape($"{letter}"),
             };
             expression.Append(part);
-            isInClass = isInClass ? part != "]" : part == "[";
-            braceDepth += part == "(?:" ? 1 : 0;
-            braceDepth -= part == ")" ? 1 : 0;
+            switch (part)
+            {
+                case "[":
+                    isInClass = true;
+                    break;
+                case "]":
+                    isInClass = false;
+                    break;
+                case "(?:":
+                    braceDepth++;
+                    break;
+                case ")":
+                    braceDepth--;
+                    break;
+            }
         }
 
         return expression.ToString();

@@ -13,27 +13,36 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 {
     public IEnumerable<SetParameters> Generate(YamlNode generator)
     {
-        var entry = generator.GetEntries().Find(entry => entry.Key.Text != "selector");
-        var settings = inherited.Render(entry?.Value ?? generator, []);
-        var parameterSets = entry?.Key.Text switch
+        var typeField = generator.GetEntries().Find(field => field.Key.Text != "selector");
+        var settings = inherited.Render(typeField?.Value ?? generator, unresolved: []);
+        var generatorType = typeField?.Key.Text ?? "";
+        var parameterSets = generatorType switch
         {
             "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inherited, "list.elementsYaml")],
             "list" => settings.GetItems("elements").Select(element => inherited.Add("", element)),
-            "git" => GenerateFromGit(settings).Select(AddRenderedValues),
-            "matrix" when settings.GetItems("generators") is [var first, var second] => Generate(first)
-                .SelectMany(outer => new SetGenerators(tree, matcher, outer).Generate(second)),
-            var name => settings
-                .GetItems("generators")
-                .SelectMany(Generate)
-                .DefaultIfEmpty(inherited.Add("values", settings.Find("values")))
-                .Select(parameters => MarkUnsupported(parameters, name ?? "")),
+            "git" => GenerateFromGit(settings).Select(parameters => AddRenderedValues(parameters, settings)),
+            "matrix" when settings.GetItems("generators") is [var outer, var inner] => GenerateMatrix(outer, inner),
+            _ => GenerateFromUnsupportedType(generatorType, settings),
         };
-        return generator.GetEntries("selector") is []
-            ? parameterSets
-            : parameterSets.Select(parameters => MarkUnsupported(parameters, "selector"));
 
-        SetParameters AddRenderedValues(SetParameters parameters) =>
-            parameters.Add("values", settings.Find("values") is { } values ? parameters.Render(values, []) : null);
+        var hasSelector = generator.GetEntries("selector").Count > 0;
+        return hasSelector ? parameterSets.Select(parameters => MarkUnsupported(parameters, "selector")) : parameterSets;
+    }
+
+    private IEnumerable<SetParameters> GenerateMatrix(YamlNode outerGenerator, YamlNode innerGenerator) =>
+        Generate(outerGenerator).SelectMany(outerParameters => new SetGenerators(tree, matcher, outerParameters).Generate(innerGenerator));
+
+    private IEnumerable<SetParameters> GenerateFromUnsupportedType(string generatorType, YamlNode settings)
+    {
+        var nestedParameterSets = settings.GetItems("generators").SelectMany(Generate);
+        var fallbackParameters = inherited.Add("values", settings.Find("values"));
+        return nestedParameterSets.DefaultIfEmpty(fallbackParameters).Select(parameters => MarkUnsupported(parameters, generatorType));
+    }
+
+    private static SetParameters AddRenderedValues(SetParameters parameters, YamlNode settings)
+    {
+        var renderedValues = settings.Find("values") is { } values ? parameters.Render(values, unresolved: []) : null;
+        return parameters.Add("values", renderedValues);
     }
 
     private static SetParameters MarkUnsupported(SetParameters parameters, string feature) =>
@@ -46,37 +55,47 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 
     private IEnumerable<SetParameters> GenerateFromGit(YamlNode git)
     {
-        var url = git.GetText("repoURL");
         var prefix = git.GetText("pathParamPrefix");
         var directories = git.GetItems("directories");
-        var includes = directories.Where(item => !item.IsTrue("exclude")).Select(item => item.GetText("path")).ToList();
-        var excludes = directories.Where(item => item.IsTrue("exclude")).Select(item => item.GetText("path")).ToList();
         if (directories.Count == 0)
         {
-            var fileFolders = git.GetItems("files").Select(item => TreePath.GetParent(item.GetText("path")));
-            return GuessParameters(MarkUnsupported(inherited, "git.files"), fileFolders.DefaultIfEmpty("*"));
+            var fileFolders = git.GetItems("files").Select(file => TreePath.GetParent(file.GetText("path")));
+            return GuessParameters(MarkUnsupported(inherited, "git.files"), prefix, fileFolders.DefaultIfEmpty("*"));
         }
 
-        var obstacle =
-            inherited.Obstacle
-            ?? matcher.ExplainOtherRepository(url)
-            ?? matcher.ExplainOtherRevision(git.GetText("revision"))
-            ?? (HasTemplatedPattern() ? "the operator cannot evaluate a directory pattern. Use a literal pattern" : null);
-        var folders = obstacle is null ? includes.SelectMany(FindFolders).ToList() : [];
-        obstacle ??= folders is [] && !matcher.Identity.HasUrl(url) ? "cannot confirm that the source is this repository" : null;
-        if (obstacle is not null)
+        var includes = directories.Where(rule => !rule.IsTrue("exclude")).Select(rule => rule.GetText("path")).ToList();
+        var excludes = directories.Where(rule => rule.IsTrue("exclude")).Select(rule => rule.GetText("path")).ToList();
+        if (FindGitObstacle(git, includes.Concat(excludes)) is { } obstacle)
         {
-            return GuessParameters(inherited with { Obstacle = obstacle }, includes);
+            return GuessParameters(inherited with { Obstacle = obstacle }, prefix, includes);
+        }
+
+        var folders = includes.SelectMany(FindFolders).ToList();
+        if (folders.Count == 0 && !matcher.Identity.HasUrl(git.GetText("repoURL")))
+        {
+            return GuessParameters(inherited with { Obstacle = "cannot confirm that the source is this repository" }, prefix, includes);
         }
 
         folders.ForEach(matcher.Claim);
         return folders.Except(excludes.SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
-
-        bool HasTemplatedPattern() => includes.Concat(excludes).Any(FolderClaims.IsTemplated);
-
-        IEnumerable<SetParameters> GuessParameters(SetParameters parameters, IEnumerable<string> globs) =>
-            globs.Select(glob => parameters.AddFolder(prefix, ReplaceWildcards(glob)));
     }
+
+    private string? FindGitObstacle(YamlNode git, IEnumerable<string> directoryPatterns)
+    {
+        var obstacle =
+            inherited.Obstacle
+            ?? matcher.ExplainOtherRepository(git.GetText("repoURL"))
+            ?? matcher.ExplainOtherRevision(git.GetText("revision"));
+        if (obstacle is null && directoryPatterns.Any(FolderClaims.IsTemplated))
+        {
+            return "the operator cannot evaluate a directory pattern. Use a literal pattern";
+        }
+
+        return obstacle;
+    }
+
+    private static IEnumerable<SetParameters> GuessParameters(SetParameters parameters, string prefix, IEnumerable<string> globs) =>
+        globs.Select(glob => parameters.AddFolder(prefix, ReplaceWildcards(glob)));
 
     private static string ReplaceWildcards(string glob) =>
         string.Join('/', glob.Split('/').Select(segment => segment.AsSpan().ContainsAny("*?[") ? FolderClaims.Wildcard : segment));
@@ -86,22 +105,29 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         tree.PossibleRoots.Select(root => FindFoldersBelow(root, pattern)).FirstOrDefault(folders => folders.Count > 0) ?? [];
 
     private List<string> FindFoldersBelow(string root, string pattern) =>
-        pattern.Split('/').Aggregate<string, List<string>>([root], FindChildren).ConvertAll(folder => TreePath.GetRelative(root, folder));
+        pattern
+            .Split('/')
+            .Aggregate<string, List<string>>([root], FindMatchingSubfolders)
+            .ConvertAll(folder => TreePath.GetRelative(root, folder));
 
-    private List<string> FindChildren(List<string> parents, string segment)
+    private List<string> FindMatchingSubfolders(List<string> parents, string segment)
     {
         var isMatch = ArgoGlob.Compile(segment.Replace("{", "\\{", StringComparison.Ordinal).Replace("[^", "[!", StringComparison.Ordinal));
         tree.ChargeBytes(0);
-        return
-        [
-            .. from parent in parents
-            from entry in tree.Find(parent)!.Entries
-            let path = TreePath.GetChild(parent, entry.Name)
-            where
-                !entry.Name.StartsWith('.')
-                && isMatch(entry.Name)
-                && tree.Find(path)?.Kind is SourceEntryKind.Folder or SourceEntryKind.Submodule
-            select path,
-        ];
+        var subfolders = new List<string>();
+        foreach (var parent in parents)
+        {
+            foreach (var child in tree.Find(parent)!.Entries)
+            {
+                var path = TreePath.GetChild(parent, child.Name);
+                var hasMatchingName = !child.Name.StartsWith('.') && isMatch(child.Name);
+                if (hasMatchingName && tree.Find(path)?.Kind is SourceEntryKind.Folder or SourceEntryKind.Submodule)
+                {
+                    subfolders.Add(path);
+                }
+            }
+        }
+
+        return subfolders;
     }
 }

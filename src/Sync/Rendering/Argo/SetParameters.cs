@@ -19,58 +19,78 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
     public SetParameters Add(string name, YamlNode? value)
     {
         Charge(NodeSize + name.Length);
-        return value switch
+        var parameters = this;
+        switch (value)
         {
-            YamlMapping mapping => mapping.Entries.Aggregate(
-                this,
-                (parameters, entry) => parameters.Add($"{name}.{entry.Key.Text}".TrimStart('.'), entry.Value)
-            ),
-            YamlSequence list => list
-                .Items.Index()
-                .Aggregate(this, (parameters, entry) => parameters.Add($"{name}[{entry.Index}]", entry.Item)),
-            YamlScalar { Type: not ScalarType.Null } scalar => Add(name, scalar.Text),
-            _ => this,
-        };
+            case YamlMapping mapping:
+                foreach (var (key, fieldValue) in mapping.Entries)
+                {
+                    parameters = parameters.Add($"{name}.{key.Text}".TrimStart('.'), fieldValue);
+                }
+
+                break;
+            case YamlSequence list:
+                foreach (var (index, element) in list.Items.Index())
+                {
+                    parameters = parameters.Add($"{name}[{index}]", element);
+                }
+
+                break;
+            case YamlScalar { Type: not ScalarType.Null } scalar:
+                parameters = Add(name, scalar.Text);
+                break;
+        }
+
+        return parameters;
     }
 
     public SetParameters AddFolder(string prefix, string folder)
     {
         var name = $"{prefix}.path".TrimStart('.');
         var basename = TreePath.GetName(folder);
-        var normalized = FolderClaims.IsTemplated(basename) ? basename : string.Concat(basename.Select(NormalizeLetter)).Trim('-', '.');
-        var withNames = Add(IsGoTemplate ? $"{name}.path" : name, folder)
-            .Add($"{name}.basename", basename)
-            .Add($"{name}.basenameNormalized", normalized);
-        var listName = IsGoTemplate ? $"{name}.segments" : name;
-        var segments = TreePath.Split(folder).Index();
-        return segments.Aggregate(withNames, (parameters, segment) => parameters.Add($"{listName}[{segment.Index}]", segment.Item));
+        var normalizedBasename = FolderClaims.IsTemplated(basename)
+            ? basename
+            : string.Concat(basename.Select(NormalizeLetter)).Trim('-', '.');
+        var pathName = IsGoTemplate ? $"{name}.path" : name;
+        var parameters = Add(pathName, folder).Add($"{name}.basename", basename).Add($"{name}.basenameNormalized", normalizedBasename);
+
+        var segmentsName = IsGoTemplate ? $"{name}.segments" : name;
+        foreach (var (index, segment) in TreePath.Split(folder).Index())
+        {
+            parameters = parameters.Add($"{segmentsName}[{index}]", segment);
+        }
+
+        return parameters;
     }
 
     /// <param name="unresolved">Receives the expressions that are not plain references to parameters. They stay in the result.</param>
     public YamlNode Render(YamlNode node, HashSet<string> unresolved)
     {
         Charge(NodeSize + node.GetText().Length);
-        return node switch
+        switch (node)
         {
-            YamlMapping mapping => YamlTrees.ToMapping(
-                node.Location,
-                mapping.Entries.Select(entry => (Render(entry.Key, unresolved).GetText(), (YamlNode?)Render(entry.Value, unresolved)))
-            ),
-            YamlSequence list => YamlTrees.ToSequence(node.Location, list.Items.Select(item => Render(item, unresolved))),
-            YamlScalar scalar when ExpressionPattern().IsMatch(scalar.Text) => YamlTrees.ToScalar(
-                node.Location,
-                ExpressionPattern().Replace(scalar.Text, Evaluate)
-            ),
-            _ => node,
-        };
-
-        string Evaluate(Match expression)
-        {
-            var value = Values.GetValueOrDefault(ToParameterName(expression.Groups["body"].Value.Trim()), expression.Value);
-            Charge(value.Length);
-            unresolved.UnionWith(ExpressionPattern().Matches(value).Select(match => match.Value));
-            return value;
+            case YamlMapping mapping:
+                var renderedFields = mapping.Entries.Select(field =>
+                    (Render(field.Key, unresolved).GetText(), (YamlNode?)Render(field.Value, unresolved))
+                );
+                return YamlTrees.ToMapping(node.Location, renderedFields);
+            case YamlSequence list:
+                return YamlTrees.ToSequence(node.Location, list.Items.Select(element => Render(element, unresolved)));
+            case YamlScalar scalar when ExpressionPattern().IsMatch(scalar.Text):
+                var renderedText = ExpressionPattern().Replace(scalar.Text, expression => EvaluateExpression(expression, unresolved));
+                return YamlTrees.ToScalar(node.Location, renderedText);
+            default:
+                return node;
         }
+    }
+
+    private string EvaluateExpression(Match expression, HashSet<string> unresolved)
+    {
+        var parameterName = ToParameterName(expression.Groups["body"].Value.Trim());
+        var replacement = Values.GetValueOrDefault(parameterName, expression.Value);
+        Charge(replacement.Length);
+        unresolved.UnionWith(ExpressionPattern().Matches(replacement).Select(match => match.Value));
+        return replacement;
     }
 
     private SetParameters Add(string name, string value)

@@ -38,7 +38,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     public ManifestSource? ToSource(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
-        if (FindFolder(kustomization) is not { } folder)
+        if (ResolveFolderOrSkip(kustomization) is not { } folder)
         {
             return null;
         }
@@ -71,15 +71,9 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     /// <summary>The Flux Operator generates the root Kustomization, so that manifest and its patched settings are not in Git.</summary>
     public void WarnOfPatchedRoot(YamlMapping instance)
     {
-        var fields =
-            from patch in instance.GetItems("spec", "kustomize", "patches")
-            let text = patch.GetText("patch")
-            let targetText = patch.Find("target") is { } target ? target.GetText("kind") : text
-            where targetText.Contains("Kustomization", StringComparison.Ordinal)
-            from field in AppliedFields.Except(["path"])
-            where text.Contains(field, StringComparison.Ordinal)
-            select field;
-        if (fields.FirstOrDefault() is { } patchedField)
+        var patches = instance.GetItems("spec", "kustomize", "patches");
+        var patchedField = patches.Select(FindPatchedKustomizationField).FirstOrDefault(field => field is not null);
+        if (patchedField is not null)
         {
             matcher.Warn(
                 instance,
@@ -89,19 +83,33 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         }
     }
 
-    private string? FindFolder(DeliveryManifest kustomization)
+    private static string? FindPatchedKustomizationField(YamlNode patch)
+    {
+        var patchText = patch.GetText("patch");
+        var targetText = patch.Find("target") is { } target ? target.GetText("kind") : patchText;
+        if (!targetText.Contains("Kustomization", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        return AppliedFields.Except(["path"]).FirstOrDefault(field => patchText.Contains(field, StringComparison.Ordinal));
+    }
+
+    private string? ResolveFolderOrSkip(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
         var reference = manifest.Find("spec", "sourceRef");
-        var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specified ? specified : kustomization.Namespace;
+        var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specifiedNamespace
+            ? specifiedNamespace
+            : kustomization.Namespace;
         var source = catalog.Find("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
         var revision = RefFields.Select(field => source.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
         var isBootstrapSource = reference.GetText("name") == BootstrapSource;
         var url = source?.GetText("spec", "url");
-        return matcher.FindFolder(manifest, manifest.GetText("spec", "path"), url, revision, FindObstacle(manifest), isBootstrapSource);
+        return matcher.FindFolder(manifest, manifest.GetText("spec", "path"), url, revision, FindReasonToSkip(manifest), isBootstrapSource);
     }
 
-    private static string? FindObstacle(YamlMapping manifest)
+    private static string? FindReasonToSkip(YamlMapping manifest)
     {
         if (manifest.Find("spec", "kubeConfig") is not null)
         {
@@ -120,16 +128,21 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     /// </summary>
     private static void RejectMisplacedFields(YamlMapping manifest)
     {
-        var misindented = manifest.Entries.Select(entry => entry.Key).Where(key => AppliedFields.Contains(key.Text));
-        var misspelled = manifest
-            .GetEntries("spec")
-            .Select(entry => entry.Key)
-            .Where(key => key.Text.Length > 6 && !AppliedFields.Contains(key.Text))
-            .Where(key => AppliedFields.Any(field => NearestName.ComputeDistance(key.Text, field) <= 2));
-        if (misindented.Concat(misspelled).FirstOrDefault() is { } field)
+        var misindentedKeys = manifest.Entries.Select(entry => entry.Key).Where(key => AppliedFields.Contains(key.Text));
+        var misspelledKeys = manifest.GetEntries("spec").Select(entry => entry.Key).Where(key => IsMisspelledField(key.Text));
+        if (misindentedKeys.Concat(misspelledKeys).FirstOrDefault() is { } field)
         {
             throw new BuildException(field.Location, $"unknown field {DisplayText.Quote(field.Text)}. Check its spelling and indentation");
         }
+    }
+
+    private static bool IsMisspelledField(string name)
+    {
+        const int MinNameLength = 7;
+        const int MaxEditDistance = 2;
+        return name.Length >= MinNameLength
+            && !AppliedFields.Contains(name)
+            && AppliedFields.Any(field => NearestName.ComputeDistance(name, field) <= MaxEditDistance);
     }
 
     private YamlMapping ReadOverrides(YamlMapping manifest, string folder)

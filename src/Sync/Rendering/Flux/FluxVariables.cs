@@ -10,7 +10,7 @@ internal static class FluxVariables
     public static VariableSet? Read(DeliveryManifest kustomization, FluxCatalog catalog)
     {
         var postBuild = kustomization.Manifest.Find("spec", "postBuild");
-        var values = new SortedDictionary<string, string?>(StringComparer.Ordinal);
+        var valuesByName = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         var missingSources = new List<string>();
         var inputs = new List<string>();
         var hasUnknownValues = false;
@@ -29,24 +29,20 @@ internal static class FluxVariables
             if (definitions.Count == 0 && isRequiredConfigMap)
             {
                 hasUnknownValues = true;
-                values.Keys.ToList().ForEach(name => values[name] = null);
+                valuesByName.Keys.ToList().ForEach(name => valuesByName[name] = null);
             }
 
             inputs.AddRange(definitions.SelectMany(definition => definition.Inputs));
-            foreach (var variable in definitions.SelectMany(ReadData).GroupBy(pair => pair.Name, pair => pair.Value))
-            {
-                // A folder that covers several clusters can define the same ConfigMap twice. Conflicting values are treated as unknown.
-                values[variable.Key] = variable.Distinct().ToList() is [var singleValue] ? singleValue : null;
-            }
+            CopyDefinedValues(definitions, valuesByName);
         }
 
         foreach (var (name, value) in postBuild.GetEntries("substitute"))
         {
-            values[name.Text] = ReadValue(kustomization, value);
+            valuesByName[name.Text] = ReadValue(kustomization, value);
         }
 
-        var isActive = values.Count > 0 || missingSources.Count > 0 || postBuild.GetText("substituteStrategy") == "Always";
-        return isActive ? new(values, missingSources, inputs) { HasUnknownValues = hasUnknownValues } : null;
+        var isActive = valuesByName.Count > 0 || missingSources.Count > 0 || postBuild.GetText("substituteStrategy") == "Always";
+        return isActive ? new(valuesByName, missingSources, inputs) { HasUnknownValues = hasUnknownValues } : null;
     }
 
     /// <summary>Adds a finding for each variable in a manifest that the operator could not substitute the way Flux would.</summary>
@@ -55,40 +51,56 @@ internal static class FluxVariables
     {
         foreach (var problem in problems.Distinct().Take(MaxReported))
         {
-            if (ExplainProblem(problem, variables) is not { } explanation)
-            {
-                continue;
-            }
-
-            var fields = YamlScalars
-                .Find(manifest, "", text => IsMentioned(problem, text), [])
-                .ConvertAll(use => (use.Field, use.Scalar.Location));
-            var lacksValue = problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed;
-            var isOnlyInAnnotations = fields.Count > 0 && fields.TrueForAll(use => IsAlertAnnotation(use.Field));
-            if (lacksValue && isOnlyInAnnotations)
-            {
-                var displayed = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
-                var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayed}";
-                findings.Add(
-                    new(FindingSeverity.Warning, fields[0].Location, fields[0].Field, warning, ManifestRules.UnresolvedVariable.Id)
-                    {
-                        Cause = problem.Name,
-                    }
-                );
-                continue;
-            }
-
-            foreach (var (field, location) in fields.DefaultIfEmpty(("", manifest.Location)))
-            {
-                findings.Add(explanation.Severity, location, field, explanation.Message, ManifestRules.UnresolvedVariable);
-            }
+            ReportProblem(manifest, problem, variables, findings);
         }
+    }
+
+    private static void ReportProblem(YamlNode manifest, VariableProblem problem, VariableSet variables, FindingList findings)
+    {
+        if (ExplainProblem(problem, variables) is not { } explanation)
+        {
+            return;
+        }
+
+        var uses = YamlScalars
+            .Find(manifest, "", text => IsMentioned(problem, text), [])
+            .ConvertAll(use => (use.Field, use.Scalar.Location));
+        var lacksValue = problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed;
+        var isOnlyInAnnotations = uses.Count > 0 && uses.TrueForAll(use => IsAlertAnnotation(use.Field));
+        if (lacksValue && isOnlyInAnnotations)
+        {
+            findings.Add(CreateAnnotationWarning(problem, uses[0].Location, uses[0].Field));
+            return;
+        }
+
+        foreach (var (field, location) in uses.DefaultIfEmpty(("", manifest.Location)))
+        {
+            findings.Add(explanation.Severity, location, field, explanation.Message, ManifestRules.UnresolvedVariable);
+        }
+    }
+
+    private static Finding CreateAnnotationWarning(VariableProblem problem, SourceLocation location, string field)
+    {
+        var displayedText = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
+        var message = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayedText}";
+        return new(FindingSeverity.Warning, location, field, message, ManifestRules.UnresolvedVariable.Id) { Cause = problem.Name };
     }
 
     public static bool IsError(VariableProblem problem, VariableSet variables) =>
         ExplainProblem(problem, variables) is (FindingSeverity.Error, _);
 
     private const int MaxReported = 50;
+
+    private static void CopyDefinedValues(List<DeliveryManifest> definitions, SortedDictionary<string, string?> valuesByName)
+    {
+        var definedVariables = definitions.SelectMany(ListDefinedVariables);
+        foreach (var sameNameValues in definedVariables.GroupBy(variable => variable.Name, variable => variable.Value))
+        {
+            // A folder that covers several clusters can define the same ConfigMap twice. Conflicting values are treated as unknown.
+            var distinctValues = sameNameValues.Distinct().ToList();
+            valuesByName[sameNameValues.Key] = distinctValues.Count == 1 ? distinctValues[0] : null;
+        }
+    }
 
     private static bool IsAlertAnnotation(string field) => field.Split('.', '[') is ["spec", "groups", _, "rules", _, "annotations", ..];
 
@@ -131,7 +143,7 @@ internal static class FluxVariables
     }
 
     /// <summary>The values of a Secret are never used, because manifests are shown in plans and pull request comments.</summary>
-    private static IEnumerable<(string Name, string? Value)> ReadData(DeliveryManifest source) =>
+    private static IEnumerable<(string Name, string? Value)> ListDefinedVariables(DeliveryManifest source) =>
         source
             .Manifest.GetEntries("data")
             .Concat(source.Manifest.GetEntries("stringData"))

@@ -20,12 +20,12 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
             case LiteralPart literal:
                 return literal.Text;
             case InvalidPart invalid:
-                Report(invalid.Problem);
+                ReportProblem(invalid.Problem);
                 return invalid.Text;
             case VariablePart variable:
-                var expanded = ExpandVariable(variable);
-                limits.ChargeSteps(expanded.Length);
-                return expanded;
+                var expandedText = ExpandVariable(variable);
+                limits.ChargeSteps(expandedText.Length);
+                return expandedText;
             default:
                 throw new UnreachableException();
         }
@@ -34,7 +34,8 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
     private string ExpandVariable(VariablePart variable)
     {
         var isPlain = variable.Operator.Length == 0;
-        if (isPlain && variable.Name.All(char.IsAsciiDigit))
+        var isNumberedCaptureGroup = isPlain && variable.Name.All(char.IsAsciiDigit);
+        if (isNumberedCaptureGroup)
         {
             return text[variable.Source];
         }
@@ -50,7 +51,8 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
             return isPlain ? value : ApplyOperator(variable, value);
         }
 
-        return isPlain && IsNamedGroup(variable.Name) ? text[variable.Source] : KeepUnresolved(variable, VariableProblemKind.Undefined);
+        var isNamedCaptureGroup = isPlain && IsNamedGroup(variable.Name);
+        return isNamedCaptureGroup ? text[variable.Source] : KeepUnresolved(variable, VariableProblemKind.Undefined);
     }
 
     private string ExpandWithDefault(VariablePart variable, string? value)
@@ -62,7 +64,7 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
 
         if (value is null)
         {
-            Report(new(VariableProblemKind.DefaultUsed, variable.Name, text[variable.Source]));
+            ReportProblem(new(VariableProblemKind.DefaultUsed, variable.Name, text[variable.Source]));
         }
 
         var fallback = new StringBuilder();
@@ -77,9 +79,9 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
 
     private string ApplyOperator(VariablePart variable, string value)
     {
-        var unresolvedBefore = _unresolvedCount;
+        var previousUnresolvedCount = _unresolvedCount;
         string[] arguments = [.. variable.Arguments.Select(Expand)];
-        if (_unresolvedCount > unresolvedBefore)
+        if (_unresolvedCount > previousUnresolvedCount)
         {
             // Leave the expression unchanged, because an argument contains an unresolved variable. Using literal text such as "${OFFSET}"
             // as an offset or a pattern would produce a plausible but wrong value.
@@ -94,15 +96,16 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
     {
         var expression = text[variable.Source];
         _unresolvedCount++;
-        Report(new(kind, variable.Name, expression));
+        ReportProblem(new(kind, variable.Name, expression));
         return expression;
     }
 
-    private void Report(VariableProblem problem)
+    private void ReportProblem(VariableProblem problem)
     {
         // Count a fixed number of steps against the work limit for each problem. A manifest can therefore produce at most about 30,000
         // problems, even if its expressions are short.
-        limits.ChargeSteps(1000 + problem.Expression.Length);
+        const int StepsPerProblem = 1000;
+        limits.ChargeSteps(StepsPerProblem + problem.Expression.Length);
         _problems.Add(problem);
     }
 

@@ -22,22 +22,22 @@ internal static class VariableOperators
             (VariablePart.LengthOperator, _) => Encoding.UTF8.GetByteCount(value).ToString(CultureInfo.InvariantCulture),
             ("^^", _) => value.ToUpperInvariant(),
             (",,", _) => value.ToLowerInvariant(),
-            ("^", _) => ChangeFirst(value, Rune.ToUpperInvariant),
-            (",", _) => ChangeFirst(value, Rune.ToLowerInvariant),
+            ("^", _) => ChangeFirstLetter(value, Rune.ToUpperInvariant),
+            (",", _) => ChangeFirstLetter(value, Rune.ToLowerInvariant),
             (":", _) => Slice(value, arguments),
             ("#" or "##", [var pattern]) => VariablePattern.RemovePrefix(value, pattern, greedy: symbol == "##"),
             ("%" or "%%", [var pattern]) => VariablePattern.RemoveSuffix(value, pattern, greedy: symbol == "%%"),
             ("/", _) => ReplaceFirst(value, arguments[0], arguments.ElementAtOrDefault(1) ?? ""),
             ("//", _) => ReplaceAll(value, arguments[0], arguments.ElementAtOrDefault(1) ?? ""),
-            ("/#", [var old, var replacement]) when value.StartsWith(old, StringComparison.Ordinal) => replacement + value[old.Length..],
-            ("/%", [var old, var replacement]) when value.EndsWith(old, StringComparison.Ordinal) => value[..^old.Length] + replacement,
+            ("/#", [var prefix, var replacement]) => ReplacePrefix(value, prefix, replacement),
+            ("/%", [var suffix, var replacement]) => ReplaceSuffix(value, suffix, replacement),
             // Like Flux, leave the value unchanged for the operators "^," and ",^". The same applies to "/#" and "/%" if they have no
             // replacement text.
             _ => value,
         };
     }
 
-    private static string ChangeFirst(string value, Func<Rune, Rune> change) =>
+    private static string ChangeFirstLetter(string value, Func<Rune, Rune> change) =>
         value.Length > 0 && Rune.TryGetRuneAt(value, 0, out var first) ? change(first) + value[first.Utf16SequenceLength..] : value;
 
     // Flux counts UTF-8 bytes, and returns the whole value if an argument is not a number.
@@ -57,7 +57,8 @@ internal static class VariableOperators
         }
 
         var bytes = Encoding.UTF8.GetBytes(value);
-        var start = (int)Math.Clamp(offset < 0 ? bytes.Length + offset : offset, 0, bytes.Length);
+        var offsetFromStart = offset < 0 ? bytes.Length + offset : offset;
+        var start = (int)Math.Clamp(offsetFromStart, 0, bytes.Length);
         var slice = bytes.AsSpan(start, (int)Math.Min(length, bytes.Length - start));
         return Utf8.IsValid(slice) ? Encoding.UTF8.GetString(slice) : null;
     }
@@ -65,19 +66,25 @@ internal static class VariableOperators
     private static bool TryParseInteger(string text, out long number) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 
-    private static string ReplaceFirst(string value, string old, string replacement)
+    private static string ReplacePrefix(string value, string prefix, string replacement) =>
+        value.StartsWith(prefix, StringComparison.Ordinal) ? replacement + value[prefix.Length..] : value;
+
+    private static string ReplaceSuffix(string value, string suffix, string replacement) =>
+        value.EndsWith(suffix, StringComparison.Ordinal) ? value[..^suffix.Length] + replacement : value;
+
+    private static string ReplaceFirst(string value, string searchText, string replacement)
     {
-        var index = value.IndexOf(old, StringComparison.Ordinal);
-        return index < 0 ? value : string.Concat(value.AsSpan(0, index), replacement, value.AsSpan(index + old.Length));
+        var index = value.IndexOf(searchText, StringComparison.Ordinal);
+        return index < 0 ? value : string.Concat(value.AsSpan(0, index), replacement, value.AsSpan(index + searchText.Length));
     }
 
-    private static string ReplaceAll(string value, string old, string replacement)
+    private static string ReplaceAll(string value, string searchText, string replacement)
     {
-        var matches = old.Length == 0 ? value.EnumerateRunes().Count() + 1 : value.AsSpan().Count(old);
-        SubstitutionLimits.CheckSize(value.Length + ((long)matches * (replacement.Length - old.Length)));
-        if (old.Length > 0)
+        var matchCount = searchText.Length == 0 ? value.EnumerateRunes().Count() + 1 : value.AsSpan().Count(searchText);
+        SubstitutionLimits.CheckSize(value.Length + ((long)matchCount * (replacement.Length - searchText.Length)));
+        if (searchText.Length > 0)
         {
-            return value.Replace(old, replacement, StringComparison.Ordinal);
+            return value.Replace(searchText, replacement, StringComparison.Ordinal);
         }
 
         // In Go, an empty string matches at the start and after each character.

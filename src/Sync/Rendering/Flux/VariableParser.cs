@@ -46,15 +46,30 @@ internal sealed class VariableParser(string text)
             return new(kind, "", "");
         }
 
-        var length = 2;
-        for (var depth = 1; depth > 0 && length < excerpt.Length && excerpt[length] is not ('\r' or '\n'); length++)
+        var afterBrace = excerpt["${".Length..].TrimStart('#');
+        var variableName = afterBrace[..MeasureName(afterBrace)].ToString();
+        return new(kind, variableName, excerpt[..MeasureExpression(excerpt)].ToString());
+    }
+
+    private static int MeasureExpression(ReadOnlySpan<char> excerpt)
+    {
+        var length = "${".Length;
+        var openBraceCount = 1;
+        while (openBraceCount > 0 && length < excerpt.Length && excerpt[length] is not ('\r' or '\n'))
         {
-            depth += excerpt[length..].StartsWith("${") ? 1 : 0;
-            depth -= excerpt[length] == '}' ? 1 : 0;
+            if (excerpt[length..].StartsWith("${"))
+            {
+                openBraceCount++;
+            }
+            else if (excerpt[length] == '}')
+            {
+                openBraceCount--;
+            }
+
+            length++;
         }
 
-        var afterBrace = excerpt[2..].TrimStart('#');
-        return new(kind, afterBrace[..MeasureName(afterBrace)].ToString(), excerpt[..length].ToString());
+        return length;
     }
 
     /// <summary>Reads either one expression or non-empty literal text. Returns null on a syntax error.</summary>
@@ -68,7 +83,9 @@ internal sealed class VariableParser(string text)
         var literal = new StringBuilder();
         while (!Remaining.IsEmpty && !Remaining.StartsWith("${") && !terminators.Contains(text[_position]))
         {
-            literal.Append(ReadFirstMatch(escapes) is { } escape ? escape[1] : text[_position++]);
+            var escapeSequence = ReadFirstMatch(escapes);
+            var character = escapeSequence is null ? text[_position++] : escapeSequence[^1];
+            literal.Append(character);
         }
 
         return literal.Length == 0 ? null : new LiteralPart(literal.ToString());
@@ -97,29 +114,6 @@ internal sealed class VariableParser(string text)
     // expressions.
     private bool TryReadArguments(string symbol, ImmutableArray<TemplatePart>.Builder arguments, int depth)
     {
-        if (VariablePart.DefaultOperators.Contains(symbol))
-        {
-            while (!Remaining.StartsWith('}'))
-            {
-                if (!TryReadArgument("}", []))
-                {
-                    return false;
-                }
-            }
-
-            return true;
-        }
-
-        return symbol switch
-        {
-            ":" => TryReadArgument(":}", []) && TryReadOptionalLength(),
-            ['#' or '%', ..] => TryReadArgument("}", []),
-            ['/', ..] => TryReadArgument("/", ReplacementEscapes) && SkipRepeated('/') && TryReadOptionalReplacement(),
-            _ => true,
-        };
-
-        bool TryReadOptionalLength() => !SkipRepeated(':') || TryReadArgument("}", []);
-        bool TryReadOptionalReplacement() => Remaining.StartsWith('}') || TryReadArgument("}", ReplacementEscapes);
         bool TryReadArgument(string terminators, string[] escapes)
         {
             if (ReadPart(terminators, escapes, depth) is not { } argument)
@@ -130,6 +124,29 @@ internal sealed class VariableParser(string text)
             arguments.Add(argument);
             return true;
         }
+
+        bool TryReadOptionalLength() => !SkipRepeated(':') || TryReadArgument(terminators: "}", escapes: []);
+
+        bool TryReadOptionalReplacement() => Remaining.StartsWith('}') || TryReadArgument(terminators: "}", ReplacementEscapes);
+
+        if (VariablePart.DefaultOperators.Contains(symbol))
+        {
+            var isValid = true;
+            while (isValid && !Remaining.StartsWith('}'))
+            {
+                isValid = TryReadArgument(terminators: "}", escapes: []);
+            }
+
+            return isValid;
+        }
+
+        return symbol switch
+        {
+            ":" => TryReadArgument(terminators: ":}", escapes: []) && TryReadOptionalLength(),
+            ['#' or '%', ..] => TryReadArgument(terminators: "}", escapes: []),
+            ['/', ..] => TryReadArgument(terminators: "/", ReplacementEscapes) && SkipRepeated('/') && TryReadOptionalReplacement(),
+            _ => true,
+        };
     }
 
     private string? ReadFirstMatch(string[] candidates)

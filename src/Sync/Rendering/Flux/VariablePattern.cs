@@ -9,42 +9,38 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 internal static class VariablePattern
 {
     public static string RemovePrefix(string value, string pattern, bool greedy) =>
-        RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], greedy) is { } rest ? string.Concat(rest) : value;
+        RemoveMatchingPrefix([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], greedy) is { } rest ? string.Concat(rest) : value;
 
     /// <summary>
     /// Removes a suffix that matches the pattern. Like Flux, this method reverses the whole pattern, including its brackets. As a result, a
     /// character class such as <c>[0-9]</c> does not work in a suffix pattern.
     /// </summary>
     public static string RemoveSuffix(string value, string pattern, bool greedy) =>
-        RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], greedy) is { } rest
+        RemoveMatchingPrefix([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], greedy) is { } rest
             ? string.Concat(Enumerable.Reverse(rest))
             : value;
 
-    private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool greedy)
+    private static Rune[]? RemoveMatchingPrefix(Rune[] value, Rune[] pattern, bool greedy)
     {
         // Entry n is true if the part of the pattern that has been processed so far matches exactly the first n characters of the value.
         var matchesAtLength = new bool[value.Length + 1];
         matchesAtLength[0] = true;
-        var remaining = new Queue<Rune>(pattern);
-        while (remaining.Count > 0)
+        var remainingPattern = new Queue<Rune>(pattern);
+        while (remainingPattern.Count > 0)
         {
-            if (TrySkip(remaining, '*'))
+            if (TrySkip(remainingPattern, '*'))
             {
-                matchesAtLength.AsSpan(Array.IndexOf(matchesAtLength, true)).Fill(true);
+                var shortestMatchLength = Array.IndexOf(matchesAtLength, true);
+                matchesAtLength.AsSpan(shortestMatchLength).Fill(true);
                 continue;
             }
 
-            if (ReadCharacterTest(remaining) is not { } accepts)
+            if (ReadCharacterTest(remainingPattern) is not { } matchesCharacter)
             {
                 return null;
             }
 
-            for (var i = value.Length; i > 0; i--)
-            {
-                matchesAtLength[i] = matchesAtLength[i - 1] && accepts(value[i - 1]);
-            }
-
-            matchesAtLength[0] = false;
+            ExtendMatchesByOneCharacter(matchesAtLength, value, matchesCharacter);
             if (!matchesAtLength.Contains(true))
             {
                 return null;
@@ -56,6 +52,17 @@ internal static class VariablePattern
         return length < 0 ? null : value[length..];
     }
 
+    private static void ExtendMatchesByOneCharacter(bool[] matchesAtLength, Rune[] value, Predicate<Rune> matchesCharacter)
+    {
+        // Start with the longest match, so that each entry is read before it is overwritten.
+        for (var length = value.Length; length > 0; length--)
+        {
+            matchesAtLength[length] = matchesAtLength[length - 1] && matchesCharacter(value[length - 1]);
+        }
+
+        matchesAtLength[0] = false;
+    }
+
     private static Predicate<Rune>? ReadCharacterTest(Queue<Rune> pattern)
     {
         if (TrySkip(pattern, '?'))
@@ -65,13 +72,13 @@ internal static class VariablePattern
 
         if (TrySkip(pattern, '['))
         {
-            return ReadClass(pattern);
+            return ReadCharacterClass(pattern);
         }
 
         return ReadCharacter(pattern) is { } expected ? rune => rune == expected : null;
     }
 
-    private static Predicate<Rune>? ReadClass(Queue<Rune> pattern)
+    private static Predicate<Rune>? ReadCharacterClass(Queue<Rune> pattern)
     {
         var isNegated = TrySkip(pattern, '^');
         var ranges = new List<(Rune First, Rune Last)>();

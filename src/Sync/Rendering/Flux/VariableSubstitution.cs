@@ -22,10 +22,10 @@ internal static class VariableSubstitution
         {
             while (parser.ReadNext() is { } part)
             {
-                var expanded = evaluator.Expand(part);
-                outputBytes += Encoding.UTF8.GetByteCount(expanded);
+                var expandedText = evaluator.Expand(part);
+                outputBytes += Encoding.UTF8.GetByteCount(expandedText);
                 SubstitutionLimits.CheckSize(outputBytes);
-                output.Append(expanded);
+                output.Append(expandedText);
             }
 
             return new(output.ToString(), [.. evaluator.Problems]);

@@ -29,7 +29,7 @@ internal static partial class DeliveryManifests
     /// expression is replaced by <see cref="TemplatedSources.FromHelm"/>.
     /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
-    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsSets)
+    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsApplicationSets)
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
@@ -40,15 +40,16 @@ internal static partial class DeliveryManifests
         }
 
         var losesContent = !document.IsComplete || error?.Rule == ManifestRules.DuplicateKey.Id;
-        if (error is not null && losesContent && HasStrictKind())
+        if (error is not null && losesContent && HasStrictKind(part.Text, readsApplicationSets))
         {
             throw new BuildException(error.Location, $"cannot parse the manifest: {error.Message}", error.Field);
         }
 
         return document.Root;
-
-        bool HasStrictKind() => StrictKindPattern().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success);
     }
+
+    private static bool HasStrictKind(string text, bool readsApplicationSets) =>
+        StrictKindPattern().Matches(text).Any(match => readsApplicationSets || !match.Groups["set"].Success);
 
     public static bool IsDelivery(YamlMapping manifest) =>
         (manifest.GetGroup(), manifest.GetText("kind")) switch

@@ -23,7 +23,11 @@ internal static class FlowYaml
         {
             case YamlMapping mapping:
                 text.Append('{');
-                mapping.Entries.ForEach(entry => Append(AppendQuoted(text, entry.Key.Text).Append(": "), entry.Value).Append(", "));
+                foreach (var (key, value) in mapping.Entries)
+                {
+                    AppendQuoted(text, key.Text).Append(": ");
+                    Append(text, value).Append(", ");
+                }
                 return text.Append('}');
             case YamlSequence sequence:
                 text.Append('[');

@@ -14,11 +14,11 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
     public const string Wildcard = "{{}}";
 
     /// <summary>For each folder, the paths in which the operator still follows Flux and Argo CD manifests.</summary>
-    private readonly Dictionary<string, HashSet<string>> _folders = [];
+    private readonly Dictionary<string, HashSet<string>> _visiblePathsByFolder = [];
 
     private readonly HashSet<string> _patterns = [];
 
-    public int Count => _folders.Count + _patterns.Count;
+    public int Count => _visiblePathsByFolder.Count + _patterns.Count;
 
     /// <summary>The file through which the operator reached the source that adds claims. A claim must not hide its own origin.</summary>
     public string Origin { get; set; } = "";
@@ -34,27 +34,40 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
         {
             if (appliesToKustomizeV1 && path != rootFolder && TreePath.IsWithin(path, rootFolder))
             {
-                _folders[path] = [];
+                _visiblePathsByFolder[path] = [];
             }
         }
         else if (IsTemplated(path))
         {
             _patterns.Add(ExpressionPattern().Replace(path, "*"));
         }
-        else if (tree.Resolve("", path, []) is (PathKind.Folder or PathKind.File, var target) && TreePath.IsWithin(target, rootFolder))
+        else
         {
-            _folders.TryAdd(target, []);
-            if (TreePath.Join(tree.DisplayRoot, Origin) is { } origin && TreePath.IsWithin(origin, target))
-            {
-                _folders[target].Add(isFollowed ? origin : target);
-            }
+            ClaimLiteralPath(path, isFollowed);
+        }
+    }
+
+    private void ClaimLiteralPath(string path, bool isFollowed)
+    {
+        var (targetKind, targetPath) = tree.Resolve("", path, []);
+        var exists = targetKind is PathKind.Folder or PathKind.File;
+        if (!exists || !TreePath.IsWithin(targetPath, rootFolder))
+        {
+            return;
+        }
+
+        _visiblePathsByFolder.TryAdd(targetPath, []);
+        if (TreePath.Join(tree.DisplayRoot, Origin) is { } originFile && TreePath.IsWithin(originFile, targetPath))
+        {
+            var visiblePath = isFollowed ? originFile : targetPath;
+            _visiblePathsByFolder[targetPath].Add(visiblePath);
         }
     }
 
     public bool Covers(string file)
     {
         bool IsMatchingParent(string path) => path != file && path != rootFolder && MatchesPattern(path);
-        return Count > 0 && TreePath.ListFromRoot(file).Any(path => _folders.ContainsKey(path) || IsMatchingParent(path));
+        return Count > 0 && TreePath.ListFromRoot(file).Any(path => _visiblePathsByFolder.ContainsKey(path) || IsMatchingParent(path));
     }
 
     /// <summary>Returns true if the operator must also ignore the Flux and Argo CD manifests in the file.</summary>
@@ -62,7 +75,7 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
         Count > 0
         && TreePath
             .ListFromRoot(file)
-            .Any(path => _folders.TryGetValue(path, out var visiblePaths) && !visiblePaths.Overlaps([file, path]));
+            .Any(path => _visiblePathsByFolder.TryGetValue(path, out var visiblePaths) && !visiblePaths.Overlaps([file, path]));
 
     private bool MatchesPattern(string folder) =>
         TreePath.IsWithin(folder, rootFolder)

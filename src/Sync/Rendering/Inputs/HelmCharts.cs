@@ -15,20 +15,21 @@ internal static class HelmCharts
 
     public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
+        var kind = manifest.GetText("kind");
         var sources = manifest.GetItems("spec", "sources").Append(manifest.Find("spec", "source"));
-        string[] names = manifest.GetText("kind") switch
+        string[] chartNames = kind switch
         {
             "HelmRelease" => [manifest.GetText("spec", "chart", "spec", "chart"), manifest.GetText("spec", "chartRef", "name")],
-            "Application" => [.. sources.Select(source => source.GetText("chart") is { Length: > 0 } chart ? chart : GetHelmPath(source))],
+            "Application" => [.. sources.Select(GetChartNameOrPath)],
             _ => [],
         };
-        var advice = AdviseMigration(manifest.Location, names, filter);
-        return advice is not null && manifest.GetText("kind") == "HelmRelease"
-            ? advice with
-            {
-                Cause = RenderRules.ForeignKindCause,
-            }
-            : advice;
+        var advice = AdviseMigration(manifest.Location, chartNames, filter);
+        if (advice is not null && kind == "HelmRelease")
+        {
+            return advice with { Cause = RenderRules.ForeignKindCause };
+        }
+
+        return advice;
     }
 
     /// <summary>Removes duplicate migration warnings, so that each chart is reported once per repository.</summary>
@@ -37,14 +38,24 @@ internal static class HelmCharts
             .GroupBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default, Cause = null } : finding)
             .Select(duplicates => duplicates.MaxBy(RenderRules.IsOmission)!);
 
-    private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter)
+    private static Finding? AdviseMigration(SourceLocation location, string[] chartNames, ManifestFilter filter)
     {
-        var chartName = filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal)));
+        var chartName = filter.MigratableCharts.FirstOrDefault(chart =>
+            chartNames.Any(name => name.EndsWith(chart, StringComparison.Ordinal))
+        );
         var message =
             $"{chartName} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
             + "docs/monitoring/migration.md";
         return chartName is null ? null : RenderRules.CreateWarning(RenderRules.HelmMigration, location, message, chartName);
     }
 
-    private static string GetHelmPath(YamlNode? source) => source.Find("helm") is null ? "" : source.GetText("path").TrimEnd('/');
+    private static string GetChartNameOrPath(YamlNode? source)
+    {
+        if (source.GetText("chart") is { Length: > 0 } chartName)
+        {
+            return chartName;
+        }
+
+        return source.Find("helm") is null ? "" : source.GetText("path").TrimEnd('/');
+    }
 }

@@ -38,11 +38,11 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <summary>These fields have the same meaning in Flux and Argo CD.</summary>
     public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)
     {
-        var components = options
-            .GetItems("components")
-            .FindAll(component =>
-                !options.IsTrue("ignoreMissingComponents") || tree.Resolve(folder, component.GetText(), []).Kind != PathKind.Missing
-            );
+        var components = options.GetItems("components");
+        if (options.IsTrue("ignoreMissingComponents"))
+        {
+            components = components.FindAll(component => tree.Resolve(folder, component.GetText(), []).Kind != PathKind.Missing);
+        }
         return components.Count == 0 ? null : YamlTrees.ToSequence(components[0].Location, components);
     }
 }

@@ -32,11 +32,11 @@ public static class RenderRules
     );
 
     /// <summary>Returns true if the finding names a source or file that was not read.</summary>
-    public static bool IsOmission(Finding finding) =>
-        finding.Cause != ForeignKindCause
-        && ((Rule[])[SourceSkipped, RemoteBase, HelmSkipped, HelmMigration, PluginSkipped, ManifestOmitted]).Any(rule =>
-            rule.Id == finding.Rule
-        );
+    public static bool IsOmission(Finding finding)
+    {
+        Rule[] omissionRules = [SourceSkipped, RemoteBase, HelmSkipped, HelmMigration, PluginSkipped, ManifestOmitted];
+        return finding.Cause != ForeignKindCause && omissionRules.Any(rule => rule.Id == finding.Rule);
+    }
 
     /// <param name="cause">Distinguishes warnings of one rule that need different fixes.</param>
     internal static Finding CreateWarning(Rule rule, SourceLocation location, string message, string cause = "") =>

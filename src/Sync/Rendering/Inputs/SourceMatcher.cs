@@ -20,7 +20,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
 
     /// <summary>Returns null if the operator skips the Kustomization or Application.</summary>
     /// <param name="url">The source's URL, or null if the source is not defined in the repository.</param>
-    /// <param name="obstacle">A reason to skip the manifest even if it refers to this repository, or null if no such reason exists.</param>
+    /// <param name="skipReason">A reason to skip the manifest even if it refers to this repository, or null if there is none.</param>
     /// <param name="isBootstrapSource">
     /// True if the source is the GitRepository that <c>flux bootstrap</c> creates. That GitRepository is assumed to point to this
     /// repository, unless it specifies a different URL.
@@ -30,32 +30,37 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         string path,
         string? url,
         string revision,
-        string? obstacle,
+        string? skipReason,
         bool isBootstrapSource = false
     )
     {
         var hasOwnUrl = url is not null && identity.HasUrl(url);
-        if (url is not null && ExplainOtherRepository(url) is { } otherRepository)
+        if (url is not null && ExplainOtherRepository(url) is { } otherRepositoryReason)
         {
             // A URL is probably an alias if its path exists here, so that warning is not grouped with the warnings for other URLs.
-            var mayBeAlias = obstacle is null && FindSubfolder(path) is not null;
-            return Skip(manifest, path, obstacle ?? otherRepository, cause: mayBeAlias ? RedactUrl(url) : null);
+            var mayBeAlias = skipReason is null && FindSubfolder(path) is not null;
+            var cause = mayBeAlias ? RedactUrl(url) : null;
+            return Skip(manifest, path, skipReason ?? otherRepositoryReason, cause);
         }
 
-        var isOwn = hasOwnUrl || isBootstrapSource;
-        obstacle ??= hasOwnUrl ? ExplainOtherRevision(revision) : null;
-        if (obstacle is not null)
+        var isOwnRepository = hasOwnUrl || isBootstrapSource;
+        if (hasOwnUrl)
         {
-            if (hasOwnUrl && ResolveFromRoot(path) is { } ownFolder)
-            {
-                claims.Add(ownFolder);
-            }
-
-            Claim(path);
-            return isOwn ? SkipOwn(manifest, path, obstacle) : Skip(manifest, path, obstacle);
+            skipReason ??= ExplainOtherRevision(revision);
         }
 
-        return isOwn ? FindOwnFolder(manifest, path) : AssumeOwnFolderOrSkip(manifest, path, url);
+        if (skipReason is null)
+        {
+            return isOwnRepository ? FindOwnFolder(manifest, path) : AssumeOwnFolderOrSkip(manifest, path, url);
+        }
+
+        if (hasOwnUrl && ResolveFromRoot(path) is { } ownFolder)
+        {
+            claims.Add(ownFolder);
+        }
+
+        Claim(path);
+        return isOwnRepository ? SkipOwn(manifest, path, skipReason) : Skip(manifest, path, skipReason);
     }
 
     private string? AssumeOwnFolderOrSkip(YamlMapping manifest, string path, string? url)
@@ -85,9 +90,9 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     /// <summary>Claims a path from the repository's root. The root itself is not claimed, because every repository has one.</summary>
     public void Claim(string path)
     {
-        if (TreePath.Join("", path.TrimStart('/')) is { Length: > 0 } relative)
+        if (TreePath.Join("", path.TrimStart('/')) is { Length: > 0 } relativePath)
         {
-            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.GetChild(root, relative)));
+            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.GetChild(root, relativePath)));
         }
     }
 
@@ -125,8 +130,8 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     /// </summary>
     private string? ResolveFromRoot(string path)
     {
-        var relative = path.TrimStart('/');
-        var candidates = tree.PossibleRoots.Select(root => TreePath.Join(root, relative)).ToList();
+        var relativePath = path.TrimStart('/');
+        var candidates = tree.PossibleRoots.Select(root => TreePath.Join(root, relativePath)).ToList();
         return candidates.Find(folder => folder is not null && tree.IsFolder(folder)) ?? candidates.FirstOrDefault();
     }
 

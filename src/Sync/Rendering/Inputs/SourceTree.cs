@@ -17,10 +17,10 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     private const int MaxLinks = 16;
     private const int MaxCachedBytes = 4 * 1024 * 1024;
 
-    private readonly Dictionary<string, SourceEntry?> _entries = new(StringComparer.Ordinal) { [""] = root };
-    private readonly Dictionary<string, string> _blobIds = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SourceEntry?> _entriesByPath = new(StringComparer.Ordinal) { [""] = root };
+    private readonly Dictionary<string, string> _blobIdsByPath = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _retainedTexts = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, byte[]> _cached = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _contentByPath = new(StringComparer.Ordinal);
     private long _cachedBytes;
     private long _readBytes;
 
@@ -69,19 +69,21 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     /// <summary>Returns the entry at a path without following symbolic links. Null if it does not exist.</summary>
     public SourceEntry? Find(string path)
     {
-        if (_entries.TryGetValue(path, out var entry))
+        if (_entriesByPath.TryGetValue(path, out var entry))
         {
             return entry;
         }
 
-        if (_entries.Count > limits.MaxTreeEntries)
+        if (_entriesByPath.Count > limits.MaxTreeEntries)
         {
             throw new RenderLimitException($"refers to more than {limits.MaxTreeEntries} files and folders");
         }
 
         var name = TreePath.GetName(path);
         var isUsable = EntryName.FindError(name) is null && path.AsSpan().Count('/') <= limits.MaxTreeDepth;
-        return _entries[path] = isUsable ? Find(TreePath.GetParent(path))?.FindChild(name) : null;
+        entry = isUsable ? Find(TreePath.GetParent(path))?.FindChild(name) : null;
+        _entriesByPath[path] = entry;
+        return entry;
     }
 
     public bool IsFolder(string path) => path.Length == 0 || Find(path)?.Kind == SourceEntryKind.Folder;
@@ -104,33 +106,41 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
                 return (PathKind.Folder, path);
             }
 
-            switch (Find(firstNonFolder)?.Kind)
+            var entryKind = Find(firstNonFolder)?.Kind;
+            if (entryKind != SourceEntryKind.SymbolicLink)
             {
-                case SourceEntryKind.File when firstNonFolder == path:
-                    return (PathKind.File, path);
-                case SourceEntryKind.Submodule:
-                    return (PathKind.Submodule, path);
-                case SourceEntryKind.SymbolicLink:
-                    links.Add(firstNonFolder);
-                    var target = Find(firstNonFolder)!.ReadLink();
-                    _blobIds[firstNonFolder] = target;
-                    path = TreePath.Join(TreePath.GetParent(firstNonFolder), target + path[firstNonFolder.Length..]);
-                    break;
-                default:
-                    return (PathKind.Missing, path);
+                return (ToPathKind(entryKind, isLastSegment: firstNonFolder == path), path);
             }
+
+            links.Add(firstNonFolder);
+            path = FollowLink(firstNonFolder, remainingPath: path[firstNonFolder.Length..]);
         }
 
         return (PathKind.Outside, "");
+    }
+
+    private static PathKind ToPathKind(SourceEntryKind? nonFolderKind, bool isLastSegment) =>
+        nonFolderKind switch
+        {
+            SourceEntryKind.File when isLastSegment => PathKind.File,
+            SourceEntryKind.Submodule => PathKind.Submodule,
+            _ => PathKind.Missing,
+        };
+
+    private string? FollowLink(string linkPath, string remainingPath)
+    {
+        var linkTarget = Find(linkPath)!.ReadLink();
+        _blobIdsByPath[linkPath] = linkTarget;
+        return TreePath.Join(TreePath.GetParent(linkPath), linkTarget + remainingPath);
     }
 
     /// <summary>Reads a file. Rendering reads each file several times, so files are cached up to a total size limit.</summary>
     /// <exception cref="BuildException">The file is too large.</exception>
     public byte[] ReadBytes(string path)
     {
-        if (_cached.TryGetValue(path, out var cached))
+        if (_contentByPath.TryGetValue(path, out var cachedContent))
         {
-            return cached;
+            return cachedContent;
         }
 
         var entry = Find(path)!;
@@ -147,7 +157,11 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
             );
         }
 
-        _readBytes += _blobIds.ContainsKey(path) ? 0 : size;
+        var isFirstRead = !_blobIdsByPath.ContainsKey(path);
+        if (isFirstRead)
+        {
+            _readBytes += size;
+        }
         if (_readBytes > limits.MaxInspectedBytes)
         {
             throw new RenderLimitException(
@@ -157,11 +171,11 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
 
         ChargeBytes(0);
         var (blobId, content) = entry.Read();
-        _blobIds[path] = blobId;
+        _blobIdsByPath[path] = blobId;
         if (_cachedBytes + size <= MaxCachedBytes)
         {
             _cachedBytes += size;
-            _cached[path] = content;
+            _contentByPath[path] = content;
         }
 
         return content;
@@ -188,12 +202,12 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     /// <summary>Returns a value that changes whenever the file's content changes.</summary>
     public string GetBlobId(string path)
     {
-        if (!_blobIds.ContainsKey(path))
+        if (!_blobIdsByPath.ContainsKey(path))
         {
             ReadBytes(path);
         }
 
-        return _blobIds[path];
+        return _blobIdsByPath[path];
     }
 
     public void ChargeBytes(long bytes) => chargeBytes?.Invoke(bytes);

@@ -11,23 +11,23 @@ internal static partial class TemplatedSources
     /// <summary>Returns a manifest in the shape of a ResourceSet, or null if the template generates no source.</summary>
     public static YamlMapping? FromHelm(string path, DocumentSplitter.Part part)
     {
-        var location = new SourceLocation(path, part.FirstLine, 1);
-        return SourceKindPattern().IsMatch(part.Text)
-            ? Wrap("kind", HelmKind)
-                .With("metadata", Wrap("name", TreePath.GetName(path)))
-                .With("spec", Wrap("resourcesTemplate", part.Text))
-            : null;
+        if (!SourceKindPattern().IsMatch(part.Text))
+        {
+            return null;
+        }
 
-        YamlMapping Wrap(string key, string text) => YamlTrees.ToMapping(location, (key, YamlTrees.ToScalar(location, text)));
+        var location = new SourceLocation(path, part.FirstLine, 1);
+        var metadata = YamlTrees.ToMapping(location, ("name", YamlTrees.ToScalar(location, TreePath.GetName(path))));
+        var spec = YamlTrees.ToMapping(location, ("resourcesTemplate", YamlTrees.ToScalar(location, part.Text)));
+        return YamlTrees.ToMapping(location, ("kind", YamlTrees.ToScalar(location, HelmKind)), ("metadata", metadata), ("spec", spec));
     }
 
     public static void Skip(YamlMapping manifest, SourceMatcher matcher)
     {
-        var paths = PathFieldPattern()
-            .Matches(manifest.GetText("spec", "resourcesTemplate"))
-            .Select(match => match.Groups["path"].Value.Trim().Trim('"', '\''))
-            .Concat(manifest.GetItems("spec", "resources").Select(resource => resource.GetText("spec", "path")))
-            .Where(path => path.Length > 0);
+        var template = manifest.GetText("spec", "resourcesTemplate");
+        var templatePaths = PathFieldPattern().Matches(template).Select(match => match.Groups["path"].Value.Trim().Trim('"', '\''));
+        var resourcePaths = manifest.GetItems("spec", "resources").Select(resource => resource.GetText("spec", "path"));
+        var paths = templatePaths.Concat(resourcePaths).Where(path => path.Length > 0);
         foreach (var path in paths.DefaultIfEmpty(""))
         {
             matcher.Claim(path);

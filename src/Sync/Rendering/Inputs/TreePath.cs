@@ -4,15 +4,15 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 public static class TreePath
 {
     /// <summary>Resolves a relative path. Returns null if the path is absolute or leaves the repository.</summary>
-    public static string? Join(string folder, string relative)
+    public static string? Join(string folder, string relativePath)
     {
-        if (relative.StartsWith('/'))
+        if (relativePath.StartsWith('/'))
         {
             return null;
         }
 
         var names = Split(folder).ToList();
-        foreach (var name in Split(relative).Where(name => name != "."))
+        foreach (var name in Split(relativePath).Where(name => name != "."))
         {
             if (name != "..")
             {
@@ -44,9 +44,12 @@ public static class TreePath
     {
         var folderParts = Split(folder);
         var pathParts = Split(path);
-        var common = folderParts.Zip(pathParts).TakeWhile(pair => pair.First == pair.Second).Count();
-        var relative = string.Join('/', Enumerable.Repeat("..", folderParts.Length - common).Concat(pathParts[common..]));
-        return relative.Length == 0 ? "." : relative;
+        var commonPartCount = folderParts.Zip(pathParts).TakeWhile(pair => pair.First == pair.Second).Count();
+        var relativePath = string.Join(
+            '/',
+            Enumerable.Repeat("..", folderParts.Length - commonPartCount).Concat(pathParts[commonPartCount..])
+        );
+        return relativePath.Length == 0 ? "." : relativePath;
     }
 
     internal static IEnumerable<string> ListFromRoot(string folder) =>

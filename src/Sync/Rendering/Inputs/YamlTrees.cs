@@ -31,10 +31,15 @@ internal static class YamlTrees
         };
 
     /// <summary>Returns the node at a path of keys, or null if the node is missing or has a null value.</summary>
-    public static YamlNode? Find(this YamlNode? node, params string[] keys) =>
-        keys.Aggregate(node, (current, key) => (current as YamlMapping)?[key]) is { } match and not YamlScalar { Type: ScalarType.Null }
-            ? match
-            : null;
+    public static YamlNode? Find(this YamlNode? node, params string[] keys)
+    {
+        foreach (var key in keys)
+        {
+            node = (node as YamlMapping)?[key];
+        }
+
+        return node is YamlScalar { Type: ScalarType.Null } ? null : node;
+    }
 
     /// <summary>Returns the scalar at a path of keys, or an empty string.</summary>
     public static string GetText(this YamlNode? node, params string[] keys) => (node.Find(keys) as YamlScalar)?.Text ?? "";
@@ -53,11 +58,19 @@ internal static class YamlTrees
         var copy = new YamlMapping(mapping.Location) { IsComplete = mapping.IsComplete };
         copy.DuplicateKeys.UnionWith(mapping.DuplicateKeys);
         copy.Entries.AddRange(mapping.Entries.Where(entry => entry.Key.Text != key));
-        if (value is not null)
+        if (value is null)
         {
-            var index = mapping.Entries.FindIndex(entry => entry.Key.Text == key);
-            var name = index < 0 ? ToScalar(value.Location, key) : mapping.Entries[index].Key;
-            copy.Entries.Insert(index < 0 ? copy.Entries.Count : index, new(name, value));
+            return copy;
+        }
+
+        var existingIndex = mapping.Entries.FindIndex(entry => entry.Key.Text == key);
+        if (existingIndex < 0)
+        {
+            copy.Entries.Add(new(ToScalar(value.Location, key), value));
+        }
+        else
+        {
+            copy.Entries.Insert(existingIndex, new(mapping.Entries[existingIndex].Key, value));
         }
 
         return copy;

@@ -29,18 +29,22 @@ internal sealed class BuildCache(TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly List<Dictionary<string, BuildResult>> _revisions = [];
-    private readonly OrderedDictionary<string, BuildResult> _pullRequests = [];
+    private readonly OrderedDictionary<string, BuildResult> _pullRequestResults = [];
 
     public BuildResult? Find(string key, bool isPullRequest)
     {
         lock (_lock)
         {
             var branchResult = _revisions.Select(revision => revision.GetValueOrDefault(key)).LastOrDefault(IsUsable);
-            var pullResult = _pullRequests.GetValueOrDefault(key);
+            if (branchResult is not null)
+            {
+                return branchResult;
+            }
 
             // A pull request has a lower time limit, so a build that failed for a pull request may succeed after the merge.
-            var mayUsePullResult = isPullRequest || pullResult?.Error is null;
-            return branchResult ?? (IsUsable(pullResult) && mayUsePullResult ? pullResult : null);
+            var pullRequestResult = _pullRequestResults.GetValueOrDefault(key);
+            var canUsePullRequestResult = isPullRequest || pullRequestResult?.Error is null;
+            return IsUsable(pullRequestResult) && canUsePullRequestResult ? pullRequestResult : null;
         }
     }
 
@@ -62,18 +66,22 @@ internal sealed class BuildCache(TimeProvider time)
 
     private void StoreForPullRequest(Dictionary<string, BuildResult> results)
     {
-        var newResults = results.Where(entry => !_revisions.Exists(revision => revision.GetValueOrDefault(entry.Key) == entry.Value));
-        foreach (var (key, result) in newResults)
+        foreach (var (key, result) in results)
         {
-            _pullRequests.Remove(key);
-            _pullRequests.Add(key, result);
+            var isCachedForBranch = _revisions.Exists(revision => revision.GetValueOrDefault(key) == result);
+            if (!isCachedForBranch)
+            {
+                // Move the result to the end, so that it is evicted last.
+                _pullRequestResults.Remove(key);
+                _pullRequestResults.Add(key, result);
+            }
         }
 
-        var bytes = _pullRequests.Values.Sum(result => result.Bytes);
-        while (bytes > MaxPullRequestBytes)
+        var cachedBytes = _pullRequestResults.Values.Sum(result => result.Bytes);
+        while (cachedBytes > MaxPullRequestBytes)
         {
-            bytes -= _pullRequests.GetAt(0).Value.Bytes;
-            _pullRequests.RemoveAt(0);
+            cachedBytes -= _pullRequestResults.GetAt(0).Value.Bytes;
+            _pullRequestResults.RemoveAt(0);
         }
     }
 

@@ -17,15 +17,24 @@ internal static partial class BuildErrors
     public static string Shorten(string errors, string buildFolder, bool keepsRoot)
     {
         var lines = errors.Split('\n').Where(line => !line.StartsWith("# Warning", StringComparison.Ordinal));
-        var text = string.Join(' ', lines).Replace($"{buildFolder}/", keepsRoot ? "/" : "", StringComparison.Ordinal);
-        text = IncludeChainPattern().Replace(text.Replace(buildFolder, ".", StringComparison.Ordinal), "").Trim();
-        return Redaction.Sanitize(text.Length <= MaxLength ? text : $"{text[..(MaxLength / 3)]} … {text[^(MaxLength * 2 / 3)..]}");
+        var displayedRoot = keepsRoot ? "/" : "";
+        var message = string.Join(' ', lines).Replace($"{buildFolder}/", displayedRoot, StringComparison.Ordinal);
+        message = message.Replace(buildFolder, ".", StringComparison.Ordinal);
+        message = IncludeChainPattern().Replace(message, "").Trim();
+        if (message.Length > MaxLength)
+        {
+            const int HeadLength = MaxLength / 3;
+            const int TailLength = MaxLength - HeadLength;
+            message = $"{message[..HeadLength]} … {message[^TailLength..]}";
+        }
+
+        return Redaction.Sanitize(message);
     }
 
     public static BuildException CreateException(SourceTree tree, Kustomization root, string error)
     {
         var location =
-            FindSyntaxError(tree, root, error) ?? LocateMentionedPatch(tree, root, error) ?? LocateMentionedResource(tree, root, error);
+            LocateSyntaxError(tree, root, error) ?? LocateMentionedPatch(tree, root, error) ?? LocateMentionedResource(tree, root, error);
         var hint =
             Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
                 ? ". Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"
@@ -33,25 +42,35 @@ internal static partial class BuildErrors
         return new(location ?? root.Fields.Location, $"kustomize build failed: {error}{hint}");
     }
 
-    private static SourceLocation? FindSyntaxError(SourceTree tree, Kustomization root, string error) =>
-        (
-            from file in root.Inputs
-            where Mentions(error, TreePath.GetName(file)) && root.All.Any(kustomization => kustomization.StagedFiles.ContainsValue(file))
-            from part in DocumentSplitter.Split(tree.ReadText(file))
-            from finding in YamlTrees.Parse(tree.ToDisplay(file), part).Findings.ListFindings(null, 1)
-            where finding.Severity == FindingSeverity.Error
-            select (SourceLocation?)finding.Location
-        ).FirstOrDefault();
+    private static SourceLocation? LocateSyntaxError(SourceTree tree, Kustomization root, string error)
+    {
+        bool IsStaged(string file) => root.All.Any(kustomization => kustomization.StagedFiles.ContainsValue(file));
+
+        var mentionedFiles = root.Inputs.Where(file => Mentions(error, TreePath.GetName(file)) && IsStaged(file));
+        foreach (var file in mentionedFiles)
+        {
+            var documents = DocumentSplitter.Split(tree.ReadText(file)).Select(part => YamlTrees.Parse(tree.ToDisplay(file), part));
+            var findings = documents.SelectMany(document => document.Findings.ListFindings(null, 1));
+            if (findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error) is { } syntaxError)
+            {
+                return syntaxError.Location;
+            }
+        }
+
+        return null;
+    }
 
     private static SourceLocation? LocateMentionedPatch(SourceTree tree, Kustomization root, string error)
     {
         var patches = root.All.SelectMany(kustomization => Patch.ReadAll(tree, kustomization)).Select(patch => patch.Content);
-        return patches.FirstOrDefault(patch => IsNamed(patch) || HasMentionedOperation(patch))?.Location;
-
-        bool HasMentionedOperation(YamlNode patch) => patch.GetItems().Exists(operation => Mentions(error, operation.GetText("path")));
-        bool IsNamed(YamlNode patch) =>
-            Mentions(error, "patch") && Mentions(error, patch.GetText("kind")) && Mentions(error, $"/{patch.GetText("metadata", "name")}.");
+        return patches.FirstOrDefault(patch => MentionsPatchTarget(error, patch) || MentionsPatchOperation(error, patch))?.Location;
     }
+
+    private static bool MentionsPatchTarget(string error, YamlNode patch) =>
+        Mentions(error, "patch") && Mentions(error, patch.GetText("kind")) && Mentions(error, $"/{patch.GetText("metadata", "name")}.");
+
+    private static bool MentionsPatchOperation(string error, YamlNode patch) =>
+        patch.GetItems().Exists(operation => Mentions(error, operation.GetText("path")));
 
     private static SourceLocation? LocateMentionedResource(SourceTree tree, Kustomization root, string error)
     {

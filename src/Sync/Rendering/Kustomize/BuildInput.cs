@@ -10,8 +10,8 @@ internal sealed class BuildInput
 {
     private readonly SourceTree _tree;
     private readonly HashSet<string> _resources;
-    private readonly Dictionary<string, string> _kustomizations;
-    private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _kustomizationYamlByPath;
+    private readonly Dictionary<string, string> _filesByStagedPath = new(StringComparer.Ordinal);
 
     /// <param name="withoutSecrets">Removes the contents of generated Secrets, so that an error message cannot quote them.</param>
     public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false)
@@ -21,17 +21,20 @@ internal sealed class BuildInput
         Root = root;
         foreach (var (stagedPath, file) in root.All.SelectMany(kustomization => kustomization.StagedFiles))
         {
-            _files[stagedPath] = file;
+            _filesByStagedPath[stagedPath] = file;
         }
 
-        var isIncomplete = root.All.Any(kustomization => kustomization.Skipped.Count > 0);
-        _kustomizations = root.All.ToDictionary(kustomization => kustomization.Path, Serialize);
-
-        string Serialize(Kustomization kustomization)
+        var hasSkippedSources = root.All.Any(kustomization => kustomization.Skipped.Count > 0);
+        _kustomizationYamlByPath = [];
+        foreach (var kustomization in root.All)
         {
-            var fields = isIncomplete ? TolerateMissingTargets(kustomization) : kustomization.Fields;
-            fields = withoutSecrets && kustomization.GeneratesSecrets ? RemoveSecrets(fields) : fields;
-            return FlowYaml.Write(fields);
+            var fields = hasSkippedSources ? TolerateMissingTargets(kustomization) : kustomization.Fields;
+            if (withoutSecrets && kustomization.GeneratesSecrets)
+            {
+                fields = RemoveSecrets(fields);
+            }
+
+            _kustomizationYamlByPath.Add(kustomization.Path, FlowYaml.Write(fields));
         }
     }
 
@@ -41,8 +44,8 @@ internal sealed class BuildInput
     public string Key =>
         field ??= ComputeDigest([
             Root.Path,
-            .. _kustomizations.Select(entry => $"{entry.Key}\0{entry.Value}"),
-            .. _files.Select(entry => $"{entry.Key}\0{entry.Value}\0{_tree.GetBlobId(entry.Value)}"),
+            .. _kustomizationYamlByPath.Select(entry => $"{entry.Key}\0{entry.Value}"),
+            .. _filesByStagedPath.Select(entry => $"{entry.Key}\0{entry.Value}\0{_tree.GetBlobId(entry.Value)}"),
         ]);
 
     public static string ComputeDigest(IEnumerable<string> parts) =>
@@ -53,47 +56,51 @@ internal sealed class BuildInput
     /// <summary>Writes the files to an empty folder, using the same relative paths as in the repository.</summary>
     public void WriteTo(string folder)
     {
-        var bytes = 0L;
-        var settings = Root.All.SelectMany(kustomization => kustomization.Settings).ToHashSet();
-        foreach (var (stagedPath, file) in _files)
+        var totalBytes = 0L;
+        foreach (var (path, content) in ReadFilesToWrite())
         {
-            WriteFile(stagedPath, ReadAnnotated(file, settings));
-        }
-
-        // Write the kustomizations last. If a generator lists a kustomization as an input file, the validated version must overwrite that
-        // copy.
-        foreach (var (path, text) in _kustomizations)
-        {
-            WriteFile(path, Encoding.UTF8.GetBytes(text));
-        }
-
-        void WriteFile(string path, byte[] content)
-        {
-            bytes += content.Length;
-            if (bytes > _tree.Limits.MaxTotalBytes)
+            totalBytes += content.Length;
+            if (totalBytes > _tree.Limits.MaxTotalBytes)
             {
                 throw new RenderLimitException($"has a build with more than {_tree.Limits.MaxTotalBytes} bytes of input");
             }
 
-            var target = Path.Combine(folder, path);
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.WriteAllBytes(target, content);
+            var targetPath = Path.Combine(folder, path);
+            Directory.CreateDirectory(Path.GetDirectoryName(targetPath)!);
+            File.WriteAllBytes(targetPath, content);
         }
     }
 
-    private byte[] ReadAnnotated(string file, HashSet<string> settings)
+    private IEnumerable<KeyValuePair<string, byte[]>> ReadFilesToWrite()
+    {
+        var settingsFiles = Root.All.SelectMany(kustomization => kustomization.Settings).ToHashSet();
+        foreach (var (stagedPath, file) in _filesByStagedPath)
+        {
+            yield return new(stagedPath, ReadWithSourceAnnotations(file, settingsFiles));
+        }
+
+        // Write the kustomizations last. If a generator lists a kustomization as an input file, the validated version must overwrite that
+        // copy.
+        foreach (var (path, yaml) in _kustomizationYamlByPath)
+        {
+            yield return new(path, Encoding.UTF8.GetBytes(yaml));
+        }
+    }
+
+    private byte[] ReadWithSourceAnnotations(string file, HashSet<string> settingsFiles)
     {
         var content = _tree.ReadBytes(file);
-        var text = content is [0xFF or 0xFE, ..] ? _tree.Decode(content) : YamlText.Decode(content, out _);
-        if (!IsResource(file) || settings.Contains(file) || text is null || !IsTraced(text))
+        var hasUtf16ByteOrderMark = content is [0xFF or 0xFE, ..];
+        var text = hasUtf16ByteOrderMark ? _tree.Decode(content) : YamlText.Decode(content, out _);
+        if (!IsResource(file) || settingsFiles.Contains(file) || text is null || !NeedsSourceAnnotation(text))
         {
             return content;
         }
 
-        return Encoding.UTF8.GetBytes(SourceAnnotation.Add(text, file, IsTraced));
+        return Encoding.UTF8.GetBytes(SourceAnnotation.Add(text, file, NeedsSourceAnnotation));
     }
 
-    private bool IsTraced(string text) =>
+    private bool NeedsSourceAnnotation(string text) =>
         _tree.Filter.MentionsOwnKind(text)
         || DeliveryManifests.MayContain(text, _tree.Filter)
         || text.Contains("kind: ConfigMap", StringComparison.Ordinal)
@@ -102,9 +109,11 @@ internal sealed class BuildInput
     private static YamlMapping RemoveSecrets(YamlMapping fields)
     {
         string[] identityKeys = ["name", "namespace", "behavior"];
-        var generators = fields
-            .GetItems("secretGenerator")
-            .Select(generator => YamlTrees.ToMapping(generator.Location, identityKeys.Select(key => (key, generator.Find(key)))));
+        var generators = new List<YamlNode>();
+        foreach (var generator in fields.GetItems("secretGenerator"))
+        {
+            generators.Add(YamlTrees.ToMapping(generator.Location, identityKeys.Select(key => (key, generator.Find(key)))));
+        }
         return fields.With("secretGenerator", YamlTrees.ToSequence(fields.Location, generators)).With("generators", null);
     }
 
@@ -119,16 +128,14 @@ internal sealed class BuildInput
         var patches = Patch
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
-            .Select(patch =>
-                patch.Target is null ? InlinePatch(patch, isOptional: !NeedsTarget(patch.Content.GetText("kind"))) : patch.Entry
-            )
+            .Select(ToTolerantPatchEntry)
             .Distinct();
         fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.ToSequence(fields.Location, patches));
         foreach (var field in (string[])["configMapGenerator", "secretGenerator"])
         {
             var generators = fields
                 .GetItems(field)
-                .Where(generator => generator.GetText("behavior") is not ("merge" or "replace") || HasBase(field, generator));
+                .Where(generator => generator.GetText("behavior") is not ("merge" or "replace") || HasObjectToMergeInto(field, generator));
             fields = fields.With(field, YamlTrees.ToSequence(fields.Location, generators));
         }
 
@@ -138,22 +145,39 @@ internal sealed class BuildInput
         return needsReplacements ? fields : fields.With("replacements", null);
     }
 
-    private bool MayAffectManifests(YamlNode replacement) =>
-        replacement
-            .GetItems("targets")
-            .Select(target => target.GetText("select", "kind"))
-            .DefaultIfEmpty("")
-            .Any(kind =>
-                _tree.Filter.IsOwnKind(kind)
-                || kind is "" or "ConfigMap" or "Kustomization" or "GitRepository" or "Application" or "ApplicationSet"
-            );
+    private YamlNode ToTolerantPatchEntry(Patch patch)
+    {
+        if (patch.Target is not null)
+        {
+            return patch.Entry;
+        }
 
-    private bool HasBase(string field, YamlNode generator) =>
-        Root.All.SelectMany(kustomization => kustomization.Fields.GetItems(field))
-            .Any(other => other.GetText("name") == generator.GetText("name") && other.GetText("behavior") is "" or "create")
-        || Root.All.SelectMany(kustomization => kustomization.Resources).Any(file => DefinesData(file, generator.GetText("name")));
+        return InlinePatch(patch, isOptional: !MustPatchMatchAnObject(patch.Content.GetText("kind")));
+    }
 
-    private bool DefinesData(string file, string name) =>
+    private bool MayAffectManifests(YamlNode replacement)
+    {
+        var targetKinds = replacement.GetItems("targets").Select(target => target.GetText("select", "kind"));
+        return targetKinds.DefaultIfEmpty("").Any(MayBeReadByOperator);
+    }
+
+    private bool MayBeReadByOperator(string kind) =>
+        _tree.Filter.IsOwnKind(kind)
+        || kind is "" or "ConfigMap" or "Kustomization" or "GitRepository" or "Application" or "ApplicationSet";
+
+    private bool HasObjectToMergeInto(string field, YamlNode generator)
+    {
+        var name = generator.GetText("name");
+        var allGenerators = Root.All.SelectMany(kustomization => kustomization.Fields.GetItems(field));
+        if (allGenerators.Any(candidate => candidate.GetText("name") == name && candidate.GetText("behavior") is "" or "create"))
+        {
+            return true;
+        }
+
+        return Root.All.SelectMany(kustomization => kustomization.Resources).Any(file => DefinesConfigMapOrSecret(file, name));
+    }
+
+    private bool DefinesConfigMapOrSecret(string file, string name) =>
         YamlTrees
             .ParseManifests(file, _tree.ReadText(file), text => text.Contains(name, StringComparison.Ordinal))
             .Any(manifest => manifest.GetText("kind") is "ConfigMap" or "Secret" && manifest.GetText("metadata", "name") == name);
@@ -162,7 +186,7 @@ internal sealed class BuildInput
     /// Returns true if a patch for the given Kubernetes kind must match an object. If the build includes objects of that kind, a patch that
     /// matches no object probably has a typo. Ignoring the patch would silently drop its settings.
     /// </summary>
-    private bool NeedsTarget(string kind)
+    private bool MustPatchMatchAnObject(string kind)
     {
         var isFollowedSet = kind == "ApplicationSet" && !_tree.IsKustomizeV1;
         var isCriticalKind = _tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application" || isFollowedSet;
@@ -177,6 +201,8 @@ internal sealed class BuildInput
     private static YamlMapping InlinePatch(Patch patch, bool isOptional)
     {
         var location = patch.Entry.Location;
+        YamlScalar? ToPattern(string text) => text.Length == 0 ? null : YamlTrees.ToScalar(location, Regex.Escape(text));
+
         var target = YamlTrees.ToMapping(
             location,
             ("group", ToPattern(patch.Content.GetGroup())),
@@ -184,13 +210,12 @@ internal sealed class BuildInput
             ("name", ToPattern(patch.Content.GetText("metadata", "name"))),
             ("namespace", ToPattern(patch.Content.GetText("metadata", "namespace")))
         );
+        var explicitTarget = isOptional && target.Entries.Count > 0 ? target : null;
         return YamlTrees.ToMapping(
             location,
             ("patch", YamlTrees.ToScalar(location, patch.Text)),
-            ("target", isOptional && target.Entries.Count > 0 ? target : null),
+            ("target", explicitTarget),
             ("options", patch.Entry.Find("options"))
         );
-
-        YamlScalar? ToPattern(string text) => text.Length == 0 ? null : YamlTrees.ToScalar(location, Regex.Escape(text));
     }
 }

@@ -110,25 +110,28 @@ internal static partial class BuildOutput
             return null;
         }
 
-        return kind == "ConfigMap" ? text : WithoutValues(manifest, keys);
+        return kind == "ConfigMap" ? text : SerializeSecretWithoutValues(manifest, keys);
     }
 
-    private static string WithoutValues(YamlMapping secret, List<string> keys)
+    private static string SerializeSecretWithoutValues(YamlMapping secret, List<string> keys)
     {
         var location = secret.Location;
-        var metadata = YamlTrees.ToMapping(location, ("name", Copy("metadata", "name")), ("namespace", Copy("metadata", "namespace")));
-        var data = YamlTrees.ToMapping(location, keys.Distinct().Select(key => (key, (YamlNode?)YamlTrees.ToScalar(location, ""))));
-        return FlowYaml.Write(
-            YamlTrees.ToMapping(
-                location,
-                ("apiVersion", Copy("apiVersion")),
-                ("kind", Copy("kind")),
-                ("metadata", metadata),
-                ("data", data)
-            )
-        );
+        YamlScalar CopyField(params string[] path) => YamlTrees.ToScalar(location, secret.GetText(path));
 
-        YamlScalar Copy(params string[] path) => YamlTrees.ToScalar(location, secret.GetText(path));
+        var metadata = YamlTrees.ToMapping(
+            location,
+            ("name", CopyField("metadata", "name")),
+            ("namespace", CopyField("metadata", "namespace"))
+        );
+        var emptyValues = YamlTrees.ToMapping(location, keys.Distinct().Select(key => (key, (YamlNode?)YamlTrees.ToScalar(location, ""))));
+        var strippedSecret = YamlTrees.ToMapping(
+            location,
+            ("apiVersion", CopyField("apiVersion")),
+            ("kind", CopyField("kind")),
+            ("metadata", metadata),
+            ("data", emptyValues)
+        );
+        return FlowYaml.Write(strippedSecret);
     }
 
     /// <summary>

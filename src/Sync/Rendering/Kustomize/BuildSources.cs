@@ -19,7 +19,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// <summary>If a kustomization uses one of these fields, any input file of the build can affect any manifest in the output.</summary>
     private static readonly string[] GlobalFields = ["replacements", "vars", "configurations", "crds", "transformers"];
 
-    private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _parsedManifestsByFile = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyList<string>> _inputs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _filesByKind = new(StringComparer.Ordinal);
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
@@ -38,28 +38,38 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     {
         var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : FindDefiningFile(manifest);
         var chain = FindKustomizationChain(file, manifest);
-        var inputs = _allInputs ?? FindInputs(file is null ? input.Root.All : chain);
+        var editingKustomizations = file is null ? input.Root.All : chain;
+        var inputs = _allInputs ?? FindInputs(editingKustomizations);
         var displayFile = file ?? input.Root.Path;
         var start = file is null ? input.Root.Fields.Location : tree.GetStart(file);
         if (manifest.Kind is "ConfigMap" or "Secret")
         {
-            return new(displayFile, inputs, builtNode => SourceMap.Apply(builtNode, [], start));
+            return new(displayFile, inputs, builtNode => SourceMap.Apply(builtNode, layers: [], start));
         }
 
-        var manifests = file is null ? null : ParseLazily(file);
-        var edits = chain.ConvertAll(kustomization => (kustomization.Fields, Patches: GetPatches(kustomization)));
-        return new(displayFile, inputs, MapToSources);
+        var manifestsByKind = file is null ? null : ParseLazily(file);
+        var edits = chain.ConvertAll(kustomization => new KustomizationEdits(kustomization.Fields, GetPatches(kustomization)));
+        return new(displayFile, inputs, builtNode => MapToSources(builtNode, manifest, manifestsByKind?.Value, edits, start));
+    }
 
-        YamlNode MapToSources(YamlNode builtNode)
+    private static YamlNode MapToSources(
+        YamlNode builtNode,
+        BuiltManifest manifest,
+        ILookup<string, YamlMapping>? manifestsByKind,
+        List<KustomizationEdits> edits,
+        SourceLocation start
+    )
+    {
+        var source = manifestsByKind?[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
+        var sourceName = source is null ? manifest.Name : source.GetText("metadata", "name");
+        List<YamlNode> layers = [source ?? YamlTrees.ToMapping(start)];
+        foreach (var (fields, patches) in edits)
         {
-            var source = manifests?.Value[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
-            var name = source is null ? manifest.Name : source.GetText("metadata", "name");
-            var layers = edits.SelectMany(edit =>
-                ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
-            );
-            var baseLayer = source ?? YamlTrees.ToMapping(start);
-            return SourceMap.Apply(SourceAnnotation.Remove(builtNode, source), [baseLayer, .. layers], start);
+            var applicablePatches = patches.Where(patch => patch.MayApplyTo(manifest.Kind, sourceName, manifest.Name));
+            layers.AddRange(ListOverrideLayers(fields, applicablePatches));
         }
+
+        return SourceMap.Apply(SourceAnnotation.Remove(builtNode, source), layers, start);
     }
 
     /// <summary>
@@ -80,49 +90,72 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
             _filesByKind[manifest.Kind] = files;
         }
 
-        var sources = files.SelectMany(
+        var candidates = files.SelectMany(
             file => ParseLazily(file).Value[manifest.Kind],
             (file, source) => (File: file, Score: Score(source, manifest))
         );
-        return sources.Where(source => source.Score.NameLength >= 0).OrderByDescending(source => source.Score).FirstOrDefault().File;
+        var nameMatches = candidates.Where(candidate => candidate.Score.NameLength >= 0);
+        return nameMatches.OrderByDescending(candidate => candidate.Score).Select(candidate => candidate.File).FirstOrDefault();
     }
 
     /// <summary>Returns the kustomizations and components that edit a file's manifests, from the innermost to the outermost.</summary>
     private List<Kustomization> FindKustomizationChain(string? file, BuiltManifest manifest)
     {
         var chain = new List<Kustomization>();
-        for (var current = input.Root; current is not null; current = FindIncluding(current))
+        var kustomization = input.Root;
+        while (kustomization is not null)
         {
-            chain.InsertRange(0, [.. current.Components.SelectMany(component => component.All.Reverse()), current]);
+            var components = kustomization.Components.SelectMany(component => component.All.Reverse());
+            chain.InsertRange(0, [.. components, kustomization]);
+            kustomization = file is null ? null : FindBaseIncludingFile(kustomization, file, manifest);
         }
 
         return [.. chain.Distinct()];
+    }
 
-        // Sibling overlays can include the same base. The namespace, prefix and suffix identify the overlay that built this manifest.
-        Kustomization? FindIncluding(Kustomization parent) =>
-            file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
+    /// <summary>
+    /// Sibling overlays can include the same base. The namespace, prefix and suffix identify the overlay that built this manifest.
+    /// </summary>
+    private static Kustomization? FindBaseIncludingFile(Kustomization parent, string file, BuiltManifest manifest)
+    {
+        int ScoreBase(Kustomization child) => child.All.Sum(kustomization => ScoreNamespaceAndAffixes(kustomization, manifest));
 
-        int CountEvidence(Kustomization kustomization)
-        {
-            var setsNamespace = manifest.Namespace.Length > 0 && kustomization.Fields.GetText("namespace") == manifest.Namespace;
-            string[] affixes = [kustomization.Fields.GetText("namePrefix"), kustomization.Fields.GetText("nameSuffix")];
-            var affixScore = affixes
-                .Where(affix => affix.Length > 0)
-                .Sum(affix => manifest.Name.Contains(affix, StringComparison.Ordinal) ? 1 : -1);
-            return affixScore + (setsNamespace ? 1 : 0);
-        }
+        return parent.Bases.Where(child => child.Includes(file)).MaxBy(ScoreBase);
+    }
+
+    private static int ScoreNamespaceAndAffixes(Kustomization kustomization, BuiltManifest manifest)
+    {
+        var setsNamespace = manifest.Namespace.Length > 0 && kustomization.Fields.GetText("namespace") == manifest.Namespace;
+        var namespaceScore = setsNamespace ? 1 : 0;
+        string[] affixes = [kustomization.Fields.GetText("namePrefix"), kustomization.Fields.GetText("nameSuffix")];
+        var affixScore = affixes
+            .Where(affix => affix.Length > 0)
+            .Sum(affix => manifest.Name.Contains(affix, StringComparison.Ordinal) ? 1 : -1);
+        return namespaceScore + affixScore;
     }
 
     private IReadOnlyList<string> FindInputs(IReadOnlyList<Kustomization> chain)
     {
         var key = string.Join('\0', chain.Select(kustomization => kustomization.Path));
-        return _inputs.TryGetValue(key, out var inputs)
-            ? inputs
-            : _inputs[key] = [.. chain.SelectMany(kustomization => kustomization.Settings).Distinct()];
+        if (!_inputs.TryGetValue(key, out var inputs))
+        {
+            inputs = [.. chain.SelectMany(kustomization => kustomization.Settings).Distinct()];
+            _inputs[key] = inputs;
+        }
+
+        return inputs;
     }
 
-    private List<Patch> GetPatches(Kustomization kustomization) =>
-        _patches.TryGetValue(kustomization, out var patches) ? patches : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
+    private List<Patch> GetPatches(Kustomization kustomization)
+    {
+        if (!_patches.TryGetValue(kustomization, out var patches))
+        {
+            patches = Patch.ReadAll(tree, kustomization);
+            _patches[kustomization] = patches;
+        }
+
+        return patches;
+    }
 
     /// <summary>
     /// Reads a file immediately but defers parsing until the result is used. <c>DocumentReader</c> skips manifests that it has already
@@ -130,18 +163,18 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// </summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLazily(string file)
     {
-        if (!_files.TryGetValue(file, out var manifests))
+        if (!_parsedManifestsByFile.TryGetValue(file, out var manifests))
         {
             var path = tree.ToDisplay(file);
             var text = tree.RetainText(file);
             manifests = new(() => YamlTrees.ParseManifests(path, text, IsNotCrd).ToLookup(manifest => manifest.GetText("kind")));
-            _files[file] = manifests;
+            _parsedManifestsByFile[file] = manifests;
         }
 
         return manifests;
-
-        static bool IsNotCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
     }
+
+    private static bool IsNotCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
 
     /// <summary>
     /// Scores the likelihood that a manifest in the repository is the source of a manifest in Kustomize's output. Names are matched as
@@ -150,14 +183,13 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
     {
         var name = source.GetText("metadata", "name");
-        return (
-            manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1,
-            source.GetText("metadata", "namespace") == manifest.Namespace
-        );
+        var matchedNameLength = manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1;
+        var hasSameNamespace = source.GetText("metadata", "namespace") == manifest.Namespace;
+        return (matchedNameLength, hasSameNamespace);
     }
 
     /// <summary>Returns the values that one kustomization sets: first its patches, then its namespace, labels and annotations.</summary>
-    private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
+    private static IEnumerable<YamlNode> ListOverrideLayers(YamlMapping fields, IEnumerable<Patch> patches)
     {
         var labels = fields.GetItems("labels").Select(entry => entry.Find("pairs")).Append(fields.Find("commonLabels"));
         var location = fields.Location;
@@ -167,4 +199,6 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         var metadataLayers = labelMetadata.Append(otherMetadata).Select(metadata => YamlTrees.ToMapping(location, ("metadata", metadata)));
         return patches.SelectMany(patch => patch.ToLayers()).Concat(metadataLayers);
     }
+
+    private sealed record KustomizationEdits(YamlMapping Fields, List<Patch> Patches);
 }

@@ -63,7 +63,8 @@ internal static class KustomizationFile
             throw new BuildException(error.Location, $"invalid kustomization: {error.Message}", error.Field);
         }
 
-        if (document?.Root is not YamlMapping root || root.Entries.TrueForAll(IsHeaderOrNull))
+        var root = document?.Root as YamlMapping;
+        if (root is null || root.Entries.TrueForAll(IsHeaderOrNull))
         {
             throw new BuildException(
                 new(displayPath, 1, 1),
@@ -105,11 +106,12 @@ internal static class KustomizationFile
     /// <summary>Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.</summary>
     public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] knownKeys)
     {
-        var normalized = new YamlMapping(mapping.Location) { IsComplete = true };
+        var normalizedMapping = new YamlMapping(mapping.Location) { IsComplete = true };
         var seenKeys = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in mapping.Entries)
         {
-            if (!seenKeys.Add(key.Text) || !key.Text.All(char.IsAscii))
+            var isDuplicate = !seenKeys.Add(key.Text);
+            if (isDuplicate || !key.Text.All(char.IsAscii))
             {
                 throw new BuildException(
                     key.Location,
@@ -118,17 +120,17 @@ internal static class KustomizationFile
             }
 
             var name = Array.Find(knownKeys, name => name.Equals(key.Text, StringComparison.OrdinalIgnoreCase)) ?? key.Text;
-            normalized.Entries.Add(new(YamlTrees.ToScalar(key.Location, name), value));
+            normalizedMapping.Entries.Add(new(YamlTrees.ToScalar(key.Location, name), value));
         }
 
-        return normalized;
+        return normalizedMapping;
     }
 
     /// <summary>Flux and Argo CD both write their settings into the top-level kustomization.</summary>
     public static YamlMapping Override(YamlMapping fields, YamlMapping? overrides) =>
-        overrides.GetEntries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
+        overrides.GetEntries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, MergeField(edited, entry)));
 
-    private static YamlNode Merge(YamlMapping fields, YamlEntry entry) =>
+    private static YamlNode MergeField(YamlMapping fields, YamlEntry entry) =>
         (entry.Key.Text, fields.Find(entry.Key.Text), entry.Value) switch
         {
             ("images", YamlSequence images, YamlSequence overrides) => MergeImages(images, overrides),
@@ -142,21 +144,24 @@ internal static class KustomizationFile
 
     private static YamlSequence MergeImages(YamlSequence images, YamlSequence overrides)
     {
-        var merged = images.Items.ToList();
+        var mergedImages = images.Items.ToList();
         foreach (var image in overrides.Items.OfType<YamlMapping>())
         {
-            var original = merged.OfType<YamlMapping>().FirstOrDefault(original => original.GetText("name") == image.GetText("name"));
-            if (original is null)
+            var originalImage = mergedImages
+                .OfType<YamlMapping>()
+                .FirstOrDefault(candidate => candidate.GetText("name") == image.GetText("name"));
+            if (originalImage is null)
             {
-                merged.Add(image);
+                mergedImages.Add(image);
                 continue;
             }
 
             var setsVersion = (image.Find("newTag") ?? image.Find("digest")) is not null;
-            merged[merged.IndexOf(original)] = Override(setsVersion ? original.With("newTag", null).With("digest", null) : original, image);
+            var keptFields = setsVersion ? originalImage.With("newTag", null).With("digest", null) : originalImage;
+            mergedImages[mergedImages.IndexOf(originalImage)] = Override(keptFields, image);
         }
 
-        return YamlTrees.ToSequence(images.Location, merged);
+        return YamlTrees.ToSequence(images.Location, mergedImages);
     }
 
     private static bool IsSyntaxError(Finding finding) =>

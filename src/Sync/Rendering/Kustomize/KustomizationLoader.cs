@@ -6,17 +6,17 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// <summary>Loads the kustomizations of one revision. If several overlays share a base, the base is loaded only once.</summary>
 internal sealed class KustomizationLoader(SourceTree tree)
 {
-    private readonly Dictionary<string, Kustomization> _loaded = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _loading = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Kustomization> _kustomizationsByFolder = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _foldersBeingLoaded = new(StringComparer.Ordinal);
 
     /// <param name="reference">The field that names the folder.</param>
     /// <exception cref="BuildException">The kustomization or an included kustomization is invalid.</exception>
     public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
     {
-        var isShared = overrides is not { Entries.Count: > 0 };
-        if (isShared && _loaded.TryGetValue(folder, out var cached))
+        var isCacheable = overrides is not { Entries.Count: > 0 };
+        if (isCacheable && _kustomizationsByFolder.TryGetValue(folder, out var cachedKustomization))
         {
-            return cached;
+            return cachedKustomization;
         }
 
         var name =
@@ -37,9 +37,9 @@ internal sealed class KustomizationLoader(SourceTree tree)
         var kustomization = new Kustomization(TreePath.GetChild(folder, name), fields);
         kustomization.Settings.UnionWith([file, .. links]);
         ResolveReferences(kustomization, reference);
-        if (isShared)
+        if (isCacheable)
         {
-            _loaded[folder] = kustomization;
+            _kustomizationsByFolder[folder] = kustomization;
         }
 
         return kustomization;
@@ -75,12 +75,12 @@ internal sealed class KustomizationLoader(SourceTree tree)
 
     private void ResolveReferences(Kustomization kustomization, SourceLocation reference)
     {
-        if (_loading.Count >= tree.Limits.MaxTreeDepth)
+        if (_foldersBeingLoaded.Count >= tree.Limits.MaxTreeDepth)
         {
             throw new RenderLimitException($"has more than {tree.Limits.MaxTreeDepth} levels of nested kustomizations");
         }
 
-        if (!_loading.Add(kustomization.Folder))
+        if (!_foldersBeingLoaded.Add(kustomization.Folder))
         {
             throw new BuildException(
                 reference,
@@ -94,7 +94,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
         }
         finally
         {
-            _loading.Remove(kustomization.Folder);
+            _foldersBeingLoaded.Remove(kustomization.Folder);
         }
     }
 }

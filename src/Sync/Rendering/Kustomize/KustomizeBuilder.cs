@@ -15,7 +15,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     {
         if (!_results.TryGetValue(input.Key, out var result))
         {
-            result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetryTime(RunWithSafeError(input));
+            result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetryTime(RunBuildHidingSecrets(input));
             _results[input.Key] = result;
             tree.ChargeBytes(result.Bytes);
         }
@@ -25,9 +25,12 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             return result.Manifests;
         }
 
-        throw !result.IsAborted
-            ? BuildErrors.CreateException(tree, input.Root, result.Error)
-            : new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
+        if (result.IsAborted)
+        {
+            throw new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
+        }
+
+        throw BuildErrors.CreateException(tree, input.Root, result.Error);
     }
 
     /// <summary>Call this method even after a failed render, so that the next attempt can reuse completed builds.</summary>
@@ -37,15 +40,15 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     /// Runs a build and keeps Secret values out of the error message. Kustomize quotes invalid input in its errors. If a build that
     /// generates Secrets fails, this method therefore repeats the build without the Secret values.
     /// </summary>
-    private BuildResult RunWithSafeError(BuildInput input)
+    private BuildResult RunBuildHidingSecrets(BuildInput input)
     {
-        var result = Run(input);
+        var result = RunBuild(input);
         if (result.Error is null || result.IsAborted || !input.Root.All.Any(kustomization => kustomization.GeneratesSecrets))
         {
             return result;
         }
 
-        var redactedResult = Run(new(tree, input.Root, withoutSecrets: true));
+        var redactedResult = RunBuild(new(tree, input.Root, withoutSecrets: true));
         return redactedResult.Error is null
             ? new([], "invalid secretGenerator. The details are hidden because they could expose secrets. To see them, run kustomize build")
             : redactedResult;
@@ -54,27 +57,27 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     private BuildResult WithRetryTime(BuildResult result) =>
         result.Error is null ? result : result with { RetryAt = time.GetUtcNow() + RetryPause };
 
-    private BuildResult Run(BuildInput input)
+    private BuildResult RunBuild(BuildInput input)
     {
         // .NET creates the temporary folder so that only the current user can read it. Kustomize resolves links in the paths that it
         // prints, so the folder's real path is needed to remove the folder from error messages.
-        var scratch = RealPath.Resolve(Directory.CreateTempSubdirectory("kustomize-").FullName);
+        var scratchFolder = RealPath.Resolve(Directory.CreateTempSubdirectory("kustomize-").FullName);
         try
         {
-            var inputFolder = Path.Combine(scratch, "repository");
-            var output = Path.Combine(scratch, "output.yaml");
+            var inputFolder = Path.Combine(scratchFolder, "repository");
+            var outputFile = Path.Combine(scratchFolder, "output.yaml");
             input.WriteTo(inputFolder);
-            var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), output, budget);
+            var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), outputFile, budget);
             return exit switch
             {
-                { Error: null } => new(BuildOutput.Read(output, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
+                { Error: null } => new(BuildOutput.Read(outputFile, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
                 _ => new([], BuildErrors.Shorten(exit.Error, inputFolder, tree.IsRootUnknown)),
             };
         }
         finally
         {
-            Directory.Delete(scratch, recursive: true);
+            Directory.Delete(scratchFolder, recursive: true);
         }
     }
 }

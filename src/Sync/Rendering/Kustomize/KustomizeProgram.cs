@@ -45,8 +45,11 @@ internal sealed class KustomizeProgram(params string[] candidates)
             Interlocked.Increment(ref _runs);
 
             // CPU time can be sampled only while the process runs, so every build counts as using at least one sample interval.
-            budget.Charge(exit.CpuTime > ChildProcess.SampleInterval ? exit.CpuTime : ChildProcess.SampleInterval);
-            return File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes
+            var chargedCpuTime = exit.CpuTime > ChildProcess.SampleInterval ? exit.CpuTime : ChildProcess.SampleInterval;
+            budget.Charge(chargedCpuTime);
+
+            var isOutputTooLarge = File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes;
+            return isOutputTooLarge
                 ? KustomizeExit.CreateAborted(
                     $"the output exceeds {budget.Limits.MaxTotalBytes} bytes. Split the build, or raise limits.maxTotalBytes"
                 )

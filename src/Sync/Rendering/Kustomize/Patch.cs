@@ -15,7 +15,11 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     public YamlNode? Target => Entry.Find("target");
 
     public static List<Patch> ReadAll(SourceTree tree, Kustomization kustomization) =>
-        [.. Fields.SelectMany(field => kustomization.Fields.GetItems(field).SelectMany(entry => Read(tree, kustomization, field, entry)))];
+        [
+            .. Fields.SelectMany(field =>
+                kustomization.Fields.GetItems(field).SelectMany(entry => ReadPatchesOfEntry(tree, kustomization, field, entry))
+            ),
+        ];
 
     /// <summary>
     /// Returns true if the patch may apply to a manifest. Label and annotation selectors are not evaluated, because the result is used only
@@ -27,15 +31,22 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     {
         if (Target is null)
         {
-            return Content.GetText("kind") == kind && IsSameName(Content.GetText("metadata", "name"));
+            return Content.GetText("kind") == kind && IsNameDuringBuild(Content.GetText("metadata", "name"), sourceName, builtName);
         }
 
-        return MatchesPattern(Target.GetText("kind"), kind)
-            && (IsSameName(Target.GetText("name")) || MatchesPattern(Target.GetText("name"), sourceName));
+        if (!MatchesPattern(Target.GetText("kind"), kind))
+        {
+            return false;
+        }
 
-        bool IsSameName(string name) =>
-            name == sourceName
-            || (name.Contains(sourceName, StringComparison.Ordinal) && builtName.Contains(name, StringComparison.Ordinal));
+        var targetName = Target.GetText("name");
+        return IsNameDuringBuild(targetName, sourceName, builtName) || MatchesPattern(targetName, sourceName);
+    }
+
+    private static bool IsNameDuringBuild(string name, string sourceName, string builtName)
+    {
+        var hasSomeAffixes = name.Contains(sourceName, StringComparison.Ordinal) && builtName.Contains(name, StringComparison.Ordinal);
+        return name == sourceName || hasSomeAffixes;
     }
 
     /// <summary>
@@ -43,39 +54,57 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     /// </summary>
     public IEnumerable<YamlNode> ToLayers() => Content is YamlSequence operations ? ToOperationLayers(operations) : [Content];
 
-    private static IEnumerable<YamlNode> ToOperationLayers(YamlSequence operations) =>
-        from operation in operations.Items
-        let value = (operation as YamlMapping)?["value"]
-        where operation.GetText("op") is "add" or "replace" && value is not null
-        select operation.GetText("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest);
+    private static IEnumerable<YamlNode> ToOperationLayers(YamlSequence operations)
+    {
+        foreach (var operation in operations.Items.OfType<YamlMapping>())
+        {
+            if (operation.GetText("op") is "add" or "replace" && operation["value"] is { } value)
+            {
+                var pathSegments = operation.GetText("path").Split('/').Skip(1).Take(MaxPathLength);
+                yield return pathSegments.Reverse().Aggregate(value, NestUnderKey);
+            }
+        }
+    }
 
     private const int MaxPathLength = 64;
 
-    private static YamlNode Nest(YamlNode value, string key) =>
+    private static YamlNode NestUnderKey(YamlNode value, string key) =>
         YamlTrees.ToMapping(
             value.Location,
             (key.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal), value)
         );
 
-    private static IEnumerable<Patch> Read(SourceTree tree, Kustomization kustomization, string field, YamlNode entry)
+    private static IEnumerable<Patch> ReadPatchesOfEntry(SourceTree tree, Kustomization kustomization, string field, YamlNode entry)
     {
-        var inline = ReferenceResolver.IsInline(entry) ? entry : entry.Find("patch");
-        var stagedPath = TreePath.Join(kustomization.Folder, entry is YamlScalar ? entry.GetText() : entry.GetText("path"));
-        if (inline is null && kustomization.StagedFiles.TryGetValue(stagedPath ?? "", out var file))
+        var inlinePatch = ReferenceResolver.IsInline(entry) ? entry : entry.Find("patch");
+        if (inlinePatch is not null)
         {
-            return Parse(tree.ToDisplay(file), tree.RetainText(file), firstLine: 1);
+            // The content of a block scalar starts on the line after its indicator.
+            var inlineText = inlinePatch.GetText();
+            var lineOffset = inlineText.Contains('\n') ? 1 : 0;
+            return ParsePatches(field, entry, inlinePatch.Location.Path, inlineText, inlinePatch.Location.Line + lineOffset);
         }
 
-        // The content of a block scalar starts on the line after its indicator.
-        var text = inline.GetText();
-        var lineOffset = text.Contains('\n') ? 1 : 0;
-        return inline is null ? [] : Parse(inline.Location.Path, text, inline.Location.Line + lineOffset);
+        var reference = entry is YamlScalar ? entry.GetText() : entry.GetText("path");
+        var stagedPath = TreePath.Join(kustomization.Folder, reference) ?? "";
+        if (kustomization.StagedFiles.TryGetValue(stagedPath, out var file))
+        {
+            return ParsePatches(field, entry, tree.ToDisplay(file), tree.RetainText(file), firstLine: 1);
+        }
 
-        IEnumerable<Patch> Parse(string path, string text, int firstLine) =>
-            from part in DocumentSplitter.Split(text)
-            let content = YamlTrees.Parse(path, part with { FirstLine = part.FirstLine + firstLine - 1 }).Root
-            where content.Find() is not null
-            select new Patch(field, entry, part.Text, content);
+        return [];
+    }
+
+    private static IEnumerable<Patch> ParsePatches(string field, YamlNode entry, string path, string text, int firstLine)
+    {
+        foreach (var part in DocumentSplitter.Split(text))
+        {
+            var root = YamlTrees.Parse(path, part with { FirstLine = part.FirstLine + firstLine - 1 }).Root;
+            if (root.Find() is { } content)
+            {
+                yield return new Patch(field, entry, part.Text, content);
+            }
+        }
     }
 
     private static bool MatchesPattern(string pattern, string text)

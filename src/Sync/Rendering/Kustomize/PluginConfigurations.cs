@@ -20,22 +20,18 @@ internal static class PluginConfigurations
     {
         if (ReferenceResolver.IsInline(entry))
         {
-            return
-            [
-                .. from part in DocumentSplitter.Split(entry.GetText())
-                from plugin in YamlTrees.Flatten(YamlTrees.Parse(entry.Location.Path, part with { FirstLine = entry.Location.Line }).Root)
-                select plugin,
-            ];
+            var parts = DocumentSplitter.Split(entry.GetText()).Select(part => part with { FirstLine = entry.Location.Line });
+            return [.. parts.SelectMany(part => YamlTrees.Flatten(YamlTrees.Parse(entry.Location.Path, part).Root))];
         }
 
         var folderFields = folder?.All.SelectMany(kustomization => kustomization.Fields.Entries);
-        if (folderFields?.FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } edit)
+        if (folderFields?.FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } forbiddenField)
         {
             throw new BuildException(
-                edit.Key.Location,
+                forbiddenField.Key.Location,
                 "cannot build: the kustomization in a generator or transformer folder can only list resources. "
                     + "Remove this field, and make the change directly in the listed files",
-                edit.Key.Text
+                forbiddenField.Key.Text
             );
         }
 
@@ -50,11 +46,21 @@ internal static class PluginConfigurations
             .GetEntries("metadata", "annotations")
             .Exists(annotation => annotation.Key.Text.EndsWith("/function", StringComparison.Ordinal));
 
-    public static IEnumerable<YamlNode> FindFiles(YamlMapping plugin) =>
-        from owner in plugin.GetItems("replacements").OfType<YamlMapping>().Prepend(plugin)
-        from field in KustomizationFile.NormalizeKeys(owner, FileKeys).Entries
-        where FileKeys.Contains(field.Key.Text)
-        from value in field.Value is YamlSequence list ? list.Items : [field.Value]
-        where value.GetText().Length > 0 && !ReferenceResolver.IsInline(value)
-        select YamlTrees.ToScalar(value.Location, field.Key.Text == "files" ? value.GetText().Split('=', 2)[^1] : value.GetText());
+    public static IEnumerable<YamlNode> FindFiles(YamlMapping plugin)
+    {
+        var pluginAndReplacements = plugin.GetItems("replacements").OfType<YamlMapping>().Prepend(plugin);
+        var fields = pluginAndReplacements.SelectMany(mapping => KustomizationFile.NormalizeKeys(mapping, FileKeys).Entries);
+        return fields.Where(field => FileKeys.Contains(field.Key.Text)).SelectMany(ListReferencedFiles);
+    }
+
+    private static IEnumerable<YamlNode> ListReferencedFiles(YamlEntry field)
+    {
+        var references = field.Value is YamlSequence list ? list.Items : [field.Value];
+        foreach (var reference in references.Where(node => node.GetText().Length > 0 && !ReferenceResolver.IsInline(node)))
+        {
+            var mayHaveKeyPrefix = field.Key.Text == "files";
+            var path = mayHaveKeyPrefix ? reference.GetText().Split('=', 2)[^1] : reference.GetText();
+            yield return YamlTrees.ToScalar(reference.Location, path);
+        }
+    }
 }

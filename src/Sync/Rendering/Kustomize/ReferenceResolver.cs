@@ -8,7 +8,11 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// Rewrites every reference in one kustomization to a validated path inside the repository. This is necessary because Kustomize has no
 /// offline mode. Kustomize would download any URL and accept any folder on the host as a base.
 /// </summary>
-internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
+internal sealed partial class ReferenceResolver(
+    SourceTree tree,
+    Kustomization target,
+    Func<string, SourceLocation, Kustomization> loadKustomization
+)
 {
     /// <summary>
     /// The subfolder that receives copies of referenced files from outside the kustomization's folder. Flux allows such references. Copying
@@ -88,7 +92,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         var (kind, path) = Locate(entry);
         if (kind == PathKind.Folder)
         {
-            children.Add(load(path, entry.Location));
+            children.Add(loadKustomization(path, entry.Location));
             return CreateReference(entry, path);
         }
 
@@ -98,7 +102,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         }
 
         var sourceKind = kind == PathKind.Submodule ? "Git submodule" : "remote base";
-        Skip(
+        RecordSkippedSource(
             RenderRules.RemoteBase,
             entry,
             $"skipped the {sourceKind} {SourceMatcher.RedactUrl(entry.GetText())}: the operator does not fetch external sources. "
@@ -128,8 +132,10 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         {
             Func<YamlNode, YamlNode> resolve = key == "files" ? ResolveGeneratorFile : ResolveFile;
             var value = fields[key]!;
-            var resolved = value is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(resolve)) : resolve(value);
-            fields = fields.With(key, resolved);
+            var resolvedValue = value is YamlSequence list
+                ? YamlTrees.ToSequence(list.Location, list.Items.Select(resolve))
+                : resolve(value);
+            fields = fields.With(key, resolvedValue);
         }
 
         return fields;
@@ -140,16 +146,17 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     {
         var parts = entry.GetText().Split('=', 2);
         var stagedPath = ResolveFile(YamlTrees.ToScalar(entry.Location, parts[^1]));
-        return YamlTrees.ToScalar(entry.Location, $"{(parts.Length > 1 ? parts[0] : TreePath.GetName(parts[0]))}={stagedPath.Text}");
+        var dataKey = parts.Length > 1 ? parts[0] : TreePath.GetName(parts[0]);
+        return YamlTrees.ToScalar(entry.Location, $"{dataKey}={stagedPath.Text}");
     }
 
     private YamlNode? ResolvePlugin(YamlNode entry, bool isGenerator)
     {
-        var folder = !IsInline(entry) && Locate(entry) is (PathKind.Folder, var path) ? load(path, entry.Location) : null;
-        var plugins = PluginConfigurations.Read(tree, entry, folder, LocateFile);
-        if (plugins.Find(plugin => !PluginConfigurations.IsBuiltIn(plugin)) is { } external)
+        var folderKustomization = IsInline(entry) ? null : LoadKustomizationIfFolder(entry);
+        var plugins = PluginConfigurations.Read(tree, entry, folderKustomization, LocateFile);
+        if (plugins.Find(plugin => !PluginConfigurations.IsBuiltIn(plugin)) is { } externalPlugin)
         {
-            var name = DisplayText.Quote(external.GetText("kind"));
+            var name = DisplayText.Quote(externalPlugin.GetText("kind"));
             if (!isGenerator)
             {
                 throw new BuildException(
@@ -159,7 +166,11 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
                 );
             }
 
-            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name} and its output, because plugins are not supported");
+            RecordSkippedSource(
+                RenderRules.PluginSkipped,
+                entry,
+                $"skipped the generator {name} and its output, because plugins are not supported"
+            );
             return null;
         }
 
@@ -169,20 +180,21 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             StageInPlace(file);
         }
 
-        if (folder is null)
+        if (folderKustomization is null)
         {
             return IsInline(entry) ? entry : ResolveFile(entry);
         }
 
-        target.PluginFolders.Add(folder);
-        return CreateReference(entry, folder.Folder);
+        target.PluginFolders.Add(folderKustomization);
+        return CreateReference(entry, folderKustomization.Folder);
     }
 
     /// <summary>The operator does not rewrite plugin configurations, so the files that they refer to cannot be moved.</summary>
     private void StageInPlace(YamlNode entry)
     {
         var path = LocateFile(entry);
-        if (TreePath.Join(target.Folder, entry.GetText()) is not { } stagedPath || !TreePath.IsWithin(stagedPath, target.Folder))
+        var stagedPath = TreePath.Join(target.Folder, entry.GetText());
+        if (stagedPath is null || !TreePath.IsWithin(stagedPath, target.Folder))
         {
             throw new BuildException(
                 entry.Location,
@@ -201,7 +213,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         return null;
     }
 
-    private void Skip(Rule rule, YamlNode entry, string message) =>
+    private void RecordSkippedSource(Rule rule, YamlNode entry, string message) =>
         target.Skipped.Add(new(target.Path, entry.GetText(), RenderRules.CreateWarning(rule, entry.Location, message)));
 
     private (PathKind Kind, string Path) Locate(YamlNode entry) =>
@@ -209,8 +221,17 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             ? tree.Resolve(target.Folder, reference, target.Settings)
             : throw new BuildException(entry.Location, "invalid kustomization: the entry must be the path of a file or folder");
 
-    private string LocateFile(YamlNode entry) =>
-        Locate(entry) is var (kind, path) && kind == PathKind.File ? path : throw CreatePathError(entry, kind);
+    private string LocateFile(YamlNode entry)
+    {
+        var (kind, path) = Locate(entry);
+        return kind == PathKind.File ? path : throw CreatePathError(entry, kind);
+    }
+
+    private Kustomization? LoadKustomizationIfFolder(YamlNode entry)
+    {
+        var (kind, path) = Locate(entry);
+        return kind == PathKind.Folder ? loadKustomization(path, entry.Location) : null;
+    }
 
     private YamlScalar StageFile(YamlNode entry, string path)
     {

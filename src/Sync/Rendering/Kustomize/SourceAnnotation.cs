@@ -25,7 +25,8 @@ internal static partial class SourceAnnotation
         foreach (var part in DocumentSplitter.Split(text))
         {
             var start = text.IndexOf(part.Text, position, StringComparison.Ordinal);
-            output.Append(text, position, start - position).Append(shouldAnnotate(part.Text) ? AddToManifest(part.Text, file) : part.Text);
+            var documentText = shouldAnnotate(part.Text) ? AddToManifest(part.Text, file) : part.Text;
+            output.Append(text, position, start - position).Append(documentText);
             position = start + part.Text.Length;
         }
 
@@ -40,18 +41,18 @@ internal static partial class SourceAnnotation
     /// </param>
     public static YamlNode Remove(YamlNode builtNode, YamlMapping? source)
     {
-        if (
-            builtNode is not YamlMapping root
-            || root.Find("metadata") is not YamlMapping metadata
-            || metadata.Find("annotations") is not YamlMapping builtAnnotations
-        )
+        if (builtNode.Find("metadata", "annotations") is not YamlMapping builtAnnotations)
         {
             return builtNode;
         }
 
         var annotations = builtAnnotations.With(Key, null);
-        var isKept = annotations.Entries.Count > 0 || source.Find("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
-        return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
+        var sourceHasEmptyAnnotations = source.Find("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
+        var annotationsToKeep = annotations.Entries.Count > 0 || sourceHasEmptyAnnotations ? annotations : null;
+
+        var root = (YamlMapping)builtNode;
+        var metadata = (YamlMapping)root["metadata"]!;
+        return root.With("metadata", metadata.With("annotations", annotationsToKeep));
     }
 
     /// <summary>
@@ -61,37 +62,50 @@ internal static partial class SourceAnnotation
     private static string AddToManifest(string text, string file)
     {
         var root = YamlTrees.ParseHeader(text);
-        if (root.Find("metadata") is not YamlMapping metadata || root.GetText("kind").EndsWith("List", StringComparison.Ordinal))
+        var metadata = root.Find("metadata") as YamlMapping;
+        if (metadata is null || root.GetText("kind").EndsWith("List", StringComparison.Ordinal))
         {
             return text;
         }
 
-        var entry = $"\"{Key}\": \"{Uri.EscapeDataString(file)}\"";
-        var (mapping, insertion) = metadata["annotations"] is { } annotations
-            ? (annotations, entry)
-            : (metadata, $"\"annotations\": {{{entry}}}");
-        var isEditable = mapping is YamlMapping && mapping.Find(Key) is null && !SharedNodePattern().IsMatch(text);
-        if (!isEditable || FindOffset(text, mapping) is not { } offset)
+        var existingAnnotations = metadata["annotations"];
+        var editedNode = existingAnnotations ?? metadata;
+        var isEditable = editedNode is YamlMapping && editedNode.Find(Key) is null && !SharedNodePattern().IsMatch(text);
+        var insertionOffset = isEditable ? FindInsertionOffset(text, editedNode) : null;
+        if (insertionOffset is not { } offset)
         {
             return text;
         }
 
-        return text[offset] == '{'
-            ? text.Insert(offset + 1, $"{insertion}, ")
-            : text.Insert(offset, $"{insertion}\n{new string(' ', mapping.Location.Column - 1)}");
+        var annotation = $"\"{Key}\": \"{Uri.EscapeDataString(file)}\"";
+        var insertion = existingAnnotations is null ? $"\"annotations\": {{{annotation}}}" : annotation;
+        var isFlowMapping = text[offset] == '{';
+        if (isFlowMapping)
+        {
+            return text.Insert(offset + 1, $"{insertion}, ");
+        }
+
+        var indentation = new string(' ', editedNode.Location.Column - 1);
+        return text.Insert(offset, $"{insertion}\n{indentation}");
     }
 
     /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Returns null for any other syntax.</summary>
-    private static int? FindOffset(string text, YamlNode mapping)
+    private static int? FindInsertionOffset(string text, YamlNode mapping)
     {
         var lineStart = 0;
-        for (var line = 1; line < mapping.Location.Line && lineStart >= 0; line++)
+        for (var line = 1; line < mapping.Location.Line; line++)
         {
-            lineStart = text.IndexOf('\n', lineStart) is >= 0 and var end ? end + 1 : -1;
+            var lineEnd = text.IndexOf('\n', lineStart);
+            if (lineEnd < 0)
+            {
+                return null;
+            }
+
+            lineStart = lineEnd + 1;
         }
 
         var offset = lineStart + mapping.Location.Column - 1;
-        if (lineStart < 0 || offset >= text.Length)
+        if (offset >= text.Length)
         {
             return null;
         }

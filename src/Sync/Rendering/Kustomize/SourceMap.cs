@@ -17,55 +17,63 @@ internal static class SourceMap
     private const int MaxSearchedItems = 200;
 
     /// <param name="fallback">The location for a node that no layer sets.</param>
-    public static YamlNode Apply(YamlNode built, IReadOnlyList<YamlNode> layers, SourceLocation fallback) =>
-        built switch
+    public static YamlNode Apply(YamlNode builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback) =>
+        builtNode switch
         {
             YamlScalar scalar => MapScalar(scalar, layers, fallback),
             YamlMapping mapping => MapMapping(mapping, [.. layers.OfType<YamlMapping>()], fallback),
             YamlSequence sequence => MapSequence(sequence, layers, fallback),
-            _ => new YamlRefused(layers.Count > 0 ? layers[^1].Location : fallback),
+            _ => new YamlRefused(GetTopLayer(layers)?.Location ?? fallback),
         };
 
-    private static YamlScalar MapScalar(YamlScalar built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    private static YamlNode? GetTopLayer(IReadOnlyList<YamlNode> layers) => layers.Count > 0 ? layers[^1] : null;
+
+    private static YamlScalar MapScalar(YamlScalar builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
     {
-        var source = layers.LastOrDefault(layer => CountMatches(built, layer) > 0) ?? (layers.Count > 0 ? layers[^1] : null);
+        var source = layers.LastOrDefault(layer => CountMatchingScalars(builtNode, layer) > 0) ?? GetTopLayer(layers);
 
         // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
-        if (built.Type == ScalarType.Integer && source is YamlScalar { Plain: true } sourceNode && CoreSchema.IsAmbiguous(sourceNode.Text))
+        if (
+            builtNode.Type == ScalarType.Integer
+            && source is YamlScalar { Plain: true } sourceNode
+            && CoreSchema.IsAmbiguous(sourceNode.Text)
+        )
         {
             return sourceNode;
         }
 
-        return new(source?.Location ?? fallback, built.Text, built.Plain)
+        return new(source?.Location ?? fallback, builtNode.Text, builtNode.Plain)
         {
             Expression = source is YamlScalar original && original.Text.Contains("${", StringComparison.Ordinal) ? original.Text : null,
         };
     }
 
-    private static YamlMapping MapMapping(YamlMapping built, List<YamlMapping> layers, SourceLocation fallback)
+    private static YamlMapping MapMapping(YamlMapping builtNode, List<YamlMapping> layers, SourceLocation fallback)
     {
-        var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsComplete = built.IsComplete };
-        var sources = layers.SelectMany(layer => layer.Entries).Index().ToLookup(entry => entry.Item.Key.Text);
+        var mappingLocation = layers.Count > 0 ? layers[0].Location : fallback;
+        var locatedMapping = new YamlMapping(mappingLocation) { IsComplete = builtNode.IsComplete };
+        var sourceFieldsByKey = layers.SelectMany(layer => layer.Entries).Index().ToLookup(field => field.Item.Key.Text);
+        int GetSourcePosition(YamlEntry field) =>
+            sourceFieldsByKey[field.Key.Text].Select(source => source.Index).FirstOrDefault(int.MaxValue);
 
         // Kustomize sorts keys. Restore the order from the source file, so that a manifest produces the same configuration with and without
         // Kustomize.
-        foreach (var (key, value) in built.Entries.OrderBy(GetSourcePosition))
+        foreach (var (key, value) in builtNode.Entries.OrderBy(GetSourcePosition))
         {
-            var entries = sources[key.Text].Select(source => source.Item).ToList();
-            var node = Apply(value, entries.ConvertAll(entry => entry.Value), mapped.Location);
-            var location = entries.FindLast(entry => entry.Value.Location == node.Location)?.Key.Location ?? node.Location;
-            mapped.Entries.Add(new(new(location, key.Text, key.Plain), node));
+            var sourceFields = sourceFieldsByKey[key.Text].Select(source => source.Item).ToList();
+            var locatedValue = Apply(value, sourceFields.ConvertAll(field => field.Value), mappingLocation);
+            var definingField = sourceFields.FindLast(field => field.Value.Location == locatedValue.Location);
+            var locatedKey = new YamlScalar(definingField?.Key.Location ?? locatedValue.Location, key.Text, key.Plain);
+            locatedMapping.Entries.Add(new(locatedKey, locatedValue));
         }
 
-        return mapped;
-
-        int GetSourcePosition(YamlEntry entry) => sources[entry.Key.Text].Select(source => (int?)source.Index).Min() ?? int.MaxValue;
+        return locatedMapping;
     }
 
-    private static YamlSequence MapSequence(YamlSequence built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    private static YamlSequence MapSequence(YamlSequence builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
     {
         var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallback;
-        var items = built.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location));
+        var items = builtNode.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location));
         return YamlTrees.ToSequence(location, items);
     }
 
@@ -75,20 +83,20 @@ internal static class SourceMap
     /// </summary>
     private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
     {
-        var maxScore = CountMatches(item, item);
-        var position = index.ToString(CultureInfo.InvariantCulture);
-        (YamlNode? Item, int Layer, int Score) best = (null, -1, -1);
+        var maxScore = CountMatchingScalars(item, item);
+        var indexKey = index.ToString(CultureInfo.InvariantCulture);
+        (YamlNode? Item, int Layer, int Score) bestMatch = (null, -1, -1);
         foreach (var (layerIndex, layer) in layers.Index())
         {
-            foreach (var candidate in FindCandidates(layer, index, position))
+            foreach (var candidate in ListCandidateItems(layer, index, indexKey))
             {
-                var score = CountMatches(item, candidate);
-                var isInLaterList = layer is YamlSequence && layerIndex > best.Layer;
+                var score = CountMatchingScalars(item, candidate);
+                var isInLaterList = layer is YamlSequence && layerIndex > bestMatch.Layer;
                 var winsTie = score == maxScore || isInLaterList;
-                var isBetter = score == best.Score ? winsTie : score > best.Score;
+                var isBetter = score == bestMatch.Score ? winsTie : score > bestMatch.Score;
                 if (isBetter)
                 {
-                    best = (candidate, layerIndex, score);
+                    bestMatch = (candidate, layerIndex, score);
                 }
 
                 if (score == maxScore)
@@ -98,35 +106,39 @@ internal static class SourceMap
             }
         }
 
-        var edits = layers.Skip(best.Layer + 1).OfType<YamlMapping>().Select(layer => layer[position]);
-        return [.. edits.Prepend(best.Item).OfType<YamlNode>()];
+        var edits = layers.Skip(bestMatch.Layer + 1).OfType<YamlMapping>().Select(layer => layer[indexKey]);
+        return [.. edits.Prepend(bestMatch.Item).OfType<YamlNode>()];
     }
 
-    private static IEnumerable<YamlNode> FindCandidates(YamlNode layer, int index, string position) =>
-        layer switch
+    private static IEnumerable<YamlNode> ListCandidateItems(YamlNode layer, int index, string indexKey)
+    {
+        const string AppendPosition = "-";
+        if (layer is YamlSequence list)
         {
-            YamlSequence list => list.Items.Skip(index).Take(1).Concat(list.Items.Count <= MaxSearchedItems ? list.Items : []),
-            YamlMapping jsonPatch => jsonPatch
-                .Entries.Where(entry => entry.Key.Text == position || entry.Key.Text == "-")
-                .Select(entry => entry.Value),
-            _ => [],
-        };
+            var itemAtSameIndex = list.Items.Skip(index).Take(1);
+            return list.Items.Count <= MaxSearchedItems ? itemAtSameIndex.Concat(list.Items) : itemAtSameIndex;
+        }
+
+        var jsonPatchEdits = layer.GetEntries().Where(edit => edit.Key.Text == indexKey || edit.Key.Text == AppendPosition);
+        return jsonPatchEdits.Select(edit => edit.Value);
+    }
 
     /// <summary>
     /// Counts the scalars that have the same path and value in the built node and in the source node. A source value that contains a
     /// variable matches any value.
     /// </summary>
-    private static int CountMatches(YamlNode built, YamlNode? source)
+    private static int CountMatchingScalars(YamlNode builtNode, YamlNode? source)
     {
-        switch (built, source)
+        switch (builtNode, source)
         {
             case (YamlScalar value, YamlScalar sourceNode):
-                return value.Text == sourceNode.Text || sourceNode.Text.Contains("${", StringComparison.Ordinal) ? 1 : 0;
+                var isMatch = value.Text == sourceNode.Text || sourceNode.Text.Contains("${", StringComparison.Ordinal);
+                return isMatch ? 1 : 0;
             case (YamlMapping mapping, YamlMapping sourceNode):
                 var values = sourceNode.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
-                return mapping.Entries.Sum(entry => CountMatches(entry.Value, values[entry.Key.Text].FirstOrDefault()));
+                return mapping.Entries.Sum(entry => CountMatchingScalars(entry.Value, values[entry.Key.Text].FirstOrDefault()));
             case (YamlSequence list, YamlSequence sourceNode):
-                return list.Items.Zip(sourceNode.Items, CountMatches).Sum();
+                return list.Items.Zip(sourceNode.Items, CountMatchingScalars).Sum();
             default:
                 return 0;
         }
