@@ -9,23 +9,20 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 /// <summary>Builds the status conditions of an etcd cluster. A condition that cannot be determined is reported as unknown.</summary>
 internal static class EtcdConditions
 {
-    public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision) =>
+    public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision)
+    {
+        var readyCondition = HealthConditions.ReportReady(context);
+        ImmutableArray<Condition> dataRiskConditions = StorageConditions.ReportDataAtRisk(context) is { } risk ? [risk] : [];
+        return
         [
-            HealthConditions.ReportReady(context),
-            .. Condition.ReportOutage(HealthConditions.ReportReady(context), ShouldServe(context.Live.Record)),
-            new(
-                "Progressing",
-                phase == ClusterPhase.Progressing,
-                phase.ToString(),
-                phase == ClusterPhase.Progressing ? "A change is in progress" : "No change is in progress"
-            ),
+            readyCondition,
+            .. Condition.ReportOutage(readyCondition, ShouldServe(context.Live.Record)),
+            ReportProgressing(phase),
             HealthConditions.ReportDegraded(context),
-            FindRefusal(context, decision) is { } refusal
-                ? new("Accepted", false, refusal.Rule, refusal.Reason)
-                : new("Accepted", true, "Accepted", "The manifest in Git is accepted"),
-            .. StorageConditions.ReportDataAtRisk(context) is { } risk ? [risk] : ImmutableArray<Condition>.Empty,
+            ReportAccepted(context, decision),
+            .. dataRiskConditions,
             .. PlacementConditions.ReportSpread(context),
-            .. ReportProtection(context.Live),
+            .. ReportMissingDisruptionBudget(context.Live),
             .. SnapshotConditions.ReportSnapshot(context.Live),
             .. SnapshotConditions.ReportBackup(context),
             .. ReportCaOverlap(context),
@@ -34,6 +31,19 @@ internal static class EtcdConditions
             .. StorageConditions.ReportFormerVolumes(context.Live),
             .. ReportDeletion(context),
         ];
+    }
+
+    private static Condition ReportProgressing(ClusterPhase phase)
+    {
+        var isProgressing = phase == ClusterPhase.Progressing;
+        var message = isProgressing ? "A change is in progress" : "No change is in progress";
+        return new("Progressing", isProgressing, phase.ToString(), message);
+    }
+
+    private static Condition ReportAccepted(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+        FindRefusal(context, decision) is { } refusal
+            ? new("Accepted", false, refusal.Rule, refusal.Reason)
+            : new("Accepted", true, "Accepted", "The manifest in Git is accepted");
 
     private static bool ShouldServe(EtcdRecord? record) =>
         record
@@ -52,7 +62,12 @@ internal static class EtcdConditions
         }
 
         var hasNewManifest = context.Desired.IsFromGit && context.Live.Record?.Accepted != context.Desired.Source;
-        if (!hasNewManifest || context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record)
+        if (!hasNewManifest)
+        {
+            return null;
+        }
+
+        if (context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record)
         {
             return null;
         }
@@ -66,7 +81,7 @@ internal static class EtcdConditions
     /// Returns a status condition if PodDisruptionBudgets are unavailable, because a node drain could then break quorum. Otherwise the
     /// result is empty.
     /// </summary>
-    private static ImmutableArray<Condition> ReportProtection(EtcdLive live)
+    private static ImmutableArray<Condition> ReportMissingDisruptionBudget(EtcdLive live)
     {
         if (live.ServesDisruptionBudgets)
         {
@@ -87,7 +102,9 @@ internal static class EtcdConditions
 
     private static ImmutableArray<Condition> ReportCaOverlap(EtcdPlanningContext context)
     {
-        if (context.Accepted.Transport.Trust is null || context.Live.Certificates is not { Authority.OverlapEnds: { } end })
+        var usesCertificates = context.Accepted.Transport.Trust is not null;
+        var overlapEnd = context.Live.Certificates?.Authority?.OverlapEnds;
+        if (!usesCertificates || overlapEnd is null)
         {
             return [];
         }
@@ -98,8 +115,9 @@ internal static class EtcdConditions
                 "FormerAuthorityTrusted",
                 true,
                 "Overlap",
-                $"Certificates from the previous CA are accepted until {RestoreRequest.FormatTime(end)}. Each member then restarts to stop "
-                    + $"trusting that CA. {DescribeSwitch(context)}To stop trusting it now, set spec.tls.overlap to 0s"
+                $"Certificates from the previous CA are accepted until {RestoreRequest.FormatTime(overlapEnd.Value)}. "
+                    + $"Each member then restarts to stop trusting that CA. {DescribeCertificateSwitch(context)}"
+                    + "To stop trusting it now, set spec.tls.overlap to 0s"
             ),
         ];
     }
@@ -140,28 +158,36 @@ internal static class EtcdConditions
             return [];
         }
 
-        var retainedClaims = context
-            .Live.Members.Where(member =>
-                VolumeHealth.FindProblem(member.Claim) is null && !deletion.Volumes.Contains(context.Names.GetClaimName(member.Index))
-            )
+        var message = $"Deleted members: {string.Join(", ", deletion.Members)}";
+        if (deletion.Volumes.Count > 0)
+        {
+            message += $". Deleted volumes: {string.Join(", ", deletion.Volumes)}";
+        }
+
+        var retainedClaimNames = context
+            .Live.Members.Where(member => VolumeHealth.FindProblem(member.Claim) is null)
             .Select(member => context.Names.GetClaimName(member.Index))
+            .Where(claimName => !deletion.Volumes.Contains(claimName))
             .ToArray();
-        return
-        [
-            new(
-                "Deleted",
-                !context.Live.Members.Any(EtcdReport.HasWorkload),
-                deletion.IsRecreated ? "DataLost" : "Tombstone",
-                $"Deleted members: {string.Join(", ", deletion.Members)}"
-                    + (deletion.Volumes.Count > 0 ? $". Deleted volumes: {string.Join(", ", deletion.Volumes)}" : "")
-                    + (retainedClaims.Length > 0 ? $". Retained volumes: {string.Join(", ", retainedClaims)}" : "")
-            ),
-        ];
+        if (retainedClaimNames.Length > 0)
+        {
+            message += $". Retained volumes: {string.Join(", ", retainedClaimNames)}";
+        }
+
+        var areAllMembersGone = !context.Live.Members.Any(EtcdReport.HasWorkload);
+        var reason = deletion.IsRecreated ? "DataLost" : "Tombstone";
+        return [new("Deleted", areAllMembersGone, reason, message)];
     }
 
-    private static string DescribeSwitch(EtcdPlanningContext context) =>
-        context is { Live.Certificates: { OverlapSigner: { } signer, Authority: { } authority }, Accepted.Spec.Tls: { } tls }
-            ? $"Clients must load the new ca.crt before the members switch their certificates at "
-                + $"{RestoreRequest.FormatTime(authority.Replaced[signer] + tls.EffectiveOverlap)}. A further rotation waits until then. "
-            : "";
+    private static string DescribeCertificateSwitch(EtcdPlanningContext context)
+    {
+        if (context is not { Live.Certificates: { OverlapSigner: { } signerKeyId, Authority: { } authority }, Accepted.Spec.Tls: { } tls })
+        {
+            return "";
+        }
+
+        var switchTime = authority.Replaced[signerKeyId] + tls.EffectiveOverlap;
+        return "Clients must load the new ca.crt before the members switch their certificates at "
+            + $"{RestoreRequest.FormatTime(switchTime)}. A further rotation waits until then. ";
+    }
 }

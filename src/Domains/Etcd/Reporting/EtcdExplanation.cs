@@ -22,24 +22,21 @@ public static class EtcdExplanation
     {
         // Run the real planner. Capture the first step that the planner submits to the quorum safety check, and the result of that check.
         (EtcdStep Step, GateResult Result)? firstCheck = null;
-        var (decision, rule) = EtcdPlanner.Decide(
-            desired,
-            live,
-            hashes,
-            (context, step) =>
-            {
-                var verdict = QuorumGateChecks.CheckStep(context, step);
-                firstCheck ??= ((EtcdStep)step, verdict);
-                return verdict;
-            }
-        );
+        GateResult CheckStepAndCaptureFirst(EtcdPlanningContext context, IGatedStep step)
+        {
+            var verdict = QuorumGateChecks.CheckStep(context, step);
+            firstCheck ??= ((EtcdStep)step, verdict);
+            return verdict;
+        }
+
+        var (decision, rule) = EtcdPlanner.Decide(desired, live, hashes, CheckStepAndCaptureFirst);
         var text = new StringBuilder();
         text.Append(
             CultureInfo.InvariantCulture,
             $"{live.Cluster}  ({desired.Source.Path}:{desired.Source.Line} at {PlanText.ShortenCommit(desired.Source.Commit)})\n"
         );
         text.Append("\nObserved state\n");
-        AppendObservedState(text, EtcdReport.Create(desired, live, decision, null), live);
+        AppendObservedState(text, EtcdReport.Create(desired, live, decision, note: null), live);
         if (note is not null)
         {
             text.Append(CultureInfo.InvariantCulture, $"  {note}\n");

@@ -18,6 +18,10 @@ public static class EtcdReport
         var phase = DecisionReport.GetPhase(decision, desired.Spec.Suspend);
         var certificates = ReportCertificates(context);
         var nextIndex = live.Record?.NextIndex ?? live.DeletedRecord?.NextIndex ?? desired.KnownNextIndex;
+        var expiryConditions = phase == ClusterPhase.Suspended ? CertificateValidity.CreateConditions(certificates) : [];
+        var foreignMemberReports = live.Record is { Import: not null }
+            ? live.ForeignVoters.Select(member => ReportMember(context, member))
+            : [];
         return new()
         {
             Cluster = live.Cluster,
@@ -31,16 +35,8 @@ public static class EtcdReport
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
             Summary = Summarize(context, phase),
-            Conditions =
-            [
-                .. EtcdConditions.Create(context, phase, decision),
-                .. phase == ClusterPhase.Suspended ? CertificateValidity.CreateConditions(certificates) : [],
-            ],
-            Members =
-            [
-                .. live.Members.Where(Exists).Select(member => ReportMember(context, member)),
-                .. live.Record is { Import: not null } ? live.ForeignVoters.Select(member => ReportMember(context, member)) : [],
-            ],
+            Conditions = [.. EtcdConditions.Create(context, phase, decision), .. expiryConditions],
+            Members = [.. live.Members.Where(Exists).Select(member => ReportMember(context, member)), .. foreignMemberReports],
             Certificates = certificates,
             Backup = ReportBackup(context),
             CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
@@ -61,7 +57,8 @@ public static class EtcdReport
     {
         if (context.Live.Membership is not null)
         {
-            return $"{context.HealthyCount}/{context.VoterCount} healthy{(context.Live.Alarms.Any() ? ", rejecting writes" : "")}";
+            var alarmNote = context.Live.Alarms.Any() ? ", rejecting writes" : "";
+            return $"{context.HealthyCount}/{context.VoterCount} healthy{alarmNote}";
         }
 
         if (context.Live.Record is not { ClusterId: not null })
@@ -75,21 +72,15 @@ public static class EtcdReport
     private static string Summarize(EtcdPlanningContext context, ClusterPhase phase)
     {
         var health = DescribeHealth(context);
+        var isHibernating = context.Live.Record is { Hibernates: true };
+        var isDeleted = context.Desired.Tombstone is not null;
         return phase switch
         {
-            ClusterPhase.Converged when context.Desired.Tombstone is not null => HibernationRules.CountIntactVolumes(context) > 0
-                ? "deleted, volumes retained"
-                : "deleted",
-            ClusterPhase.Converged when context.Live.Record is { Hibernates: true } => "hibernating, volumes retained",
-            ClusterPhase.Progressing when context.Live.Record is { Hibernates: true } => "stopping all members",
-            ClusterPhase.Blocked when context.Live.Record is { Hibernates: true } => "hibernating, blocked",
-            ClusterPhase.Progressing when context.Live.Record is { Deleted: not null } =>
-                $"deleting members, {context.Live.Members.Count(HasWorkload)} remaining",
-            ClusterPhase.Progressing when context.Live is { Membership: null, Record: not { ClusterId: not null } } =>
-                "starting the first member",
-            ClusterPhase.Progressing when context.Live.Membership is null => $"{health}, waiting",
-            ClusterPhase.Progressing when context.Live.Record is { Rescue: not null } => $"{health}, moving members to new PVCs",
-            ClusterPhase.Progressing => $"{health}, {ImportRules.DescribeProgress(context) ?? DescribeMemberChange(context)}",
+            ClusterPhase.Converged when isDeleted && HibernationRules.CountIntactVolumes(context) > 0 => "deleted, volumes retained",
+            ClusterPhase.Converged when isDeleted => "deleted",
+            ClusterPhase.Converged when isHibernating => "hibernating, volumes retained",
+            ClusterPhase.Progressing => SummarizeProgress(context, health),
+            ClusterPhase.Blocked when isHibernating => "hibernating, blocked",
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
             ClusterPhase.Suspended => $"{health}, suspended",
@@ -97,36 +88,53 @@ public static class EtcdReport
         };
     }
 
+    private static string SummarizeProgress(EtcdPlanningContext context, string health) =>
+        context.Live switch
+        {
+            { Record.Hibernates: true } => "stopping all members",
+            { Record.Deleted: not null } => $"deleting members, {context.Live.Members.Count(HasWorkload)} remaining",
+            { Membership: null, Record: null or { ClusterId: null } } => "starting the first member",
+            { Membership: null } => $"{health}, waiting",
+            { Record.Rescue: not null } => $"{health}, moving members to new PVCs",
+            _ => $"{health}, {ImportRules.DescribeProgress(context) ?? DescribeMemberChange(context)}",
+        };
+
     private static string DescribeMemberChange(EtcdPlanningContext context)
     {
-        var voters = context.VoterCount;
+        var voterCount = context.VoterCount;
         var size = context.Desired.Spec.Size;
-        if (voters < size && context.Live.Record?.Voters == size)
+        if (voterCount < size && context.Live.Record?.Voters == size)
         {
-            return size - voters == 1 ? "replacing a lost member" : $"replacing {size - voters} lost members";
+            return size - voterCount == 1 ? "replacing a lost member" : $"replacing {size - voterCount} lost members";
         }
 
-        if (voters != size)
+        if (voterCount != size)
         {
-            return $"scaling {voters}→{size}";
+            return $"scaling {voterCount}→{size}";
         }
 
-        var remaining = context.Live.Record is null ? 0 : context.Voters.Count(context.IsOutdated);
-        if (remaining > 0)
+        var outdatedCount = context.Live.Record is null ? 0 : context.Voters.Count(context.IsOutdated);
+        if (outdatedCount > 0)
         {
-            return $"restarting members, {remaining} of {voters} remaining";
+            return $"restarting members, {outdatedCount} of {voterCount} remaining";
         }
 
-        var unhealthy = context.UnhealthyVoters;
-        var verb = unhealthy.Length == 1 ? "is" : "are";
-        return unhealthy.Length == 0 ? "stabilizing" : $"{context.JoinNames(unhealthy)} {verb} unhealthy";
+        var unhealthyVoters = context.UnhealthyVoters;
+        return unhealthyVoters.Length switch
+        {
+            0 => "stabilizing",
+            1 => $"{context.JoinNames(unhealthyVoters)} is unhealthy",
+            _ => $"{context.JoinNames(unhealthyVoters)} are unhealthy",
+        };
     }
 
     private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
 
     private static BackupReport? ReportBackup(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { } record || context.Accepted.Spec.Backup is not { } backup || IsStopped(context))
+        var record = context.Live.Record;
+        var backup = context.Accepted.Spec.Backup;
+        if (record is null || backup is null || IsStopped(context))
         {
             return null;
         }
@@ -136,33 +144,44 @@ public static class EtcdReport
             record.Scheduled?.FirstAttempt
             ?? record.Scheduled?.AttemptedAt
             ?? BackupSchedule.ParseStartTime(context.Live.Snapshot?.File ?? "");
-        return new(
-            SnapshotConditions.AreAllLost(context.Live) ? null : lastBackup,
-            lastBackup is { } takenAt ? backup.GetNextStart(takenAt, record.Incarnation) : firstAttempt
-        );
+        var lastAvailableBackup = SnapshotConditions.AreAllLost(context.Live) ? null : lastBackup;
+        var nextDueTime = lastBackup is { } takenAt ? backup.GetNextStart(takenAt, record.Incarnation) : firstAttempt;
+        return new(lastAvailableBackup, nextDueTime);
     }
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {
         var usesCertificates = context.Accepted.Transport.Trust is not null && !IsStopped(context);
-        if (!usesCertificates || context.Live.Certificates is not { Authority: { } authority } certificates)
+        var certificates = context.Live.Certificates;
+        if (!usesCertificates || certificates?.Authority is null)
         {
             return [];
         }
 
-        return
-        [
-            .. authority.Expires == default
-                ? ImmutableArray<CertificateReport>.Empty
-                : [new(context.Accepted.Spec.Tls?.ExternalSecret ?? context.Names.Authority, authority.Expires, authority.Renews)],
-            .. certificates.Clients is { } clients
-                ? [new(context.Names.ClientCertificate, clients.Expires, clients.Renews)]
-                : ImmutableArray<CertificateReport>.Empty,
-            .. certificates.Users.Select(user => Report(context.Names.GetUserSecretName(user.Key), user.Value)),
-            .. certificates.Members.Select(member => Report(context.Names.GetMemberSecretName(member.Key), member.Value)),
-        ];
+        var reports = ImmutableArray.CreateBuilder<CertificateReport>();
+        var authority = certificates.Authority;
+        if (authority.Expires != default)
+        {
+            var caSecretName = context.Accepted.Spec.Tls?.ExternalSecret ?? context.Names.Authority;
+            reports.Add(new(caSecretName, authority.Expires, authority.Renews));
+        }
 
-        static CertificateReport Report(string secret, CertificateLive certificate) => new(secret, certificate.Expires, certificate.Renews);
+        if (certificates.Clients is { } clientCertificate)
+        {
+            reports.Add(new(context.Names.ClientCertificate, clientCertificate.Expires, clientCertificate.Renews));
+        }
+
+        foreach (var (userName, certificate) in certificates.Users)
+        {
+            reports.Add(new(context.Names.GetUserSecretName(userName), certificate.Expires, certificate.Renews));
+        }
+
+        foreach (var (memberIndex, certificate) in certificates.Members)
+        {
+            reports.Add(new(context.Names.GetMemberSecretName(memberIndex), certificate.Expires, certificate.Renews));
+        }
+
+        return reports.ToImmutable();
     }
 
     internal static bool HasWorkload(MemberLive member) => member.StatefulSet is not null || member.Pod is not null;
@@ -174,29 +193,28 @@ public static class EtcdReport
         var status = MemberHealth.GetStatus(member);
         var role = member.Entry switch
         {
-            null => context.Live.Membership is null ? "unknown" : "none",
+            null when context.Live.Membership is null => "unknown",
+            null => "none",
             { IsLearner: true } => "learner",
             { } entry when context.Leader?.Entry?.Id == entry.Id => "leader",
             _ => "voter",
         };
         var leaderStatus = status is not null && context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null;
         var isRespondingLearner = member.Entry is { IsLearner: true } && status is not null;
-        var healthy = MemberHealth.IsHealthyVoter(member) || isRespondingLearner;
-        return new(context.GetName(member.Index), role, status?.Version ?? "unknown", healthy, DescribeMember(context, member, status))
+        var isHealthy = MemberHealth.IsHealthyVoter(member) || isRespondingLearner;
+        return new(context.GetName(member.Index), role, status?.Version ?? "unknown", isHealthy, DescribeMember(context, member, status))
         {
             IsResponsive = status is not null,
             Figures = status is null ? [] : EtcdFigures.FromStatus(status, leaderStatus, context.Accepted.Quota),
         };
     }
 
-    private static MemberReport ReportMember(EtcdPlanningContext context, ForeignMemberLive member) =>
-        new(
-            member.Member.Name,
-            context.ForeignLeader?.Id == member.Id ? "leader" : "voter",
-            member.Status?.Version ?? "unknown",
-            member.IsHealthy,
-            member.IsHealthy ? "original member of the imported cluster" : "unresponsive original member of the imported cluster"
-        );
+    private static MemberReport ReportMember(EtcdPlanningContext context, ForeignMemberLive member)
+    {
+        var role = context.ForeignLeader?.Id == member.Id ? "leader" : "voter";
+        var detail = member.IsHealthy ? "original member of the imported cluster" : "unresponsive original member of the imported cluster";
+        return new(member.Member.Name, role, member.Status?.Version ?? "unknown", member.IsHealthy, detail);
+    }
 
     private static string DescribeMember(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch
@@ -211,11 +229,12 @@ public static class EtcdReport
             _ when MemberDiagnostics.DescribeStartProblem(member) is { } problem => problem,
             _ when status is null && MemberHealth.GetNotRunningReason(member) is { } reason => reason,
             { Pod.Terminating: true } => "pod is terminating",
-            _ when status is not null => DescribeResponding(context, member, status),
-            _ => MemberHealth.IsUnresponsiveForLong(member) ? "unresponsive for longer than the grace period" : "does not respond",
+            _ when status is not null => DescribeRespondingMember(context, member, status),
+            _ when MemberHealth.IsUnresponsiveForLong(member) => "unresponsive for longer than the grace period",
+            _ => "does not respond",
         };
 
-    private static string DescribeResponding(EtcdPlanningContext context, MemberLive member, EndpointStatus status) =>
+    private static string DescribeRespondingMember(EtcdPlanningContext context, MemberLive member, EndpointStatus status) =>
         member switch
         {
             _ when !status.Alarms.IsEmpty => $"alarms: {string.Join(", ", status.Alarms)}",

@@ -6,90 +6,121 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 
 internal static class HealthConditions
 {
+    private const string ReadyType = "Ready";
+    private const string DegradedType = "Degraded";
     private const string Hibernating = "Hibernating";
 
     /// <summary>Returns the Ready condition, which indicates whether clients can write.</summary>
     public static Condition ReportReady(EtcdPlanningContext context)
     {
         var live = context.Live;
-        var voters = context.VoterCount;
-        var healthy = context.HealthyCount;
-        var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
-        var hasLockedQuorum = lockedEndpoints.Any(endpoint => endpoint.HasQuorum);
-        var hasQuorum = voters > 0 && healthy >= Quorum.GetMajority(voters);
-        var readyPods = live.Members.Count(member => member.Pod is { Ready: true, Terminating: false });
-        var (status, reason, message) = live switch
+        if (live.Record is not { ClusterId: not null } record)
         {
-            { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
-            { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept"),
-            _ when lockedEndpoints.Length > 0 => (
-                hasLockedQuorum,
-                hasLockedQuorum ? "Quorum" : "NoQuorum",
-                (hasLockedQuorum ? "The cluster has quorum" : "The cluster has no quorum")
-                    + ". No further details are available because etcd requires authentication"
-            ),
-            { Membership: null } when live.Members.Any(MemberHealth.IsUp) => (
-                false,
-                "NoQuorum",
-                "The responding members cannot form a quorum"
-            ),
-            { Membership: null, Record.Import: null } when readyPods < Quorum.GetMajority(live.Record.Voters) => (
-                false,
-                "NoQuorum",
-                "Too few pods are ready to form a quorum"
-            ),
-            { Membership: null } => ((bool?)null, "MembersSilent", "No members are responding to the operator"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (
-                false,
-                GetReason(alarm),
-                $"etcd is rejecting writes: {DescribeAlarms(context)}"
-            ),
-            _ => (
-                hasQuorum,
-                hasQuorum ? "Quorum" : "NoQuorum",
-                $"{healthy} of {voters} voting members are healthy. Quorum requires {Quorum.GetMajority(voters)}"
-            ),
-        };
-        return new("Ready", status, reason, message);
+            return new(ReadyType, false, "NotFounded", "No member has started yet");
+        }
+
+        if (record.Hibernates)
+        {
+            return new(ReadyType, false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept");
+        }
+
+        var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
+        if (lockedEndpoints.Length > 0)
+        {
+            return ReportReadyWithoutAccess(hasQuorum: lockedEndpoints.Any(endpoint => endpoint.HasQuorum));
+        }
+
+        return live.Membership is null ? ReportReadyWithoutMemberList(live, record) : ReportReadyFromVoters(context);
+    }
+
+    private static Condition ReportReadyWithoutAccess(bool hasQuorum)
+    {
+        const string Caveat = "No further details are available because etcd requires authentication";
+        return hasQuorum
+            ? new(ReadyType, true, "Quorum", $"The cluster has quorum. {Caveat}")
+            : new(ReadyType, false, "NoQuorum", $"The cluster has no quorum. {Caveat}");
+    }
+
+    private static Condition ReportReadyWithoutMemberList(EtcdLive live, EtcdRecord record)
+    {
+        if (live.Members.Any(MemberHealth.IsUp))
+        {
+            return new(ReadyType, false, "NoQuorum", "The responding members cannot form a quorum");
+        }
+
+        var readyPodCount = live.Members.Count(member => member.Pod is { Ready: true, Terminating: false });
+        if (record.Import is null && readyPodCount < Quorum.GetMajority(record.Voters))
+        {
+            return new(ReadyType, false, "NoQuorum", "Too few pods are ready to form a quorum");
+        }
+
+        return new(ReadyType, null, "MembersSilent", "No members are responding to the operator");
+    }
+
+    private static Condition ReportReadyFromVoters(EtcdPlanningContext context)
+    {
+        if (context.Live.Alarms.FirstOrDefault() is { } alarm)
+        {
+            return new(ReadyType, false, GetReason(alarm), $"etcd is rejecting writes: {DescribeAlarms(context)}");
+        }
+
+        var voterCount = context.VoterCount;
+        var healthyCount = context.HealthyCount;
+        var majority = Quorum.GetMajority(voterCount);
+        var hasQuorum = voterCount > 0 && healthyCount >= majority;
+        var reason = hasQuorum ? "Quorum" : "NoQuorum";
+        return new(ReadyType, hasQuorum, reason, $"{healthyCount} of {voterCount} voting members are healthy. Quorum requires {majority}");
     }
 
     /// <summary>
     /// Returns the Degraded condition. The condition is true if the cluster has a problem, even one that does not affect clients.
     /// </summary>
-    public static Condition ReportDegraded(EtcdPlanningContext context)
-    {
-        var live = context.Live;
-        var voters = context.VoterCount;
-        var healthy = context.HealthyCount;
-        var tolerance = DescribeTolerance(Quorum.GetFaultTolerance(voters, healthy));
-        // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
-        var isLeaderUnclear = context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any();
-        var (status, reason, message) = live switch
+    public static Condition ReportDegraded(EtcdPlanningContext context) =>
+        context.Live switch
         {
-            { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
-            _ when StorageConditions.ReportDataAtRisk(context) is { } risk => (true, risk.Reason, risk.Message),
-            { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating, so its members are stopped"),
-            { Membership: null } => ((bool?)null, "MembershipUnknown", "Cannot read the etcd member list"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (true, GetReason(alarm), DescribeAlarms(context)),
-            _ when healthy < voters => (
-                true,
-                "VotersUnhealthy",
-                $"{voters - healthy} of {voters} voting members {(voters - healthy == 1 ? "is" : "are")} unhealthy. {tolerance}"
-            ),
-            _ when voters < live.Record.Voters => (
-                true,
-                "VotersMissing",
-                $"The cluster has only {voters} of {live.Record.Voters} voting members. {tolerance}"
-            ),
-            _ when isLeaderUnclear => (true, "LeaderUnclear", "The responding members do not agree on a leader"),
-            _ when live.Settled && context.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
-                true,
-                "PodsNotReady",
-                $"Some members respond but receive no client traffic because their pods are not ready: {context.JoinNames(unready)}"
-            ),
-            _ => (false, "AllHealthy", $"{healthy} of {voters} voting members are healthy. {tolerance}"),
+            { Record: null or { ClusterId: null } } => new(DegradedType, false, "NotFounded", "No member has started yet"),
+            _ when StorageConditions.ReportDataAtRisk(context) is { } risk => new(DegradedType, true, risk.Reason, risk.Message),
+            { Record.Hibernates: true } => new(DegradedType, false, Hibernating, "The cluster is hibernating, so its members are stopped"),
+            { Membership: null } => new(DegradedType, null, "MembershipUnknown", "Cannot read the etcd member list"),
+            _ when context.Live.Alarms.FirstOrDefault() is { } alarm => new(DegradedType, true, GetReason(alarm), DescribeAlarms(context)),
+            { Record: { } record } => ReportDegradedFromVoters(context, expectedVoterCount: record.Voters),
         };
-        return new("Degraded", status, reason, message);
+
+    private static Condition ReportDegradedFromVoters(EtcdPlanningContext context, int expectedVoterCount)
+    {
+        var voterCount = context.VoterCount;
+        var healthyCount = context.HealthyCount;
+        var tolerance = DescribeTolerance(Quorum.GetFaultTolerance(voterCount, healthyCount));
+        if (healthyCount < voterCount)
+        {
+            var unhealthyCount = voterCount - healthyCount;
+            var verb = unhealthyCount == 1 ? "is" : "are";
+            var message = $"{unhealthyCount} of {voterCount} voting members {verb} unhealthy. {tolerance}";
+            return new(DegradedType, true, "VotersUnhealthy", message);
+        }
+
+        if (voterCount < expectedVoterCount)
+        {
+            var message = $"The cluster has only {voterCount} of {expectedVoterCount} voting members. {tolerance}";
+            return new(DegradedType, true, "VotersMissing", message);
+        }
+
+        // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
+        var hasSeveralResponses = context.Statuses.Skip(1).Any();
+        if (context is { Live.Settled: true, Leader: null, ForeignLeader: null } && hasSeveralResponses)
+        {
+            return new(DegradedType, true, "LeaderUnclear", "The responding members do not agree on a leader");
+        }
+
+        var unreadyVoters = context.Voters.Where(MemberHealth.IsUnready).ToArray();
+        if (context.Live.Settled && unreadyVoters.Length > 0)
+        {
+            var memberNames = context.JoinNames(unreadyVoters);
+            var message = $"Some members respond but receive no client traffic because their pods are not ready: {memberNames}";
+            return new(DegradedType, true, "PodsNotReady", message);
+        }
+
+        return new(DegradedType, false, "AllHealthy", $"{healthyCount} of {voterCount} voting members are healthy. {tolerance}");
     }
 
     private static string DescribeTolerance(int failures) =>
@@ -98,9 +129,9 @@ internal static class HealthConditions
     private static string GetReason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 
     private static string DescribeAlarms(EtcdPlanningContext context) =>
-        string.Join(", ", context.Live.Alarms.Select(alarm => $"{alarm.Name} alarm on {GetAlarmedName(context, alarm)}"));
+        string.Join(", ", context.Live.Alarms.Select(alarm => $"{alarm.Name} alarm on {DescribeAlarmedMember(context, alarm)}"));
 
-    private static string GetAlarmedName(EtcdPlanningContext context, MemberAlarm alarm)
+    private static string DescribeAlarmedMember(EtcdPlanningContext context, MemberAlarm alarm)
     {
         if (context.Live.Members.FirstOrDefault(member => member.Entry?.Id == alarm.MemberId) is { } member)
         {

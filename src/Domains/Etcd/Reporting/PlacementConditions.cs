@@ -16,35 +16,52 @@ internal static class PlacementConditions
     {
         var canTolerateFailure =
             context is { Voters.Length: >= 3, ForeignVoters.IsEmpty: true, Live.Record: { Hibernates: false, Deleted: null } };
-        bool IsMembershipStable() => context.Voters.Length == context.Size && !RescueRules.IsInProgress(context);
-        return canTolerateFailure && IsMembershipStable() ? [ReportCrowding(context) ?? ConfirmSpread(context)] : [];
+        if (!canTolerateFailure)
+        {
+            return [];
+        }
+
+        var isMembershipStable = context.Voters.Length == context.Size && !RescueRules.IsInProgress(context);
+        if (!isMembershipStable)
+        {
+            return [];
+        }
+
+        return [ReportCrowding(context) ?? ReportUncrowdedPlacement(context)];
     }
 
     private static Condition? ReportCrowding(EtcdPlanningContext context)
     {
-        var voters = context.Voters.Length;
+        var voterCount = context.Voters.Length;
         if (MemberPlacement.FindCrowded(context.Voters) is not { } location)
         {
             return null;
         }
 
-        var (kind, name, crowded) = location;
+        var (kind, name, colocatedVoters) = location;
 
         return new(
             Type,
             false,
             kind == "node" ? "MajorityOnOneNode" : "MajorityInOneZone",
-            $"The cluster loses quorum if {kind} {name} fails, because that {kind} holds {crowded.Length} of {voters} voting "
-                + $"members ({context.JoinNames(crowded)}). Provide capacity in at least three {kind}s, and check that nodeSelector "
-                + "and affinity allow them. Then follow \"Move a member to another node or zone\" in docs/etcd/scaling-and-storage.md"
+            $"The cluster loses quorum if {kind} {name} fails, because that {kind} holds {colocatedVoters.Length} of {voterCount} voting "
+                + $"members ({context.JoinNames(colocatedVoters)}). Provide capacity in at least three {kind}s, "
+                + "and check that nodeSelector and affinity allow them. "
+                + "Then follow \"Move a member to another node or zone\" in docs/etcd/scaling-and-storage.md"
         );
     }
 
-    private static Condition ConfirmSpread(EtcdPlanningContext context)
+    private static Condition ReportUncrowdedPlacement(EtcdPlanningContext context)
     {
-        if (context.Voters.Where(voter => voter.Pod?.Node is null).ToArray() is [_, ..] unscheduled)
+        var unscheduledVoters = context.Voters.Where(voter => voter.Pod?.Node is null).ToArray();
+        if (unscheduledVoters.Length > 0)
         {
-            return new(Type, null, "NodesUnknown", $"Cannot check the placement, because no node runs {context.JoinNames(unscheduled)}");
+            return new(
+                Type,
+                null,
+                "NodesUnknown",
+                $"Cannot check the placement, because no node runs {context.JoinNames(unscheduledVoters)}"
+            );
         }
 
         var nodesWithoutZone = context.Voters.Where(voter => voter.Pod!.Zone is null).Select(voter => voter.Pod!.Node).Distinct().ToArray();

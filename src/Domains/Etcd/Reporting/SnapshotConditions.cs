@@ -13,47 +13,48 @@ internal static class SnapshotConditions
             return [];
         }
 
-        if (ListAvailable(live) is not [var newest, .. var older])
+        if (ListAvailableSnapshots(live) is not [var newestSnapshot, .. var olderSnapshots])
         {
-            return [ReportLost(live, "SnapshotKept", $"The last snapshot was {DescribeSnapshot(snapshot)}")];
+            return [ReportLostSnapshots(live, "SnapshotKept", $"The last snapshot was {DescribeSnapshot(snapshot)}")];
         }
 
-        var location = IsOnClaim(live, newest)
+        var location = IsOnClaim(live, newestSnapshot)
             ? $"on PVC {new EtcdNames(live.Cluster).SnapshotClaim}"
-            : $"only in the object store, because {DescribeClaim(live)}";
-        return
-        [
-            new(
-                "SnapshotKept",
-                true,
-                "Verified",
-                $"{DescribeSnapshot(newest)} is stored {location}"
-                    + (newest.TestRestore is { } testRestore ? $". {DescribeTestRestore(testRestore)}" : "")
-                    + (older.Length > 0 ? $". Older snapshots: {string.Join(", ", older.Select(DescribeSnapshot))}" : "")
-            ),
-        ];
+            : $"only in the object store, because {DescribeClaimProblem(live)}";
+        var message = $"{DescribeSnapshot(newestSnapshot)} is stored {location}";
+        if (newestSnapshot.TestRestore is { } testRestore)
+        {
+            message += $". {DescribeTestRestore(testRestore)}";
+        }
+
+        if (olderSnapshots.Length > 0)
+        {
+            message += $". Older snapshots: {string.Join(", ", olderSnapshots.Select(DescribeSnapshot))}";
+        }
+
+        return [new("SnapshotKept", true, "Verified", message)];
     }
 
     /// <summary>Returns true if the cluster record lists snapshots, but none of them is on an intact PVC or in an object store.</summary>
-    public static bool AreAllLost(EtcdLive live) => live.Record is { Snapshot: not null } && ListAvailable(live).Length == 0;
+    public static bool AreAllLost(EtcdLive live) => live.Record is { Snapshot: not null } && ListAvailableSnapshots(live).Length == 0;
 
-    private static KeptSnapshot[] ListAvailable(EtcdLive live) =>
+    private static KeptSnapshot[] ListAvailableSnapshots(EtcdLive live) =>
         [.. KeptSnapshot.ListAll(live.Record!).Where(snapshot => snapshot.Object is not null || IsOnClaim(live, snapshot))];
 
     private static bool IsOnClaim(EtcdLive live, KeptSnapshot snapshot) =>
         live.SnapshotClaim is { IsLost: false } claim && snapshot.IsStoredOn(claim);
 
-    private static Condition ReportLost(EtcdLive live, string type, string summary) =>
-        new(
-            type,
-            false,
-            StorageConditions.GetReason(VolumeHealth.FindProblem(live.SnapshotClaim) ?? VolumeProblem.Missing),
-            $"No snapshot is available, because {DescribeClaim(live)}. {summary}. "
-                + (live.SnapshotClaim is { IsLost: true, Terminating: false } ? "Delete the PVC. " : "")
-                + $"To take a new snapshot, run gitops-operator snapshot {live.Cluster}"
-        );
+    private static Condition ReportLostSnapshots(EtcdLive live, string type, string summary)
+    {
+        var volumeProblem = VolumeHealth.FindProblem(live.SnapshotClaim) ?? VolumeProblem.Missing;
+        var deletionAdvice = live.SnapshotClaim is { IsLost: true, Terminating: false } ? "Delete the PVC. " : "";
+        var message =
+            $"No snapshot is available, because {DescribeClaimProblem(live)}. {summary}. {deletionAdvice}"
+            + $"To take a new snapshot, run gitops-operator snapshot {live.Cluster}";
+        return new(type, false, StorageConditions.GetReason(volumeProblem), message);
+    }
 
-    private static string DescribeClaim(EtcdLive live) =>
+    private static string DescribeClaimProblem(EtcdLive live) =>
         $"PVC {new EtcdNames(live.Cluster).SnapshotClaim} "
         + (VolumeHealth.FindProblem(live.SnapshotClaim) is { } error ? VolumeHealth.Describe(error) : "was replaced");
 
@@ -68,12 +69,15 @@ internal static class SnapshotConditions
         var origin = snapshot.Object is { } name ? $"object {name}" : snapshot.Purpose;
         var time = snapshot.TakenAt is { } takenAt ? RestoreRequest.FormatTime(takenAt) : null;
         var details = new[] { origin, time }.OfType<string>().ToArray();
-        return $"{snapshot.File} from etcd {snapshot.Version}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
+        var description = $"{snapshot.File} from etcd {snapshot.Version}";
+        return details.Length == 0 ? description : $"{description} ({string.Join(", ", details)})";
     }
 
     public static ImmutableArray<Condition> ReportBackup(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { } record || context.Accepted.Spec.Backup is not { } backup)
+        var record = context.Live.Record;
+        var backup = context.Accepted.Spec.Backup;
+        if (record is null || backup is null)
         {
             return [];
         }
@@ -85,7 +89,7 @@ internal static class SnapshotConditions
             : "There is no backup yet";
         if (attempt is { Error: null } && AreAllLost(context.Live))
         {
-            return [ReportLost(context.Live, "BackedUp", summary)];
+            return [ReportLostSnapshots(context.Live, "BackedUp", summary)];
         }
 
         // The attempt fails only after the provisioning limit, but no new node helps if the volume is lost.

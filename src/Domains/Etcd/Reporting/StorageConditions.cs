@@ -9,28 +9,17 @@ internal static class StorageConditions
     /// <summary>Returns the condition for members whose PVCs were deleted or lost, or null if all PVCs are intact.</summary>
     public static Condition? ReportDataAtRisk(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { ClusterId: not null, Deleted: null } record || record.Successor is { IsRestored: true })
+        if (context.Live.Record is not { ClusterId: not null, Deleted: null, Successor: not { IsRestored: true } } record)
         {
             return null;
         }
 
-        // The operator itself deletes the PVCs of members that have left the etcd member list.
-        bool IsVoter(MemberLive member) =>
-            context.Live.Membership is null ? !context.IsLeaving(member) : member.Entry is { IsLearner: false };
-        var affected = context
-            .Live.Members.Where(member => IsVoter(member) && !context.IsDiscarded(member) && VolumeHealth.FindProblem(member) is not null)
-            .ToArray();
-        if (affected is [var first, ..])
+        var affectedMembers = context.Live.Members.Where(member => IsVoterWithVolumeProblem(context, member)).ToArray();
+        if (affectedMembers.Length > 0)
         {
-            var errors = affected.Select(member =>
-                $"PVC {context.Names.GetClaimName(member.Index)} {VolumeHealth.Describe(VolumeHealth.FindProblem(member)!.Value)}"
-            );
-            return new(
-                Condition.DataAtRisk,
-                true,
-                GetReason(VolumeHealth.FindProblem(first)!.Value),
-                string.Join(". ", errors) + SuggestAction(context)
-            );
+            var errors = affectedMembers.Select(member => DescribeVolumeProblem(context, member));
+            var reason = GetReason(VolumeHealth.FindProblem(affectedMembers[0])!.Value);
+            return new(Condition.DataAtRisk, true, reason, string.Join(". ", errors) + SuggestAction(context));
         }
 
         var intactCount = HibernationRules.CountIntactVolumes(context);
@@ -40,9 +29,19 @@ internal static class StorageConditions
             : null;
     }
 
+    private static bool IsVoterWithVolumeProblem(EtcdPlanningContext context, MemberLive member)
+    {
+        // The operator itself deletes the PVCs of members that have left the etcd member list.
+        var isVoter = context.Live.Membership is null ? !context.IsLeaving(member) : member.Entry is { IsLearner: false };
+        return isVoter && !context.IsDiscarded(member) && VolumeHealth.FindProblem(member) is not null;
+    }
+
+    private static string DescribeVolumeProblem(EtcdPlanningContext context, MemberLive member) =>
+        $"PVC {context.Names.GetClaimName(member.Index)} {VolumeHealth.Describe(VolumeHealth.FindProblem(member)!.Value)}";
+
     public static string GetReason(VolumeProblem error) => $"Volume{error}";
 
-    public static string[] ListIntact(EtcdLive live, IEnumerable<RetainedVolumeLive> volumes) =>
+    public static string[] ListIntactClaimNames(EtcdLive live, IEnumerable<RetainedVolumeLive> volumes) =>
         [
             .. volumes
                 .Where(volume => VolumeHealth.FindProblem(volume.Claim) is null)
@@ -53,24 +52,24 @@ internal static class StorageConditions
     {
         const string Explanation =
             "PVCs from replaced members are kept until the cluster is back to full size and all voting members are healthy";
-        return ListIntact(live, live.RetainedVolumes) is [_, ..] claims
-            ? [new("VolumesRetained", true, "Replacing", $"{Explanation}: {string.Join(", ", claims)}")]
+        return ListIntactClaimNames(live, live.RetainedVolumes) is [_, ..] claimNames
+            ? [new("VolumesRetained", true, "Replacing", $"{Explanation}: {string.Join(", ", claimNames)}")]
             : [];
     }
 
     public static ImmutableArray<Condition> ReportFormerVolumes(EtcdLive live)
     {
-        var claims = ListIntact(live, live.FormerVolumes);
+        var claimNames = ListIntactClaimNames(live, live.FormerVolumes);
         var message =
-            $"These unused PVCs still contain the data from before the restore: {string.Join(", ", claims)}. "
+            $"These unused PVCs still contain the data from before the restore: {string.Join(", ", claimNames)}. "
             + "Delete them when you no longer need that data";
-        return claims.Length > 0 ? [new("FormerVolumesKept", true, "Restored", message)] : [];
+        return claimNames.Length > 0 ? [new("FormerVolumesKept", true, "Restored", message)] : [];
     }
 
     private static string SuggestAction(EtcdPlanningContext context)
     {
-        var endangered = context.Live.Members.Where(VolumeHealth.IsEndangered).ToArray();
-        if (endangered.Length == 0)
+        var endangeredMembers = context.Live.Members.Where(VolumeHealth.IsEndangered).ToArray();
+        if (endangeredMembers.Length == 0)
         {
             return "";
         }
@@ -81,6 +80,6 @@ internal static class StorageConditions
             _ when DriftRules.IsReportOnly(context) => "Set spec.mode to \"correct\", so that the operator replaces the affected members",
             _ => "Unless the emergency stop is active, the operator replaces the affected members before it makes other changes",
         };
-        return $". Do not delete the pod of {context.JoinNames(endangered)}, because a member's data is lost with its pod. {action}";
+        return $". Do not delete the pod of {context.JoinNames(endangeredMembers)}, because a member's data is lost with its pod. {action}";
     }
 }

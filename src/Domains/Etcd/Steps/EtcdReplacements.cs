@@ -13,11 +13,11 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
     public PodReplacement? Find(EtcdStep step) =>
         step switch
         {
-            EtcdStep.UpdateMember update => FindForRestart(update.Index, update.IsRepair),
+            EtcdStep.UpdateMember update => CreateRestartReplacement(update.Index, update.IsRepair),
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update intent } when live.Record?.Intent is not EtcdIntent.Update =>
-                FindForRestart(intent.Index, intent.IsRepair),
+                CreateRestartReplacement(intent.Index, intent.IsRepair),
             EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore }
-                when live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter => Describe(
+                when live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter => CreatePodReplacement(
                 desired.CreateTarget(desired.Source, live),
                 voter.Index,
                 isLastServing: true
@@ -43,10 +43,10 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
         }
 
         var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, index: 0, voter: true);
-        return new(DescribePod(nextTarget, index: 0), currentSet);
+        return new(CreateNewPod(nextTarget, index: 0), currentSet);
     }
 
-    private static NewPod DescribePod(EtcdTarget target, int index)
+    private static NewPod CreateNewPod(EtcdTarget target, int index)
     {
         var names = new EtcdNames(target.Cluster);
         return new(
@@ -55,24 +55,25 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
         );
     }
 
-    private PodReplacement FindForRestart(int index, bool isRepair)
+    private PodReplacement CreateRestartReplacement(int index, bool isRepair)
     {
         var member = live.Members.FirstOrDefault(candidate => candidate.Index == index);
-        var isWorking = member is { Pod.Terminating: false } and ({ Pod.Ready: true } or { Endpoint: EndpointLive.Reachable });
+        var isReadyOrReachable = member is { Pod.Ready: true } or { Endpoint: EndpointLive.Reachable };
+        var isWorking = member is { Pod.Terminating: false } && isReadyOrReachable;
+        var memberTarget = new MemberTarget(desired.GetEffectiveTarget(live), live, index, RenderCache.For(desired).Hashes);
+        var restartTarget = isRepair ? memberTarget.Repaired : memberTarget.Accepted;
 
         // Two voters both belong to the quorum.
-        var target = new MemberTarget(desired.GetEffectiveTarget(live), live, index, RenderCache.For(desired).Hashes);
-        return Describe(isRepair ? target.Repaired : target.Accepted, index, live.Voters.Count() + live.ForeignVoters.Length <= 2) with
-        {
-            IsRepair = !isWorking,
-        };
+        var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
+        var replacement = CreatePodReplacement(restartTarget, index, isLastServing: voterCount <= 2);
+        return replacement with { IsRepair = !isWorking };
     }
 
-    private PodReplacement Describe(EtcdTarget target, int index, bool isLastServing) =>
+    private PodReplacement CreatePodReplacement(EtcdTarget target, int index, bool isLastServing) =>
         new(
             live.Cluster,
             new EtcdNames(live.Cluster).GetPodName(index),
-            DescribePod(target, index),
+            CreateNewPod(target, index),
             RenderCache.For(desired).Hashes.Desired(target, 0),
             desired.Approvals
         )

@@ -7,23 +7,29 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 internal static class EtcdUrgency
 {
     /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for the step.</returns>
-    public static (bool Urgent, bool? HasStarted) Classify(EtcdLive live, EtcdStep step) =>
-        step switch
+    public static (bool Urgent, bool? HasStarted) Classify(EtcdLive live, EtcdStep step)
+    {
+        switch (step)
         {
             // A fault never makes a pending change urgent. The planner offers a limited repair instead.
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.PlannedDisruption } or EtcdStep.EnableDowngrade => IsRollingOut(live)
-                ? (Urgent: IsDegraded(live), HasStarted: true)
-                : (Urgent: false, HasStarted: false),
+            case EtcdStep.WriteRecord { Purpose: RecordPurpose.PlannedDisruption } or EtcdStep.EnableDowngrade:
+                var isRollingOut = IsRollingOut(live);
+                return (Urgent: isRollingOut && IsDegraded(live), HasStarted: isRollingOut);
+
             // Stopping the cluster needs its own maintenance window, even during a rollout. A restore can also cure the loss of quorum.
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation } => (Urgent: false, HasStarted: false),
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (
-                Urgent: HasLostQuorum(live),
-                HasStarted: false
-            ),
-            EtcdStep.UpdateMember { IsRepair: true } => (Urgent: true, HasStarted: false),
+            case EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation }:
+                return (Urgent: false, HasStarted: false);
+            case EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore:
+                return (Urgent: HasLostQuorum(live), HasStarted: false);
+            case EtcdStep.UpdateMember { IsRepair: true }:
+                return (Urgent: true, HasStarted: false);
+
             // A restart or removal passed the maintenance window when it was recorded.
-            _ => (Urgent: IsDegraded(live), HasStarted: HasRecordedDisruption(live) ? (bool?)true : null),
-        };
+            default:
+                bool? hasStarted = HasRecordedDisruption(live) ? true : null;
+                return (Urgent: IsDegraded(live), HasStarted: hasStarted);
+        }
+    }
 
     private static bool HasRecordedDisruption(EtcdLive live) =>
         live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasStarted: true };

@@ -33,16 +33,19 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var name = execution.Names.Authority;
+            var secretName = execution.Names.Authority;
             var desired = execution.Accepted;
-            if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(name), cancellationToken) is not null)
+            var secretToKeep = Anew
+                ? null
+                : await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(secretName), cancellationToken);
+            if (secretToKeep is not null)
             {
-                return new StepOutcome.NotYet($"Secret {name} already exists");
+                return new StepOutcome.NotYet($"Secret {secretName} already exists");
             }
 
             var authority = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
-            var trust = $"{authority.Certificate}\n{desired.Transport.Trust}";
-            var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trust, previous: null, desired.Spec.Tls?.Rotate);
+            var trustBundle = $"{authority.Certificate}\n{desired.Transport.Trust}";
+            var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trustBundle, previous: null, desired.Spec.Tls?.Rotate);
             await objects.ApplyAsync(objects.Kinds.Secrets, secret, cancellationToken);
             return Done;
         }

@@ -7,21 +7,23 @@ public abstract partial record EtcdStep
 {
     public sealed record DeleteCertificate(CertificateHolder Holder) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
-            new()
+        public override StepDescription Describe(EtcdLive before)
+        {
+            var names = GetNames(before);
+            var secretName = Holder.GetSecretName(names);
+            var reason = Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git";
+            return new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Holder.GetSecretName(GetNames(before)),
-                Sentence =
-                    $"delete the certificate for {Holder.Describe(GetNames(before))}, "
-                    + (Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git"),
-                ClientImpact =
-                    Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.GetSecretName(GetNames(before))} cannot start" : "",
+                Subject = secretName,
+                Sentence = $"delete the certificate for {Holder.Describe(names)}, {reason}",
+                ClientImpact = Holder is CertificateHolder.User ? $"pods that mount Secret {secretName} cannot start" : "",
                 Risk = RiskClass.None,
                 Undo = "issue a new certificate",
                 IsMinor = Holder is CertificateHolder.Member,
                 IsDisruptive = false,
             };
+        }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

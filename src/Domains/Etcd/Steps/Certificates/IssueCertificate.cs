@@ -43,7 +43,12 @@ public abstract partial record EtcdStep
 
         private bool ChangesServerAuthority(EtcdLive before)
         {
-            if (Holder is not CertificateHolder.Member || ByFormer || before.Certificates is not { Authority: { } authority } certificates)
+            if (Holder is not CertificateHolder.Member || ByFormer)
+            {
+                return false;
+            }
+
+            if (before.Certificates is not { Authority: { } authority } certificates)
             {
                 return false;
             }
@@ -72,12 +77,13 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var names = execution.Names;
             var desired = execution.Accepted;
-            var source = GetSourceSecret(execution);
-            KeyPair? ReadSourcePair(V1Secret stored) => ByFormer ? execution.FindPreviousCa(stored) : CertificateSecret.ReadKeyPair(stored);
-            var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(source), cancellationToken);
-            if (secret is null || ReadSourcePair(secret) is not { } pair)
+            var sourceSecretName = GetSourceSecretName(execution);
+
+            var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(sourceSecretName), cancellationToken);
+            var sourceKeyPair = secret is null ? null : ReadSourceKeyPair(execution, secret);
+            if (secret is null || sourceKeyPair is null)
             {
-                return new StepOutcome.NotYet($"Secret {source} does not contain a certificate and its private key");
+                return new StepOutcome.NotYet($"Secret {sourceSecretName} does not contain a certificate and its private key");
             }
 
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
@@ -88,10 +94,10 @@ public abstract partial record EtcdStep
             }
 
             var lifetime = (desired.Spec.Tls ?? new()).Duration;
-            var certificate =
-                TrustAlone || From is not null
-                    ? pair
-                    : CertificateAuthority.Issue(pair, Holder.CreateRequest(desired), lifetime, execution.Now);
+            var reusesCertificate = TrustAlone || From is not null;
+            var certificate = reusesCertificate
+                ? sourceKeyPair
+                : CertificateAuthority.Issue(sourceKeyPair, Holder.CreateRequest(desired), lifetime, execution.Now);
             await objects.ApplyAsync(
                 objects.Kinds.Secrets,
                 EtcdRendering.RenderCertificateSecret(
@@ -107,23 +113,31 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        private string GetSourceSecret(EtcdExecution execution)
+        private KeyPair? ReadSourceKeyPair(EtcdExecution execution, V1Secret sourceSecret) =>
+            ByFormer ? execution.FindPreviousCa(sourceSecret) : CertificateSecret.ReadKeyPair(sourceSecret);
+
+        private string GetSourceSecretName(EtcdExecution execution)
         {
             if (TrustAlone)
             {
                 return Holder.GetSecretName(execution.Names);
             }
 
-            return ByFormer ? execution.Names.Authority : From ?? execution.Authority;
+            if (ByFormer)
+            {
+                return execution.Names.Authority;
+            }
+
+            return From ?? execution.Authority;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var certificates = live.Certificates ?? new();
             var authority = certificates.Authority!;
-            var issued =
+            var issuedCertificate =
                 FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live));
-            var certificate = issued with
+            var certificate = issuedCertificate with
             {
                 Trusted = authority.Trusted,
                 IsLoaded = Holder is CertificateHolder.Operator,
@@ -156,15 +170,16 @@ public abstract partial record EtcdStep
             return Holder is CertificateHolder.Member ? certificates.ProvidedForMembers : certificates.ProvidedForOperator;
         }
 
-        private CertificateLive SimulateSigning(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted) =>
-            new(
-                $"{Holder.FindCertificate(certificates)?.Serial}+",
-                ByFormer ? authority.Former ?? authority.KeyId : authority.KeyId,
-                From is null ? Holder.CreateRequest(accepted).AllNames : "",
-                authority.Trusted
-            )
+        private CertificateLive SimulateSigning(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted)
+        {
+            var newSerial = $"{Holder.FindCertificate(certificates)?.Serial}+";
+            var previousKeyId = authority.Former ?? authority.KeyId;
+            var issuerKeyId = ByFormer ? previousKeyId : authority.KeyId;
+            var subjectNames = From is null ? Holder.CreateRequest(accepted).AllNames : "";
+            return new(newSerial, issuerKeyId, subjectNames, authority.Trusted)
             {
                 IsAnonymous = Holder is CertificateHolder.User { IsAnonymous: true },
             };
+        }
     }
 }

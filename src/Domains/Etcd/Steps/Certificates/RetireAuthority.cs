@@ -35,9 +35,10 @@ public abstract partial record EtcdStep
             var desired = execution.Accepted;
             var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
-            var remaining = authority.Without(Authorities.Keys);
+            var remainingAuthority = authority.Without(Authorities.Keys);
             var operatorSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken);
-            if (operatorSecret is null || CertificateSecret.ReadKeyPair(operatorSecret) is not { } pair)
+            var operatorKeyPair = operatorSecret is null ? null : CertificateSecret.ReadKeyPair(operatorSecret);
+            if (operatorKeyPair is null)
             {
                 return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
             }
@@ -47,19 +48,26 @@ public abstract partial record EtcdStep
             var caSecret = ownsCa ? await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) : null;
             if (caSecret is not null && CertificateSecret.ReadKeyPair(caSecret) is { } signer)
             {
-                var previousCa = remaining.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
+                var previousCa = remainingAuthority.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
                 var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);
-                var rendered = EtcdRendering.RenderAuthoritySecret(desired, signer, remaining.Bundle, previousCa, rotation);
-                await objects.ApplyAsync(secrets, rendered, cancellationToken);
+                var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(desired, signer, remainingAuthority.Bundle, previousCa, rotation);
+                await objects.ApplyAsync(secrets, updatedCaSecret, cancellationToken);
             }
 
-            var history = TrustHistory.FromAuthority(remaining, execution.Now) with
+            var history = TrustHistory.FromAuthority(remainingAuthority, execution.Now) with
             {
                 Retired = [.. authority.Retired.Keys, .. Authorities.Keys],
             };
             await objects.ApplyAsync(
                 secrets,
-                EtcdRendering.RenderCertificateSecret(desired, names.OperatorCertificate, member: null, pair, remaining.Bundle, history),
+                EtcdRendering.RenderCertificateSecret(
+                    desired,
+                    names.OperatorCertificate,
+                    member: null,
+                    operatorKeyPair,
+                    remainingAuthority.Bundle,
+                    history
+                ),
                 cancellationToken
             );
             return Done;

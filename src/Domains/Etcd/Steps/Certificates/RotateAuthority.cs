@@ -35,15 +35,16 @@ public abstract partial record EtcdStep
             var desired = execution.Accepted;
             var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(names.Authority), cancellationToken);
             var hasPlannedCa = secret is not null && LoadedAuthority.Load(secret, execution.Now).KeyId == KeyId;
-            if (!hasPlannedCa || CertificateSecret.ReadKeyPair(secret!) is not { } previousCa)
+            var previousCa = hasPlannedCa ? CertificateSecret.ReadKeyPair(secret!) : null;
+            if (previousCa is null)
             {
                 return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
             }
 
             var newCa = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
-            var trust = $"{newCa.Certificate}\n{desired.Transport.Trust}";
-            var rendered = EtcdRendering.RenderAuthoritySecret(desired, newCa, trust, previousCa, desired.Spec.Tls?.Rotate);
-            await objects.ApplyAsync(objects.Kinds.Secrets, rendered, cancellationToken);
+            var trustBundle = $"{newCa.Certificate}\n{desired.Transport.Trust}";
+            var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(desired, newCa, trustBundle, previousCa, desired.Spec.Tls?.Rotate);
+            await objects.ApplyAsync(objects.Kinds.Secrets, updatedCaSecret, cancellationToken);
             return Done;
         }
 

@@ -46,10 +46,10 @@ internal sealed record EtcdExecution(
     /// Returns the key pair of the previous CA from the operator-managed Secret. If the cluster has switched to external certificates or an
     /// external CA, the Secret's main key pair counts as the previous CA.
     /// </summary>
-    public KeyPair? FindPreviousCa(V1Secret authority) =>
+    public KeyPair? FindPreviousCa(V1Secret caSecret) =>
         Accepted.Spec.Tls is { ExternalSecret: null }
-            ? CertificateSecret.ReadPreviousCa(authority)
-            : CertificateSecret.ReadKeyPair(authority);
+            ? CertificateSecret.ReadPreviousCa(caSecret)
+            : CertificateSecret.ReadKeyPair(caSecret);
 
     public ObjectKey GetKey(string name) => new(Live.Cluster.Namespace, name);
 
@@ -62,13 +62,17 @@ internal sealed record EtcdExecution(
 
     /// <summary>Returns the voters that served a linearizable read in the last observation, starting with the leader.</summary>
     /// <remarks>Voters of an imported cluster are listed last, because they are about to be removed.</remarks>
-    public IEnumerable<IEtcdEndpoint> ListVoters(int? except = null) =>
-        Live
-            .Members.Where(member => member.Index != except && member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true })
-            .OrderByDescending(ClaimsLeadership)
-            .ThenBy(member => member.Index)
-            .Select(member => GetEndpoint(member.Index))
-            .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.GetEndpoint(member.Url)));
+    public IEnumerable<IEtcdEndpoint> ListVoters(int? except = null)
+    {
+        var servingMembers = Live.Members.Where(member => member.Index != except && ServesLinearizableReads(member));
+        var leaderFirst = servingMembers.OrderByDescending(ClaimsLeadership).ThenBy(member => member.Index);
+        var managedEndpoints = leaderFirst.Select(member => GetEndpoint(member.Index));
+        var foreignEndpoints = Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.GetEndpoint(member.Url));
+        return managedEndpoints.Concat(foreignEndpoints);
+    }
+
+    private static bool ServesLinearizableReads(MemberLive member) =>
+        member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true };
 
     private static bool ClaimsLeadership(MemberLive member) =>
         member.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId == status.MemberId;
@@ -80,8 +84,20 @@ internal sealed record EtcdExecution(
     public async Task<bool> TryConfirmRecordAsync(CancellationToken cancellationToken)
     {
         EnsureFresh();
-        return Live.Record is { } record
-            && await Records.TryWriteAsync(Live.Cluster, Owner, record, Live.RecordVersion, contender: null, cancellationToken) is not null;
+        if (Live.Record is not { } record)
+        {
+            return false;
+        }
+
+        var writtenConfigMap = await Records.TryWriteAsync(
+            Live.Cluster,
+            Owner,
+            record,
+            Live.RecordVersion,
+            contender: null,
+            cancellationToken
+        );
+        return writtenConfigMap is not null;
     }
 
     /// <summary>Queries a member's current status, ignoring the last observation. Returns null if the member does not respond.</summary>
@@ -159,9 +175,15 @@ internal sealed record EtcdExecution(
     public async Task SetVoterRoleAsync(int index, string? role, CancellationToken cancellationToken)
     {
         var label = new Dictionary<string, string?> { [ObjectLabels.Role] = role };
-        var template = new { spec = new { template = new { metadata = new { labels = label } } } };
-        await Objects.PatchAsync(Objects.Kinds.StatefulSets, GetKey(Names.GetMemberName(index)), Owner, template, cancellationToken);
-        var pod = new { metadata = new { labels = label } };
-        await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), Owner, pod, cancellationToken);
+        var statefulSetPatch = new { spec = new { template = new { metadata = new { labels = label } } } };
+        await Objects.PatchAsync(
+            Objects.Kinds.StatefulSets,
+            GetKey(Names.GetMemberName(index)),
+            Owner,
+            statefulSetPatch,
+            cancellationToken
+        );
+        var podPatch = new { metadata = new { labels = label } };
+        await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), Owner, podPatch, cancellationToken);
     }
 }

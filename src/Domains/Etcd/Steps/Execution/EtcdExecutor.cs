@@ -35,6 +35,8 @@ public sealed class EtcdExecutor(
     {
         var target = desired.GetEffectiveTarget(live);
         var memberApis = endpoints.ForCluster(live.Cluster);
+        void EnsureFresh() => EnsureLeaderAndFreshObservation(live.Cluster, observedAt);
+
         var execution = new EtcdExecution(target, live, _objects, _records, memberApis, _image, _dnsDelay, EnsureFresh, time.GetUtcNow());
         try
         {
@@ -50,18 +52,18 @@ public sealed class EtcdExecutor(
         {
             return new StepOutcome.NotYet(exception.Message);
         }
+    }
 
-        static bool IsTransientRejection(Exception error) =>
-            error is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault };
+    private static bool IsTransientRejection(Exception error) =>
+        error is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault };
 
-        void EnsureFresh()
+    private void EnsureLeaderAndFreshObservation(ClusterKey cluster, long observedAt)
+    {
+        options.Leadership.EnsureLeader();
+        var age = time.GetElapsedTime(observedAt);
+        if (age > options.Freshness)
         {
-            options.Leadership.EnsureLeader();
-            var age = time.GetElapsedTime(observedAt);
-            if (age > options.Freshness)
-            {
-                throw new StaleObservationException(live.Cluster, age, options.Freshness);
-            }
+            throw new StaleObservationException(cluster, age, options.Freshness);
         }
     }
 }

@@ -33,7 +33,7 @@ internal sealed partial class PruneProtector(
     private readonly Dictionary<string, object> _protectedSnapshots = [];
 
     /// <summary>The time of each recent patch, keyed by the object's UID.</summary>
-    private readonly Dictionary<string, long> _patchTimes = [];
+    private readonly Dictionary<string, long> _patchTimesByUid = [];
 
     public async Task RunAsync(ILeadership leadership, CancellationToken cancellationToken)
     {
@@ -50,29 +50,30 @@ internal sealed partial class PruneProtector(
     /// <summary>Patches every object that lacks the annotations, starting with the objects that cannot be recreated.</summary>
     public async Task ProtectAllAsync(CancellationToken cancellationToken)
     {
-        foreach (var uid in _patchTimes.Where(entry => time.GetElapsedTime(entry.Value) >= RetryDelay).Select(entry => entry.Key).ToList())
+        var retryableUids = _patchTimesByUid.Keys.Where(uid => time.GetElapsedTime(_patchTimesByUid[uid]) >= RetryDelay).ToList();
+        foreach (var uid in retryableUids)
         {
-            _patchTimes.Remove(uid);
+            _patchTimesByUid.Remove(uid);
         }
 
         var kinds = objects.Kinds;
-        await ProtectAsync(kinds.Claims, cancellationToken);
+        await ProtectObjectsOfKindAsync(kinds.Claims, cancellationToken);
         if (view.Secrets is not null)
         {
-            await ProtectAsync(kinds.Secrets, cancellationToken);
+            await ProtectObjectsOfKindAsync(kinds.Secrets, cancellationToken);
         }
 
-        await ProtectAsync(kinds.StatefulSets, cancellationToken);
-        await ProtectAsync(kinds.ConfigMaps, cancellationToken);
-        await ProtectAsync(kinds.Services, cancellationToken);
-        await ProtectAsync(kinds.DisruptionBudgets, cancellationToken);
+        await ProtectObjectsOfKindAsync(kinds.StatefulSets, cancellationToken);
+        await ProtectObjectsOfKindAsync(kinds.ConfigMaps, cancellationToken);
+        await ProtectObjectsOfKindAsync(kinds.Services, cancellationToken);
+        await ProtectObjectsOfKindAsync(kinds.DisruptionBudgets, cancellationToken);
         if (view.NetworkPolicies is not null)
         {
-            await ProtectAsync(kinds.NetworkPolicies, cancellationToken);
+            await ProtectObjectsOfKindAsync(kinds.NetworkPolicies, cancellationToken);
         }
     }
 
-    private async Task ProtectAsync<T>(WritableKind<T> kind, CancellationToken cancellationToken)
+    private async Task ProtectObjectsOfKindAsync<T>(WritableKind<T> kind, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var snapshot = kind.Cache.Objects;
@@ -81,21 +82,21 @@ internal sealed partial class PruneProtector(
             return;
         }
 
-        var unprotectedItems = snapshot.Values.Where(item => IsUnprotected(item)).ToList();
-        if (unprotectedItems.Count == 0)
+        var unprotectedResources = snapshot.Values.Where(resource => IsUnprotected(resource)).ToList();
+        if (unprotectedResources.Count == 0)
         {
             _protectedSnapshots[kind.Kind] = snapshot;
         }
 
-        foreach (var item in unprotectedItems)
+        foreach (var resource in unprotectedResources)
         {
-            var cluster = item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance) ?? "";
-            var request = new StepRequest(new("etcd", item.Metadata.NamespaceProperty, cluster), Disruptive: false, Urgent: false);
+            var clusterName = resource.GetLabel(ObjectLabels.Cluster) ?? resource.GetLabel(ObjectLabels.Instance) ?? "";
+            var request = new StepRequest(new("etcd", resource.Metadata.NamespaceProperty, clusterName), Disruptive: false, Urgent: false);
             var isPermitted = changeControl.FindDenial(request) is null;
-            if (isPermitted && !_patchTimes.ContainsKey(item.Metadata.Uid))
+            if (isPermitted && !_patchTimesByUid.ContainsKey(resource.Metadata.Uid))
             {
-                _patchTimes[item.Metadata.Uid] = time.GetTimestamp();
-                await PatchAsync(kind, item, cancellationToken);
+                _patchTimesByUid[resource.Metadata.Uid] = time.GetTimestamp();
+                await AddMissingAnnotationsAsync(kind, resource, cancellationToken);
             }
         }
     }
@@ -104,17 +105,17 @@ internal sealed partial class PruneProtector(
     /// The record ConfigMap is never exposed, because it has no label by which Argo CD could track it. It must not be patched either,
     /// because a change from outside the reconcile loop would look like a second operator.
     /// </summary>
-    private bool IsUnprotected(IKubernetesObject<V1ObjectMeta> item) =>
-        item.Metadata.DeletionTimestamp is null
-        && item.GetLabel(ObjectLabels.Application) is EtcdLabels.Application or EtcdLabels.ToolApplication
-        && PruneProtection.FindMissing(item.Metadata.Annotations).Count > 0
-        && Ownership.IsOwned(item.Metadata, owner);
+    private bool IsUnprotected(IKubernetesObject<V1ObjectMeta> resource) =>
+        resource.Metadata.DeletionTimestamp is null
+        && resource.GetLabel(ObjectLabels.Application) is EtcdLabels.Application or EtcdLabels.ToolApplication
+        && PruneProtection.FindMissing(resource.Metadata.Annotations).Count > 0
+        && Ownership.IsOwned(resource.Metadata, owner);
 
-    private async Task PatchAsync<T>(WritableKind<T> kind, T item, CancellationToken cancellationToken)
+    private async Task AddMissingAnnotationsAsync<T>(WritableKind<T> kind, T resource, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var key = ObjectKey.From(item);
-        var annotations = PruneProtection.FindMissing(item.Metadata.Annotations);
+        var key = ObjectKey.From(resource);
+        var annotations = PruneProtection.FindMissing(resource.Metadata.Annotations);
         try
         {
             await objects.PatchAsync(kind, key, owner, new { metadata = new { annotations } }, cancellationToken);

@@ -21,7 +21,7 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
         }
         catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, desired.Cluster.Namespace) is { } blocker)
         {
-            if (RecordRefusal(step, exception.Message, blocker) is { } outcome)
+            if (RecordRefusalAndChooseOutcome(step, exception.Message, blocker) is { } outcome)
             {
                 return outcome;
             }
@@ -52,7 +52,7 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
     /// <summary>
     /// Records the rejection and returns the step's outcome. Returns null if the rejection blocks further changes to the cluster.
     /// </summary>
-    private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker blocker)
+    private StepOutcome.NotYet? RecordRefusalAndChooseOutcome(EtcdStep step, string message, Blocker blocker)
     {
         switch (step)
         {

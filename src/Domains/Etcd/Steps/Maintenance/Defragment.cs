@@ -36,38 +36,51 @@ public abstract partial record EtcdStep
         /// </remarks>
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
+            const string ConcurrentWrite = "the operator's record (ConfigMap) was modified concurrently";
+            Task<V1ConfigMap?> TryWriteRecordAsync(EtcdRecord newRecord, string? expectedVersion) =>
+                execution.Records.TryWriteAsync(
+                    execution.Live.Cluster,
+                    execution.Owner,
+                    newRecord,
+                    expectedVersion,
+                    contender: null,
+                    cancellationToken
+                );
+
             execution.EnsureFresh();
-            var record = execution.Live.Record;
-            if (record is not null && execution.Live.MaintenanceDue is not null)
+            if (execution.Live.Record is not { } originalRecord)
+            {
+                return new StepOutcome.NotYet(ConcurrentWrite);
+            }
+
+            var record = originalRecord;
+            if (execution.Live.MaintenanceDue is not null)
             {
                 record = record with { Defragmented = (record.Defragmented ?? new([])).With(Index) };
             }
 
-            var markedRecord = record is null
-                ? null
-                : await WriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion);
-            if (record is null || markedRecord is null)
+            var markedConfigMap = await TryWriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion);
+            if (markedConfigMap is null)
             {
-                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
+                return new StepOutcome.NotYet(ConcurrentWrite);
             }
 
-            if (await FindVoterChangeAsync(execution, cancellationToken) is { } change)
+            var markedVersion = markedConfigMap.Metadata.ResourceVersion;
+            if (await FindVoterChangeAsync(execution, cancellationToken) is { } voterChange)
             {
                 // Restore the record, so that the maintenance run does not skip this member.
-                await WriteRecordAsync(execution.Live.Record!, markedRecord.Metadata.ResourceVersion);
-                return new StepOutcome.NotYet(change);
+                await TryWriteRecordAsync(originalRecord, markedVersion);
+                return new StepOutcome.NotYet(voterChange);
             }
 
             await execution.GetEndpoint(Index).DefragmentAsync(cancellationToken);
-            if (await WriteRecordAsync(record with { Defragmenting = null }, markedRecord.Metadata.ResourceVersion) is { } clearedRecord)
+            var clearedConfigMap = await TryWriteRecordAsync(record with { Defragmenting = null }, markedVersion);
+            if (clearedConfigMap is not null)
             {
-                await execution.Objects.WaitForCacheAsync(clearedRecord, cancellationToken);
+                await execution.Objects.WaitForCacheAsync(clearedConfigMap, cancellationToken);
             }
 
             return Done;
-
-            Task<V1ConfigMap?> WriteRecordAsync(EtcdRecord next, string? version) =>
-                execution.Records.TryWriteAsync(execution.Live.Cluster, execution.Owner, next, version, contender: null, cancellationToken);
         }
 
         /// <summary>
@@ -76,16 +89,25 @@ public abstract partial record EtcdStep
         /// </summary>
         private static async Task<string?> FindVoterChangeAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var changes = await Task.WhenAll(execution.Live.Voters.Where(MemberHealth.IsHealthyVoter).Select(DescribeChangeAsync));
+            var healthyVoters = execution.Live.Voters.Where(MemberHealth.IsHealthyVoter);
+            var changes = await Task.WhenAll(healthyVoters.Select(voter => QueryVoterForChangeAsync(voter, execution, cancellationToken)));
             return changes.FirstOrDefault(change => change is not null);
+        }
 
-            async Task<string?> DescribeChangeAsync(MemberLive voter) =>
-                await execution.QueryStatusAsync(voter.Index, cancellationToken) switch
-                {
-                    null => $"{execution.Names.GetMemberName(voter.Index)} is not responding",
-                    var status when status.LeaderId != MemberHealth.GetStatus(voter)?.LeaderId => "the etcd leader has changed",
-                    _ => null,
-                };
+        private static async Task<string?> QueryVoterForChangeAsync(
+            MemberLive voter,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var currentStatus = await execution.QueryStatusAsync(voter.Index, cancellationToken);
+            if (currentStatus is null)
+            {
+                return $"{execution.Names.GetMemberName(voter.Index)} is not responding";
+            }
+
+            var observedLeaderId = MemberHealth.GetStatus(voter)?.LeaderId;
+            return currentStatus.LeaderId == observedLeaderId ? null : "the etcd leader has changed";
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

@@ -50,8 +50,8 @@ public abstract partial record EtcdStep
             }
 
             var ownAlarms = status.MemberId == Alarm.MemberId ? status.Alarms.Remove(Alarm.Name) : status.Alarms;
-            var cleared = status with { Alarms = ownAlarms, OtherAlarms = status.OtherAlarms.Remove(Alarm) };
-            return member with { Endpoint = new EndpointLive.Reachable(cleared) };
+            var clearedStatus = status with { Alarms = ownAlarms, OtherAlarms = status.OtherAlarms.Remove(Alarm) };
+            return member with { Endpoint = new EndpointLive.Reachable(clearedStatus) };
         }
     }
 }

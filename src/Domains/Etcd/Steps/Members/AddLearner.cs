@@ -16,20 +16,22 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.AddsLearner;
 
-        public override StepDescription Describe(EtcdLive before) =>
-            new()
+        public override StepDescription Describe(EtcdLive before)
+        {
+            var memberName = GetNames(before).GetMemberName(Index);
+            var purpose = IsReplacement(before) ? " to replace a lost member" : "";
+            return new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence =
-                    $"add member {GetNames(before).GetMemberName(Index)} "
-                    + $"as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
+                Subject = memberName,
+                Sentence = $"add member {memberName} as a learner{purpose}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "remove the learner",
                 IsMinor = false,
                 IsDisruptive = false,
             };
+        }
 
         private static bool IsReplacement(EtcdLive before) =>
             before is { Record.Voters: var voterCount, Membership: { } members }

@@ -35,20 +35,16 @@ public abstract partial record EtcdStep
             }
 
             var bootKey = execution.GetKey(names.GetBootName(Index));
-            await objects.DeleteAsync(objects.Kinds.ConfigMaps, bootKey, execution.Owner, null, cancellationToken);
+            await objects.DeleteAsync(objects.Kinds.ConfigMaps, bootKey, execution.Owner, uid: null, cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                live,
-                Index,
-                member =>
-                    member with
-                    {
-                        Boot = null,
-                        StatefulSet = member is { StatefulSet: { } set, Pod: not null } ? set with { Terminating = true } : null,
-                    }
-            );
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.ChangeMember(live, Index, SimulateDeletion);
+
+        private static MemberLive SimulateDeletion(MemberLive member)
+        {
+            var terminatingSet = member is { StatefulSet: { } set, Pod: not null } ? set with { Terminating = true } : null;
+            return member with { Boot = null, StatefulSet = terminatingSet };
+        }
     }
 }

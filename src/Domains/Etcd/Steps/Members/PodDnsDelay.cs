@@ -13,18 +13,19 @@ internal sealed class PodDnsDelay(TimeProvider time)
     public static readonly TimeSpan TimeToPublish = TimeSpan.FromSeconds(2);
 
     // A cluster has one joining member at a time.
-    private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _firstSeen = new();
+    private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _delaysByCluster = new();
 
-    public bool PollDelayElapsed(ClusterKey cluster, string podUid)
+    public void StartUnlessRunning(ClusterKey cluster, string podUid)
     {
-        if (!_firstSeen.TryGetValue(cluster, out var entry) || entry.PodUid != podUid)
+        var isRunning = _delaysByCluster.TryGetValue(cluster, out var delay) && delay.PodUid == podUid;
+        if (!isRunning)
         {
-            entry = (podUid, time.GetTimestamp());
-            _firstSeen[cluster] = entry;
+            _delaysByCluster[cluster] = (podUid, time.GetTimestamp());
         }
-
-        return time.GetElapsedTime(entry.Since) >= TimeToPublish;
     }
 
-    public void Forget(ClusterKey cluster) => _firstSeen.TryRemove(cluster, out _);
+    public bool HasElapsed(ClusterKey cluster) =>
+        _delaysByCluster.TryGetValue(cluster, out var delay) && time.GetElapsedTime(delay.Since) >= TimeToPublish;
+
+    public void Forget(ClusterKey cluster) => _delaysByCluster.TryRemove(cluster, out _);
 }

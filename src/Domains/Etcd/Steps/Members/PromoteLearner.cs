@@ -43,10 +43,17 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is { Entry: { } entry } learner
-                ? EtcdModel.ChangeMember(EtcdModel.WithMemberEntry(live, entry with { IsLearner = false }), learner.Index, MarkServing)
-                : live;
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var learner = live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId);
+            if (learner?.Entry is null)
+            {
+                return live;
+            }
+
+            var afterPromotion = EtcdModel.WithMemberEntry(live, learner.Entry with { IsLearner = false });
+            return EtcdModel.ChangeMember(afterPromotion, learner.Index, MarkServing);
+        }
 
         private static MemberLive MarkServing(MemberLive member)
         {

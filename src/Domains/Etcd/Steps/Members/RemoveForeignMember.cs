@@ -48,17 +48,20 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var import = live.Import;
+            if (import is not null)
             {
-                Import = live.Import is { } import
-                    ? import with
-                    {
-                        Members = import.Members.RemoveAll(member => member.Id == Member.Id),
-                    }
-                    : null,
+                import = import with { Members = import.Members.RemoveAll(member => member.Id == Member.Id) };
+            }
+
+            return live with
+            {
+                Import = import,
                 Membership = live.Membership?.Without(Member.Id),
                 Settled = false,
             };
+        }
     }
 }

@@ -23,7 +23,7 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.SetVoterRoleAsync(Index, null, cancellationToken);
+            await execution.SetVoterRoleAsync(Index, role: null, cancellationToken);
             return Done;
         }
 

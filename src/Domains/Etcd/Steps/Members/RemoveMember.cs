@@ -37,15 +37,15 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId) is not { } target)
+            if (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId) is not { } memberEntry)
             {
                 return Done;
             }
 
-            if (execution.Names.ParsePeerIndex(target.PeerUrl) != Index)
+            if (execution.Names.ParsePeerIndex(memberEntry.PeerUrl) != Index)
             {
                 return new StepOutcome.NotYet(
-                    $"cannot remove member {MemberId:x} because its peer URL {target.PeerUrl} does not belong to "
+                    $"cannot remove member {MemberId:x} because its peer URL {memberEntry.PeerUrl} does not belong to "
                         + execution.Names.GetMemberName(Index)
                 );
             }
@@ -53,7 +53,7 @@ public abstract partial record EtcdStep
             // The member was declared lost in an observation that may be several seconds old. If the voter is alive again, it still has its
             // data and must be kept.
             var isPresumedLost = execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped };
-            if (!target.IsLearner && isPresumedLost && await execution.IsAliveAsync(Index, cancellationToken))
+            if (!memberEntry.IsLearner && isPresumedLost && await execution.IsAliveAsync(Index, cancellationToken))
             {
                 return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is responding again");
             }
@@ -69,9 +69,13 @@ public abstract partial record EtcdStep
                 return live;
             }
 
-            var unreachable = new EndpointLive.Unreachable(false);
-            var after = EtcdModel.ChangeMember(live, removedMember.Index, member => member with { Entry = null, Endpoint = unreachable });
-            return after with { Membership = live.Membership?.Without(MemberId), Settled = false };
+            var unreachable = new EndpointLive.Unreachable(BeyondGrace: false);
+            var afterRemoval = EtcdModel.ChangeMember(
+                live,
+                removedMember.Index,
+                member => member with { Entry = null, Endpoint = unreachable }
+            );
+            return afterRemoval with { Membership = live.Membership?.Without(MemberId), Settled = false };
         }
     }
 }

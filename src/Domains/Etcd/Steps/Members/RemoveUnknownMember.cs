@@ -37,22 +37,25 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            switch (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId))
+            var unknownMember = membership.Entries.FirstOrDefault(entry => entry.Id == MemberId);
+            if (unknownMember is null)
             {
-                case null:
-                    return Done;
-                case { Started: true }:
-                    return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
-                default:
-                    var mayBeFromOtherOperator = execution.Names.ParsePeerIndex(PeerUrl) is not null;
-                    if (mayBeFromOtherOperator && !await execution.TryConfirmRecordAsync(cancellationToken))
-                    {
-                        return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
-                    }
-
-                    await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
-                    return Done;
+                return Done;
             }
+
+            if (unknownMember.Started)
+            {
+                return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
+            }
+
+            var mayBeFromOtherOperator = execution.Names.ParsePeerIndex(PeerUrl) is not null;
+            if (mayBeFromOtherOperator && !await execution.TryConfirmRecordAsync(cancellationToken))
+            {
+                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
+            }
+
+            await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
+            return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

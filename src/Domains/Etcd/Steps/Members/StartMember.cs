@@ -40,7 +40,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var boot = EtcdRendering.RenderJoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
-            if (!NeedsDnsName || execution.FindMember(Index) is not { Boot: null } member)
+            var member = execution.FindMember(Index);
+            if (!NeedsDnsName || member is null || member.Boot is not null)
             {
                 await execution.StartMemberAsync(Index, boot, Replaces, cancellationToken);
                 return Done;
@@ -54,7 +55,7 @@ public abstract partial record EtcdStep
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
             var isWithinGrace = !MemberHealth.IsUnresponsiveForLong(member);
-            if (isWithinGrace && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
+            if (isWithinGrace && await PollDnsReadinessAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
             }
@@ -66,12 +67,13 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
-        private async Task<string?> FindWaitReasonAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        private async Task<string?> PollDnsReadinessAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
             const string WaitingForDns = "waiting for the pod's DNS record, which peers need to verify the new member";
-            if ((member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal) is { } error)
+            var startError = member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal;
+            if (startError is not null)
             {
-                return error;
+                return startError;
             }
 
             if (member.Pod is null)
@@ -83,7 +85,8 @@ public abstract partial record EtcdStep
             var pod = await OwnedObjects.FindAsync(execution.Objects.Kinds.Pods, key, cancellationToken);
             if (pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null })
             {
-                return execution.PodDnsDelay.PollDelayElapsed(execution.Live.Cluster, pod.Metadata.Uid) ? null : WaitingForDns;
+                execution.PodDnsDelay.StartUnlessRunning(execution.Live.Cluster, pod.Metadata.Uid);
+                return execution.PodDnsDelay.HasElapsed(execution.Live.Cluster) ? null : WaitingForDns;
             }
 
             return member.Pod.WaitingReason is { } reason ? $"the pod has no IP address yet: {reason}" : WaitingForDns;

@@ -44,10 +44,10 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var after = model.StartMember(live, Index, model.GetPeerUrl(live, Index));
+            var afterStart = model.StartMember(live, Index, model.GetPeerUrl(live, Index));
             return IsRestored
-                ? EtcdModel.ChangeMember(after, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) })
-                : after;
+                ? EtcdModel.ChangeMember(afterStart, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) })
+                : afterStart;
         }
     }
 }

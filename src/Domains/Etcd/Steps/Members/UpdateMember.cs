@@ -58,50 +58,62 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var objects = execution.Objects;
-            var names = execution.Names;
             if (execution.FindMember(Index) is not { StatefulSet: { } statefulSet } member)
             {
-                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} has no StatefulSet");
+                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} has no StatefulSet");
             }
 
-            if (await PostponeIfRestartIsUnsafeAsync(member, execution, cancellationToken) is { } postponed)
+            if (await PostponeIfRestartIsUnsafeAsync(member, execution, cancellationToken) is { } postponement)
             {
-                return postponed;
+                return postponement;
             }
 
             execution.EnsureFresh();
-            var desired = SelectTarget(execution.GetTarget(Index));
-            var switchesPeerUrl = !IsRepair && desired != execution.Accepted;
+            var desiredTarget = SelectTarget(execution.GetTarget(Index));
+            var switchesPeerUrl = !IsRepair && desiredTarget != execution.Accepted;
             if (switchesPeerUrl && member.Entry is { } entry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
-                if ((execution.FindVoter(except: Index) ?? execution.FindVoter()) is not { } voter)
+                var voter = execution.FindVoter(except: Index) ?? execution.FindVoter();
+                if (voter is null)
                 {
                     return NoVoter;
                 }
 
-                await SwitchPeerUrlAsync(voter, entry.Id, desired, execution, cancellationToken);
+                await SwitchPeerUrlAsync(voter, entry.Id, desiredTarget, execution, cancellationToken);
             }
 
-            var applicable = desired.WithStorageFrom(statefulSet);
-            var rendered = EtcdRendering.RenderStatefulSet(applicable, Index, statefulSet.VoterRole);
+            return await ApplyStatefulSetAndRestartAsync(member, statefulSet, desiredTarget, execution, cancellationToken);
+        }
+
+        private async Task<StepOutcome> ApplyStatefulSetAndRestartAsync(
+            MemberLive member,
+            StatefulSetLive statefulSet,
+            EtcdTarget desiredTarget,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var objects = execution.Objects;
+            var names = execution.Names;
+            var applicableTarget = desiredTarget.WithStorageFrom(statefulSet);
+            var renderedSet = EtcdRendering.RenderStatefulSet(applicableTarget, Index, statefulSet.VoterRole);
             if (execution.Accepted.KeepsChanges)
             {
-                rendered = await KeepManualEditsAsync(rendered, applicable, statefulSet, execution, cancellationToken);
+                renderedSet = await KeepManualEditsAsync(renderedSet, applicableTarget, statefulSet, execution, cancellationToken);
             }
 
-            await objects.ApplyAsync(objects.Kinds.StatefulSets, rendered, cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.StatefulSets, renderedSet, cancellationToken);
             if (member.Pod is not { Terminating: false } pod)
             {
                 return Done;
             }
 
             var isRestartRequested = pod.IsRestartDue || pod.Uid == Pod;
-            if (!isRestartRequested && pod.SpecHash == rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation))
+            if (!isRestartRequested && pod.SpecHash == renderedSet.GetAnnotation(ObjectLabels.SpecHashAnnotation))
             {
-                return applicable == desired
+                return applicableTarget == desiredTarget
                     ? Done
                     : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
             }
@@ -150,14 +162,14 @@ public abstract partial record EtcdStep
         private async Task SwitchPeerUrlAsync(
             IEtcdEndpoint voter,
             ulong memberId,
-            EtcdTarget desired,
+            EtcdTarget desiredTarget,
             EtcdExecution execution,
             CancellationToken cancellationToken
         )
         {
-            var peerUrl = execution.Names.GetPeerUrl(Index, desired.Transport.IsEncrypted(Index));
+            var peerUrl = execution.Names.GetPeerUrl(Index, desiredTarget.Transport.IsEncrypted(Index));
             await voter.UpdatePeerUrlAsync(memberId, peerUrl, cancellationToken);
-            var boot = EtcdRendering.RenderSealedBoot(desired, Index, execution.Incarnation);
+            var boot = EtcdRendering.RenderSealedBoot(desiredTarget, Index, execution.Incarnation);
             await execution.Objects.ApplyAsync(execution.Objects.Kinds.ConfigMaps, boot, cancellationToken);
         }
 
@@ -180,11 +192,14 @@ public abstract partial record EtcdStep
             var key = execution.GetKey(names.GetPodName(Index));
             var shouldEvict =
                 MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && CountVoters(execution.Live) > 2;
-            await (
-                shouldEvict
-                    ? objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken)
-                    : objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, pod.Uid, cancellationToken)
-            );
+            if (shouldEvict)
+            {
+                await objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken);
+            }
+            else
+            {
+                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, pod.Uid, cancellationToken);
+            }
             return Done;
         }
 
@@ -217,36 +232,41 @@ public abstract partial record EtcdStep
         /// updates the trusted CAs.
         /// </summary>
         private async Task<V1StatefulSet> KeepManualEditsAsync(
-            V1StatefulSet rendered,
-            EtcdTarget desired,
+            V1StatefulSet renderedSet,
+            EtcdTarget desiredTarget,
             StatefulSetLive statefulSet,
             EtcdExecution execution,
             CancellationToken cancellationToken
         )
         {
             var key = execution.GetKey(execution.Names.GetMemberName(Index));
-            return await OwnedObjects.FindAsync(execution.Objects.Kinds.StatefulSets, key, cancellationToken) is { } live
-                ? ManualEditMerger.MergeEdits(rendered, MemberDefaults.RenderAsApplied(desired, Index, statefulSet.VoterRole, live), live)
-                : rendered;
+            var liveSet = await OwnedObjects.FindAsync(execution.Objects.Kinds.StatefulSets, key, cancellationToken);
+            if (liveSet is null)
+            {
+                return renderedSet;
+            }
+
+            var lastAppliedSet = MemberDefaults.RenderAsApplied(desiredTarget, Index, statefulSet.VoterRole, liveSet);
+            return ManualEditMerger.MergeEdits(renderedSet, lastAppliedSet, liveSet);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var withPeerUrl = IsRepair ? live : model.UpdatePeerUrl(live, Index);
-            return EtcdModel.ChangeMember(withPeerUrl, Index, BeginRestart) with { Settled = false };
+            return EtcdModel.ChangeMember(withPeerUrl, Index, member => SimulateRestart(member, live, model)) with { Settled = false };
+        }
 
-            MemberLive BeginRestart(MemberLive member)
+        private MemberLive SimulateRestart(MemberLive member, EtcdLive live, EtcdModel model)
+        {
+            var desiredTarget = SelectTarget(model.GetTarget(live, Index));
+            var applicableTarget = member.StatefulSet is { } statefulSet ? desiredTarget.WithStorageFrom(statefulSet) : desiredTarget;
+            return member with
             {
-                var desired = SelectTarget(model.GetTarget(live, Index));
-                var applicable = member.StatefulSet is { } statefulSet ? desired.WithStorageFrom(statefulSet) : desired;
-                return member with
-                {
-                    StatefulSet = model.CreateStatefulSet(applicable, Index, member.StatefulSet is { VoterRole: true }),
-                    Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
-                    Endpoint = new EndpointLive.Unreachable(false),
-                    Location = member.Location,
-                };
-            }
+                StatefulSet = model.CreateStatefulSet(applicableTarget, Index, member.StatefulSet is { VoterRole: true }),
+                Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
+                Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
+                Location = member.Location,
+            };
         }
 
         private EtcdTarget SelectTarget(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.WithSwitchedPeerUrl(Index);
@@ -255,9 +275,15 @@ public abstract partial record EtcdStep
         /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage
         /// version may have changed in the meantime. The member may also have been unresponsive during the planner's check.
         /// </summary>
-        private bool IsDataTooNew(EndpointStatus status, bool wasUnresponsive) =>
-            status.StorageVersion?.HasNewerMinorThan(To) == true
-            || (wasUnresponsive && EtcdVersion.TryParse(status.Version, out var version) && version.HasNewerMinorThan(To));
+        private bool IsDataTooNew(EndpointStatus status, bool wasUnresponsive)
+        {
+            if (status.StorageVersion is { } storageVersion && storageVersion.HasNewerMinorThan(To))
+            {
+                return true;
+            }
+
+            return wasUnresponsive && EtcdVersion.TryParse(status.Version, out var version) && version.HasNewerMinorThan(To);
+        }
 
         /// <summary>Returns the version of the member's pod, which is known even if the member does not respond.</summary>
         private EtcdVersion? FindPodVersion(EtcdLive before) =>
@@ -289,7 +315,8 @@ public abstract partial record EtcdStep
         }
 
         private bool EndsDowngrade(EtcdLive before) =>
-            From?.HasNewerMinorThan(To) == true
+            From is { } runningVersion
+            && runningVersion.HasNewerMinorThan(To)
             && IsLastOfItsMinor(before)
             && before.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
 

@@ -41,23 +41,29 @@ public sealed partial record EtcdModel
 
     private EtcdLive AdvanceMembersAndTools(EtcdLive live)
     {
-        var after = ElectLeader(live.Members.Select(member => member.Index).ToArray().Aggregate(live, AdvanceMember));
-        after = after with { Certificates = MarkLoaded(after.Certificates) };
+        var advancedState = live;
+        foreach (var member in live.Members)
+        {
+            advancedState = AdvanceMember(advancedState, member.Index);
+        }
+
+        advancedState = ElectLeader(advancedState);
+        advancedState = advancedState with { Certificates = MarkLoaded(advancedState.Certificates) };
         var hasChanged =
-            !after.Members.SequenceEqual(live.Members)
-            || !after.ForeignVoters.SequenceEqual(live.ForeignVoters)
-            || !ReferenceEquals(after.Certificates, live.Certificates);
-        after = AdvanceSnapshot(after);
+            !advancedState.Members.SequenceEqual(live.Members)
+            || !advancedState.ForeignVoters.SequenceEqual(live.ForeignVoters)
+            || !ReferenceEquals(advancedState.Certificates, live.Certificates);
+        advancedState = AdvanceSnapshot(advancedState);
         if (hasChanged)
         {
-            return after with { Settled = false };
+            return advancedState with { Settled = false };
         }
 
         var areToolsIdle =
-            ReferenceEquals(after.Snapshot, live.Snapshot)
-            && ReferenceEquals(after.SnapshotClaim, live.SnapshotClaim)
-            && ReferenceEquals(after.Restore, live.Restore);
-        return after.Settled && areToolsIdle ? live : after with { Settled = true };
+            ReferenceEquals(advancedState.Snapshot, live.Snapshot)
+            && ReferenceEquals(advancedState.SnapshotClaim, live.SnapshotClaim)
+            && ReferenceEquals(advancedState.Restore, live.Restore);
+        return advancedState.Settled && areToolsIdle ? live : advancedState with { Settled = true };
     }
 
     /// <summary>
@@ -76,64 +82,87 @@ public sealed partial record EtcdModel
     /// <summary>Advances one member by one step. Returns the input state if the member is idle.</summary>
     internal EtcdLive AdvanceMember(EtcdLive live, int index)
     {
-        return live.Members.First(member => member.Index == index) switch
+        var member = live.Members.First(candidate => candidate.Index == index);
+        if (AdvanceKubernetesObjects(live, member) is { } changedMember)
         {
-            { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true } => Change(current =>
-                current with
-                {
-                    Pod = null,
-                    Endpoint = new EndpointLive.Unreachable(false),
-                }
-            ),
-            { StatefulSet.Terminating: true } => Change(current => current with { StatefulSet = null }),
-            { Claim.Terminating: true, Pod: null } => Change(current => current with { Claim = null }),
-            { StatefulSet: not null, Pod: null } => Change(current => CreatePod(live, current)),
-            var member when IsStarting(live, member) && MayRun(live, member) => SimulateStartup(live, member),
-            // A new member responds shortly before its name appears in the etcd member list.
-            { Entry: { Started: false } entry, Endpoint: EndpointLive.Reachable } => WithMemberEntry(
-                live,
-                entry with
-                {
-                    Name = GetNames(live).GetMemberName(index),
-                }
-            ),
-            // A promoted member sees its own promotion slightly later than the other members do.
-            { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } staleStatus } } => SetStatus(
-                staleStatus with
-                {
-                    IsLearner = false,
-                }
-            ),
-            { Entry.IsLearner: true, Endpoint: EndpointLive.Reachable { Status: var status } }
-                when status.LeaderId != 0 && status.RaftIndex < GetCommitIndex(live) => SetStatus(
-                WithLog(status, AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)))
-            ),
-            { Endpoint: EndpointLive.Reachable { Status: { StorageVersion: { } storageVersion } status } }
-                when FindClusterVersion(live) is { } release && release != storageVersion => SetStatus(
-                status with
-                {
-                    StorageVersion = release,
-                }
-            ),
-            { Claim: { ExpansionError: null } claim } when claim.Capacity < claim.Size => Change(current =>
-                current with
-                {
-                    Claim = claim with { Capacity = claim.Size },
-                }
-            ),
-            _ => live,
+            return ChangeMember(live, index, _ => changedMember);
+        }
+
+        if (IsStarting(live, member) && MayRun(live, member))
+        {
+            return SimulateStartup(live, member);
+        }
+
+        // A new member responds shortly before its name appears in the etcd member list.
+        if (member is { Entry: { Started: false } entry, Endpoint: EndpointLive.Reachable })
+        {
+            return WithMemberEntry(live, entry with { Name = GetNames(live).GetMemberName(index) });
+        }
+
+        if (AdvanceEtcdStatus(live, member) is { } newStatus)
+        {
+            return ChangeMember(live, index, current => current with { Endpoint = new EndpointLive.Reachable(newStatus) });
+        }
+
+        if (member.Claim is { ExpansionError: null } claim && claim.Capacity < claim.Size)
+        {
+            return ChangeMember(live, index, current => current with { Claim = claim with { Capacity = claim.Size } });
+        }
+
+        return live;
+    }
+
+    /// <summary>Returns the member after Kubernetes has deleted or created one of its objects, or null if Kubernetes is idle.</summary>
+    private MemberLive? AdvanceKubernetesObjects(EtcdLive live, MemberLive member)
+    {
+        var isPodStopping = member is { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true };
+        return member switch
+        {
+            _ when isPodStopping => member with { Pod = null, Endpoint = new EndpointLive.Unreachable(BeyondGrace: false) },
+            { StatefulSet.Terminating: true } => member with { StatefulSet = null },
+            { Claim.Terminating: true, Pod: null } => member with { Claim = null },
+            { StatefulSet: not null, Pod: null } => CreatePod(live, member),
+            _ => null,
         };
+    }
 
-        EtcdLive Change(Func<MemberLive, MemberLive> change) => ChangeMember(live, index, change);
+    /// <summary>Returns the next status of a responsive member, or null if the status does not change.</summary>
+    private static EndpointStatus? AdvanceEtcdStatus(EtcdLive live, MemberLive member)
+    {
+        if (member.Endpoint is not EndpointLive.Reachable { Status: { } status })
+        {
+            return null;
+        }
 
-        EtcdLive SetStatus(EndpointStatus next) => Change(current => current with { Endpoint = new EndpointLive.Reachable(next) });
+        // A promoted member sees its own promotion slightly later than the other members do.
+        if (member.Entry is { IsLearner: false } && status.IsLearner)
+        {
+            return status with { IsLearner = false };
+        }
+
+        var isCatchingUp = member.Entry is { IsLearner: true } && status.LeaderId != 0 && status.RaftIndex < GetCommitIndex(live);
+        if (isCatchingUp)
+        {
+            return WithLog(status, AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)));
+        }
+
+        if (
+            status.StorageVersion is { } storageVersion
+            && FindClusterVersion(live) is { } clusterVersion
+            && clusterVersion != storageVersion
+        )
+        {
+            return status with { StorageVersion = clusterVersion };
+        }
+
+        return null;
     }
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
         var isPersistent = GetAccepted(live).Spec.Storage is MemberStorage.Persistent;
         // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
-        var dataLost = member.Boot is { Sealed: true } && member.Claim is null;
+        var isDataLost = member.Boot is { Sealed: true } && member.Claim is null;
         return member with
         {
             Claim = isPersistent
@@ -142,11 +171,11 @@ public sealed partial record EtcdModel
             Pod = new PodLive(
                 CreatePodUid(live, member.Index),
                 PodPhase.Running,
-                false,
+                Ready: false,
                 0,
                 member.StatefulSet!.VoterRole,
                 Terminating: false,
-                dataLost
+                isDataLost
             )
             {
                 SpecHash = member.StatefulSet.SpecHash,
@@ -155,7 +184,7 @@ public sealed partial record EtcdModel
                 HasPeerCertificates = member.StatefulSet.HasPeerCertificates,
                 Trusted = member.StatefulSet.Trusted,
             },
-            Endpoint = new EndpointLive.Unreachable(false),
+            Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
         };
     }
 
@@ -169,7 +198,12 @@ public sealed partial record EtcdModel
     private EtcdVersion GetImageVersion(EtcdLive live, string? image)
     {
         var spec = GetAccepted(live).Spec;
-        return image is not null && image != spec.Image && EtcdImage.ParseImageVersion(image) is { } version ? version : spec.Version;
+        if (image is null || image == spec.Image)
+        {
+            return spec.Version;
+        }
+
+        return EtcdImage.ParseImageVersion(image) ?? spec.Version;
     }
 
     /// <summary>Returns whether an unresponsive member is expected to respond soon.</summary>
@@ -185,28 +219,27 @@ public sealed partial record EtcdModel
     {
         var name = GetNames(live).GetMemberName(member.Index);
         var entry = member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
-        var logIndex = entry.Started || !entry.IsLearner ? GetCommitIndex(live) : 0;
-        var withEntry = entry.Started && member.Entry is not null ? live : WithMemberEntry(live, entry with { Name = name });
-        return ChangeMember(withEntry, member.Index, MarkRunning);
+        var isNewLearner = entry.IsLearner && !entry.Started;
+        var logIndex = isNewLearner ? 0 : GetCommitIndex(live);
+        var isListedAsStarted = member.Entry is { Started: true };
+        var withEntry = isListedAsStarted ? live : WithMemberEntry(live, entry with { Name = name });
 
-        MemberLive MarkRunning(MemberLive current)
-        {
-            var pod = current.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null };
-            var version = GetImageVersion(live, pod.Image);
-            var status = new EndpointStatus(
-                withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
-                entry.Id,
-                LeaderId: 0,
-                GetRaftTerm(live),
-                logIndex,
-                logIndex,
-                entry.IsLearner,
-                LinearizableRead: false,
-                version.ToString(),
-                DbSizeBytes: 0,
-                Alarms: []
-            );
-            return current with { Pod = pod, Endpoint = new EndpointLive.Reachable(WithStorageVersion(live, status, version)) };
-        }
+        var runningPod = member.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null };
+        var version = GetImageVersion(live, runningPod.Image);
+        var status = new EndpointStatus(
+            withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
+            entry.Id,
+            LeaderId: 0,
+            GetRaftTerm(live),
+            logIndex,
+            logIndex,
+            entry.IsLearner,
+            LinearizableRead: false,
+            version.ToString(),
+            DbSizeBytes: 0,
+            Alarms: []
+        );
+        var endpoint = new EndpointLive.Reachable(WithStorageVersion(live, status, version));
+        return ChangeMember(withEntry, member.Index, current => current with { Pod = runningPod, Endpoint = endpoint });
     }
 }

@@ -47,31 +47,44 @@ public sealed partial record EtcdModel
             return certificates with { Authority = authority with { Leaving = FindRetiringCas(authority, after) } };
         }
 
-        var cleared = certificates with { ProvidedForMembers = null, ProvidedForOperator = null };
-        if (after.ExternalSecret is not null)
+        return certificates with
         {
-            return cleared with { Authority = WithSigner(authority, CreateUniqueCa(certificates), after, certificates.Stored?.KeyId) };
+            ProvidedForMembers = null,
+            ProvidedForOperator = null,
+            Authority = SwitchToConfiguredCa(certificates, authority, after),
+        };
+    }
+
+    private static AuthorityLive SwitchToConfiguredCa(CertificatesLive certificates, AuthorityLive authority, EtcdTls tls)
+    {
+        if (tls.ExternalSecret is not null)
+        {
+            return WithSigner(authority, CreateUniqueCa(certificates), tls, certificates.Stored?.KeyId);
         }
 
         if (certificates.Stored is { } storedCa)
         {
-            return cleared with { Authority = WithSigner(authority, storedCa, after, formerKeyId: null) };
+            return WithSigner(authority, storedCa, tls, formerKeyId: null);
         }
 
-        return cleared with
+        return authority with
         {
-            Authority = authority with { KeyId = "", Error = null, IsAbsent = true, Former = null, Rotation = null },
+            KeyId = "",
+            Error = null,
+            IsAbsent = true,
+            Former = null,
+            Rotation = null,
         };
     }
 
     private static AuthorityLive WithSigner(AuthorityLive? before, StoredAuthority signer, EtcdTls? tls, string? formerKeyId)
     {
         var otherCas = before?.Without([signer.KeyId]);
-        var keys = otherCas?.Trusted.Keys ?? [];
-        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. keys]), signer.Certificate + otherCas?.Bundle)
+        var otherKeyIds = otherCas?.Trusted.Keys ?? [];
+        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. otherKeyIds]), signer.Certificate + otherCas?.Bundle)
         {
             Rotation = signer.Rotation,
-            Replaced = keys.ToImmutableSortedDictionary(key => key, key => before!.Replaced.GetValueOrDefault(key)),
+            Replaced = otherKeyIds.ToImmutableSortedDictionary(key => key, key => before!.Replaced.GetValueOrDefault(key)),
             Former = formerKeyId == signer.KeyId ? null : formerKeyId,
             MustLeaveFormer = tls?.Certificates is not null,
             Leaving = before?.Leaving ?? TrustSet.Empty,
@@ -86,14 +99,18 @@ public sealed partial record EtcdModel
     private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls)
     {
         var hasNoOverlap = tls is { EffectiveOverlap.Ticks: 0 };
-        var expiredCas = authority.Replaced.Where(entry => hasNoOverlap || entry.Value + tls?.EffectiveOverlap <= authority.ObservedAt);
-        return new([.. expiredCas.Select(entry => entry.Key).Union(authority.Leaving.Keys)]);
+        bool HasOverlapEnded(string keyId) => hasNoOverlap || authority.Replaced[keyId] + tls?.EffectiveOverlap <= authority.ObservedAt;
+
+        var expiredKeyIds = authority.Replaced.Keys.Where(HasOverlapEnded);
+        return new([.. expiredKeyIds.Union(authority.Leaving.Keys)]);
     }
 
     private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {
+        bool IsTrusted(string keyId) => certificates.Authority is { } authority && authority.Trusted.Contains(keyId);
+
         var key = FirstKey;
-        while (certificates.Authority?.Trusted.Contains(key) == true || certificates.Stored?.KeyId == key)
+        while (IsTrusted(key) || certificates.Stored?.KeyId == key)
         {
             key += "+";
         }
@@ -106,13 +123,21 @@ public sealed partial record EtcdModel
     /// <summary>
     /// Marks all new certificates as loaded by their members and clients. Returns the input state if all certificates are already loaded.
     /// </summary>
-    private static CertificatesLive? MarkLoaded(CertificatesLive? certificates) =>
-        certificates is null || certificates.Members.Values.Concat(certificates.ClientCertificates).All(leaf => leaf.IsLoaded)
-            ? certificates
-            : certificates with
-            {
-                Clients = certificates.Clients is { } clients ? clients with { IsLoaded = true } : null,
-                Users = certificates.Users.ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value with { IsLoaded = true }),
-                Members = certificates.Members.ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value with { IsLoaded = true }),
-            };
+    private static CertificatesLive? MarkLoaded(CertificatesLive? certificates)
+    {
+        if (certificates is null || certificates.Members.Values.Concat(certificates.ClientCertificates).All(leaf => leaf.IsLoaded))
+        {
+            return certificates;
+        }
+
+        return certificates with
+        {
+            Clients = certificates.Clients is { } clients ? clients with { IsLoaded = true } : null,
+            Users = certificates.Users.ToImmutableSortedDictionary(user => user.Key, user => user.Value with { IsLoaded = true }),
+            Members = certificates.Members.ToImmutableSortedDictionary(
+                member => member.Key,
+                member => member.Value with { IsLoaded = true }
+            ),
+        };
+    }
 }

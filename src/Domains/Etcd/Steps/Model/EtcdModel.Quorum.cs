@@ -8,11 +8,11 @@ public sealed partial record EtcdModel
 {
     internal static bool HasQuorum(EtcdLive live)
     {
-        var voters = live.Voters.Count() + live.ForeignVoters.Length;
+        var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
         var reachableCount =
             live.Voters.Count(member => member.Endpoint is EndpointLive.Reachable)
             + live.ForeignVoters.Count(member => member.Endpoint is EndpointLive.Reachable);
-        return voters > 0 && reachableCount >= Quorum.GetMajority(voters);
+        return voterCount > 0 && reachableCount >= Quorum.GetMajority(voterCount);
     }
 
     /// <summary>
@@ -21,23 +21,23 @@ public sealed partial record EtcdModel
     internal static EtcdLive SimulateObservation(EtcdLive actual) =>
         HasQuorum(actual) || actual.Membership is null ? actual : WithoutMembership(actual);
 
-    internal static EtcdLive WithoutMembership(EtcdLive actual) =>
-        actual with
+    internal static EtcdLive WithoutMembership(EtcdLive actual)
+    {
+        var import = actual.Import;
+        if (import is not null)
+        {
+            var foreignMembers = import.Members.Select(member => member with { Endpoint = WithoutQuorumReads(member.Endpoint) });
+            import = import with { Members = [.. foreignMembers] };
+        }
+
+        var unlistedMembers = actual.Members.Select(member => member with { Entry = null, Endpoint = WithoutQuorumReads(member.Endpoint) });
+        return actual with
         {
             Membership = null,
-            Import = actual.Import is { } import
-                ? import with
-                {
-                    Members = [.. import.Members.Select(member => member with { Endpoint = WithoutQuorumReads(member.Endpoint) })],
-                }
-                : null,
-            Members =
-            [
-                .. actual
-                    .Members.Select(member => member with { Entry = null, Endpoint = WithoutQuorumReads(member.Endpoint) })
-                    .Where(member => MemberHealth.HasObjects(member)),
-            ],
+            Import = import,
+            Members = [.. unlistedMembers.Where(member => MemberHealth.HasObjects(member))],
         };
+    }
 
     private static EndpointLive WithoutQuorumReads(EndpointLive endpoint) =>
         endpoint is EndpointLive.Reachable { Status: var status }
@@ -72,7 +72,9 @@ public sealed partial record EtcdModel
         }
 
         // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
-        var voters = live.Members.Where(member => member.Boot is { } boot && (boot.Sealed || record.ClusterId is null)).ToArray();
+        var isNewCluster = record.ClusterId is null;
+        var bootedMembers = live.Members.Where(member => member.Boot is not null);
+        var voters = bootedMembers.Where(member => member.Boot!.Sealed || isNewCluster).ToArray();
         var statuses = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
 
         // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
@@ -83,26 +85,32 @@ public sealed partial record EtcdModel
         // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
         var mayBePartitioned = statuses.Length >= majority && voters.Length != 1 && !MayBeElecting(live);
         var clusterId = record.ClusterId ?? statuses.FirstOrDefault()?.ClusterId;
-        if (mayBePartitioned || statuses.Length + startingCount < majority || clusterId is not { } id)
+        var canReachMajority = statuses.Length + startingCount >= majority;
+        if (mayBePartitioned || !canReachMajority || clusterId is null)
         {
             return null;
         }
 
         var withMembership = live with
         {
-            Membership = new(id, []),
+            Membership = new(clusterId.Value, []),
             Auth = record.HasAuth && appliedAuth is not null ? AuthLive.Untouched with { IsOn = true, Granted = appliedAuth } : live.Auth,
         };
-        return Advance(voters.Select(InferEntry).Aggregate(withMembership, WithMemberEntry));
+        foreach (var voter in voters)
+        {
+            withMembership = WithMemberEntry(withMembership, InferMemberEntry(live, voter));
+        }
 
-        MemberEntry InferEntry(MemberLive voter) =>
-            new(
-                MemberHealth.GetStatus(voter)?.MemberId ?? CreateMemberId(voter.Index),
-                GetNames(live).GetMemberName(voter.Index),
-                GetPeerUrl(live, voter.Index),
-                IsLearner: false
-            );
+        return Advance(withMembership);
     }
+
+    private MemberEntry InferMemberEntry(EtcdLive live, MemberLive voter) =>
+        new(
+            MemberHealth.GetStatus(voter)?.MemberId ?? CreateMemberId(voter.Index),
+            GetNames(live).GetMemberName(voter.Index),
+            GetPeerUrl(live, voter.Index),
+            IsLearner: false
+        );
 
     internal static bool IsAcceptedByEtcd(EtcdLive live, EtcdStep step) => HasQuorum(live) || !NeedsQuorum(step);
 

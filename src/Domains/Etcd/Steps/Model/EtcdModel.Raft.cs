@@ -19,13 +19,13 @@ public sealed partial record EtcdModel
         ];
         var responsiveVoters = voters.Where(member => member.Status is not null).ToArray();
         var hasQuorum = voters.Length > 0 && responsiveVoters.Length >= Quorum.GetMajority(voters.Length);
-        var leader = hasQuorum ? ChooseLeader(responsiveVoters) : 0;
-        var isNewLeader = responsiveVoters.Any(member => member.Id == leader && member.Status!.LeaderId != leader);
-        var withLeader = isNewLeader ? AppointLeader(live, leader) : WithLeaderId(live, leader);
-        return ChangeStatuses(withLeader, UpdateQuorumReads);
+        var leaderId = hasQuorum ? ChooseLeader(responsiveVoters) : 0;
+        var isNewLeader = responsiveVoters.Any(member => member.Id == leaderId && member.Status!.LeaderId != leaderId);
+        var withLeader = isNewLeader ? AppointLeader(live, leaderId) : WithLeaderId(live, leaderId);
+        EndpointStatus UpdateQuorumReads(EndpointStatus status, ulong? voterId) =>
+            voterId is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status;
 
-        EndpointStatus UpdateQuorumReads(EndpointStatus status, ulong? voter) =>
-            voter is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status;
+        return ChangeStatuses(withLeader, UpdateQuorumReads);
     }
 
     internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { Settled = false };
@@ -40,7 +40,7 @@ public sealed partial record EtcdModel
     internal static EtcdLive ReplicateLog(EtcdLive live)
     {
         var logIndex = GetCommitIndex(live);
-        return ChangeStatuses(live, (status, voter) => voter is null ? status : WithLog(status, logIndex));
+        return ChangeStatuses(live, (status, voterId) => voterId is null ? status : WithLog(status, logIndex));
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ public sealed partial record EtcdModel
     private static EtcdLive AppointLeader(EtcdLive live, ulong leaderId)
     {
         var logIndex = GetCommitIndex(live);
-        return ChangeStatuses(WithLeaderId(live, leaderId), (status, voter) => voter == leaderId ? WithLog(status, logIndex) : status);
+        return ChangeStatuses(WithLeaderId(live, leaderId), (status, voterId) => voterId == leaderId ? WithLog(status, logIndex) : status);
     }
 
     private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
@@ -95,31 +95,43 @@ public sealed partial record EtcdModel
     /// <param name="change">Receives the status and the member's ID. The ID is null if the member is not a voter.</param>
     private static EtcdLive ChangeStatuses(EtcdLive live, Func<EndpointStatus, ulong?, EndpointStatus> change)
     {
+        var import = live.Import;
+        if (import is not null)
+        {
+            import = import with { Members = [.. import.Members.Select(member => ChangeForeignMemberStatus(member, change))] };
+        }
+
         return live with
         {
-            Import = live.Import is { } import ? import with { Members = [.. import.Members.Select(ChangeForeignMember)] } : null,
-            Members = [.. live.Members.Select(ChangeOwnedMember)],
+            Import = import,
+            Members = [.. live.Members.Select(member => ChangeMemberStatus(member, change))],
         };
+    }
 
-        // Unchanged members keep their identity, because the fault check caches the digest of each instance.
-        MemberLive ChangeOwnedMember(MemberLive member)
+    /// <summary>An unchanged member keeps its identity, because the fault check caches the digest of each instance.</summary>
+    private static MemberLive ChangeMemberStatus(MemberLive member, Func<EndpointStatus, ulong?, EndpointStatus> change)
+    {
+        if (member.Endpoint is not EndpointLive.Reachable { Status: var oldStatus })
         {
-            ulong? voterId = member.Entry is { IsLearner: false } voter ? voter.Id : null;
-            return TryChangeEndpoint(member.Endpoint, voterId) is { } endpoint ? member with { Endpoint = endpoint } : member;
+            return member;
         }
 
-        ForeignMemberLive ChangeForeignMember(ForeignMemberLive member) =>
-            TryChangeEndpoint(member.Endpoint, member.Id) is { } endpoint ? member with { Endpoint = endpoint } : member;
+        ulong? voterId = member.Entry is { IsLearner: false } entry ? entry.Id : null;
+        var newStatus = change(oldStatus, voterId);
+        return newStatus == oldStatus ? member : member with { Endpoint = new EndpointLive.Reachable(newStatus) };
+    }
 
-        EndpointLive.Reachable? TryChangeEndpoint(EndpointLive endpoint, ulong? voter)
+    private static ForeignMemberLive ChangeForeignMemberStatus(
+        ForeignMemberLive member,
+        Func<EndpointStatus, ulong?, EndpointStatus> change
+    )
+    {
+        if (member.Endpoint is not EndpointLive.Reachable { Status: var oldStatus })
         {
-            if (endpoint is not EndpointLive.Reachable { Status: var before })
-            {
-                return null;
-            }
-
-            var after = change(before, voter);
-            return after != before ? new EndpointLive.Reachable(after) : null;
+            return member;
         }
+
+        var newStatus = change(oldStatus, member.Id);
+        return newStatus == oldStatus ? member : member with { Endpoint = new EndpointLive.Reachable(newStatus) };
     }
 }

@@ -10,17 +10,20 @@ public sealed partial record EtcdModel
     private const int FirstWithDowngrade = 6;
 
     /// <param name="target">The target version, or null to cancel the downgrade.</param>
-    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target)
-    {
-        return live with { Members = [.. live.Members.Select(SetTargetIfSupported)] };
+    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
+        live with
+        {
+            Members = [.. live.Members.Select(member => WithDowngradeTargetIfSupported(member, target))],
+        };
 
-        MemberLive SetTargetIfSupported(MemberLive member) =>
-            MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade }
-                ? member with
-                {
-                    Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }),
-                }
-                : member;
+    private static MemberLive WithDowngradeTargetIfSupported(MemberLive member, EtcdVersion? target)
+    {
+        if (MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade })
+        {
+            return member with { Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }) };
+        }
+
+        return member;
     }
 
     /// <summary>

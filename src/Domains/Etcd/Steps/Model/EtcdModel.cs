@@ -43,7 +43,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         };
 
     internal BootLive CreateSealedBoot(EtcdLive live, int index) =>
-        new(true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
+        new(Sealed: true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
 
     internal string GetPeerUrl(EtcdLive live, int index) =>
         GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.IsEncrypted(index));
@@ -52,7 +52,9 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     internal EtcdLive UpdatePeerUrl(EtcdLive live, int index)
     {
         var transport = GetAccepted(live).Transport;
-        if (!transport.Moving.Contains(index) || live.Members.FirstOrDefault(member => member.Index == index)?.Entry is not { } entry)
+        var isSwitchingTls = transport.Moving.Contains(index);
+        var entry = live.Members.FirstOrDefault(member => member.Index == index)?.Entry;
+        if (!isSwitchingTls || entry is null)
         {
             return live;
         }
@@ -68,7 +70,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             member =>
                 member with
                 {
-                    Boot = new BootLive(false, initialCluster),
+                    Boot = new BootLive(Sealed: false, initialCluster),
                     StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, index, voter: false),
                 }
         );
@@ -134,22 +136,28 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// Restarts the grace period of all members if none of them has a StatefulSet or a pod, as in a hibernating cluster. The time during
     /// which the members were stopped does not show whether they can start.
     /// </summary>
-    internal static EtcdLive ResetTimersIfStopped(EtcdLive live) =>
-        live.Members.All(member => member is { StatefulSet: null, Pod: null, IsSetRefused: false })
-            ? live with
-            {
-                Members = [.. live.Members.Select(member => member with { Endpoint = new EndpointLive.Unreachable(false) })],
-            }
-            : live;
+    internal static EtcdLive ResetTimersIfStopped(EtcdLive live)
+    {
+        var areAllMembersStopped = live.Members.All(member => member is { StatefulSet: null, Pod: null, IsSetRefused: false });
+        if (!areAllMembersStopped)
+        {
+            return live;
+        }
+
+        return live with
+        {
+            Members = [.. live.Members.Select(member => member with { Endpoint = new EndpointLive.Unreachable(BeyondGrace: false) })],
+        };
+    }
 
     internal static EtcdLive ChangeMember(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
     {
-        var before = live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
-        var after = change(before);
-        var others = live.Members.Where(member => member.Index != index);
+        var oldMember = live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
+        var newMember = change(oldMember);
+        var otherMembers = live.Members.Where(member => member.Index != index);
         // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
-        var exists = after.Entry is not null || MemberHealth.HasObjects(after);
-        var members = exists ? others.Append(after) : others;
+        var exists = newMember.Entry is not null || MemberHealth.HasObjects(newMember);
+        var members = exists ? otherMembers.Append(newMember) : otherMembers;
         return RetainedClaims.SeparateVolumes(live with { Members = [.. members.OrderBy(member => member.Index)] });
     }
 }

@@ -18,8 +18,8 @@ public abstract partial record EtcdStep
                 Subject = GetNames(before).GetMemberName(Index),
                 Sentence = $"delete {GetNames(before).GetMemberName(Index)}'s PVC",
                 ClientImpact = "",
-                Risk = IsEmpty(before) || IsReplicated(before) ? RiskClass.None : RiskClass.Data,
-                Undo = IsEmpty(before) || IsReplicated(before) ? "add a member with a new PVC" : null,
+                Risk = IsClaimUnused(before) || IsReplicated(before) ? RiskClass.None : RiskClass.Data,
+                Undo = IsClaimUnused(before) || IsReplicated(before) ? "add a member with a new PVC" : null,
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -28,7 +28,7 @@ public abstract partial record EtcdStep
         /// Returns whether the PVC belongs to a new cluster's first member and that member never started. Such a PVC is empty or holds only
         /// data that can be restored again.
         /// </summary>
-        private bool IsEmpty(EtcdLive before) =>
+        private bool IsClaimUnused(EtcdLive before) =>
             before.Record switch
             {
                 { Successor: { Seed: var seed } } => seed == Index,
@@ -45,10 +45,10 @@ public abstract partial record EtcdStep
                 return false;
             }
 
-            var mayHaveOtherData =
-                record.Intent is EtcdIntent.Remove { Reason: RemovalReason.Discarded or RemovalReason.Corrupt }
-                || record.Discarded?.Members.Any(volume => volume.Index == Index) == true
-                || before.FormerVolumes.Any(volume => volume.Index == Index);
+            var isRemovingDivergedMember = record.Intent is EtcdIntent.Remove { Reason: RemovalReason.Discarded or RemovalReason.Corrupt };
+            var isDiscarded = record.Discarded is { } discarded && discarded.Members.Any(volume => volume.Index == Index);
+            var isFromEarlierCluster = before.FormerVolumes.Any(volume => volume.Index == Index);
+            var mayHaveOtherData = isRemovingDivergedMember || isDiscarded || isFromEarlierCluster;
             return EtcdModel.HasQuorum(before) && !mayHaveOtherData;
         }
 
@@ -60,14 +60,20 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.RetainedVolumes.Concat(live.FormerVolumes).Any(volume => volume.Index == Index)
-                ? live with
-                {
-                    RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Index == Index),
-                    FormerVolumes = live.FormerVolumes.RemoveAll(volume => volume.Index == Index),
-                }
-                : EtcdModel.ChangeMember(live, Index, MarkClaimDeleted);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var isDetachedVolume = live.RetainedVolumes.Concat(live.FormerVolumes).Any(volume => volume.Index == Index);
+            if (!isDetachedVolume)
+            {
+                return EtcdModel.ChangeMember(live, Index, MarkClaimDeleted);
+            }
+
+            return live with
+            {
+                RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Index == Index),
+                FormerVolumes = live.FormerVolumes.RemoveAll(volume => volume.Index == Index),
+            };
+        }
 
         private static MemberLive MarkClaimDeleted(MemberLive member) =>
             member with

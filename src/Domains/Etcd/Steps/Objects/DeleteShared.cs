@@ -29,33 +29,44 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var objects = execution.Objects;
-            var names = execution.Names;
             if (Peers)
             {
-                if (execution.Live.NetworkPolicy is not null)
-                {
-                    var policyKey = execution.GetKey(names.NetworkPolicy);
-                    await objects.DeleteAsync(objects.Kinds.NetworkPolicies, policyKey, execution.Owner, uid: null, cancellationToken);
-                }
-
-                await DeleteCertificatesAsync(execution, cancellationToken);
-
-                // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
-                var peerServiceKey = execution.GetKey(names.PeerService);
-                await objects.DeleteAsync(objects.Kinds.Services, peerServiceKey, execution.Owner, null, cancellationToken);
-                return Done;
+                await DeletePeerObjectsAsync(execution, cancellationToken);
             }
-
-            var clientServiceKey = execution.GetKey(names.ClientService);
-            await objects.DeleteAsync(objects.Kinds.Services, clientServiceKey, execution.Owner, null, cancellationToken);
-            if (execution.Live.ServesDisruptionBudgets)
+            else
             {
-                var budgetKey = execution.GetKey(names.DisruptionBudget);
-                await objects.DeleteAsync(objects.Kinds.DisruptionBudgets, budgetKey, execution.Owner, null, cancellationToken);
+                await DeleteClientServiceAndBudgetAsync(execution, cancellationToken);
             }
 
             return Done;
+        }
+
+        private static async Task DeleteClientServiceAndBudgetAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        {
+            var objects = execution.Objects;
+            var clientServiceKey = execution.GetKey(execution.Names.ClientService);
+            await objects.DeleteAsync(objects.Kinds.Services, clientServiceKey, execution.Owner, uid: null, cancellationToken);
+            if (execution.Live.ServesDisruptionBudgets)
+            {
+                var budgetKey = execution.GetKey(execution.Names.DisruptionBudget);
+                await objects.DeleteAsync(objects.Kinds.DisruptionBudgets, budgetKey, execution.Owner, uid: null, cancellationToken);
+            }
+        }
+
+        private static async Task DeletePeerObjectsAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        {
+            var objects = execution.Objects;
+            if (execution.Live.NetworkPolicy is not null)
+            {
+                var policyKey = execution.GetKey(execution.Names.NetworkPolicy);
+                await objects.DeleteAsync(objects.Kinds.NetworkPolicies, policyKey, execution.Owner, uid: null, cancellationToken);
+            }
+
+            await DeleteCertificatesAsync(execution, cancellationToken);
+
+            // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
+            var peerServiceKey = execution.GetKey(execution.Names.PeerService);
+            await objects.DeleteAsync(objects.Kinds.Services, peerServiceKey, execution.Owner, uid: null, cancellationToken);
         }
 
         /// <summary>
@@ -70,7 +81,7 @@ public abstract partial record EtcdStep
 
             var objects = execution.Objects;
             var names = execution.Names;
-            string[] secrets =
+            string[] secretNames =
             [
                 .. certificates.Members.Keys.Select(names.GetMemberSecretName),
                 .. certificates.Users.Keys.Select(names.GetUserSecretName),
@@ -78,9 +89,15 @@ public abstract partial record EtcdStep
                 names.OperatorCertificate,
                 names.Authority,
             ];
-            foreach (var secret in secrets)
+            foreach (var secretName in secretNames)
             {
-                await objects.DeleteAsync(objects.Kinds.Secrets, execution.GetKey(secret), execution.Owner, uid: null, cancellationToken);
+                await objects.DeleteAsync(
+                    objects.Kinds.Secrets,
+                    execution.GetKey(secretName),
+                    execution.Owner,
+                    uid: null,
+                    cancellationToken
+                );
             }
         }
 

@@ -17,40 +17,48 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var expected = new EtcdExpectedObjects(execution.Accepted, execution.Live, EtcdHashes.Rendered).List();
-            if (expected.Render(execution.Objects.View, Target) is not { } rendered)
+            var expectedObjects = new EtcdExpectedObjects(execution.Accepted, execution.Live, EtcdHashes.Rendered).List();
+            if (expectedObjects.Render(execution.Objects.View, Target) is not { } renderedObject)
             {
                 return new StepOutcome.NotYet($"{Target} is no longer part of the cluster");
             }
 
-            await execution.Objects.RevertAsync(rendered, execution.Live.Drifts, execution.Owner, cancellationToken);
+            await execution.Objects.RevertAsync(renderedObject, execution.Live.Drifts, execution.Owner, cancellationToken);
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var reverted = live with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
-            return Index is { } index && Target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(index)}"
-                ? EtcdModel.ChangeMember(reverted, index, member => MarkEditedPod(ScaleUp(member), live))
-                : reverted;
+            var withoutDrift = live with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
+            if (Index is { } index && Target == $"StatefulSet/{GetNames(live).GetMemberName(index)}")
+            {
+                return EtcdModel.ChangeMember(withoutDrift, index, member => MarkEditedPodForRestart(ScaleUp(member), live));
+            }
+
+            return withoutDrift;
         }
 
-        private MemberLive MarkEditedPod(MemberLive member, EtcdLive live) =>
-            member.Pod is { } pod && live.Drifts.Any(fact => fact.Workload == Target && fact.PodToRestart is not null)
-                ? member with
-                {
-                    Pod = pod with { IsRestartDue = true },
-                }
-                : member;
+        private MemberLive MarkEditedPodForRestart(MemberLive member, EtcdLive live)
+        {
+            if (member.Pod is not { } pod)
+            {
+                return member;
+            }
+
+            var needsRestart = live.Drifts.Any(drift => drift.Workload == Target && drift.PodToRestart is not null);
+            return needsRestart ? member with { Pod = pod with { IsRestartDue = true } } : member;
+        }
 
         /// <summary>A member that was scaled to zero gets a new grace period, as it does in <see cref="EtcdHistory"/>.</summary>
-        private static MemberLive ScaleUp(MemberLive member) =>
-            member.StatefulSet is { IsScaledToZero: true } set
-                ? member with
-                {
-                    StatefulSet = set with { IsScaledToZero = false },
-                    Endpoint = member.Pod is null ? new EndpointLive.Unreachable(false) : member.Endpoint,
-                }
-                : member;
+        private static MemberLive ScaleUp(MemberLive member)
+        {
+            if (member.StatefulSet is not { IsScaledToZero: true } statefulSet)
+            {
+                return member;
+            }
+
+            var endpoint = member.Pod is null ? new EndpointLive.Unreachable(BeyondGrace: false) : member.Endpoint;
+            return member with { StatefulSet = statefulSet with { IsScaledToZero = false }, Endpoint = endpoint };
+        }
     }
 }

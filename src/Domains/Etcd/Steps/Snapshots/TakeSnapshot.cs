@@ -51,14 +51,14 @@ public abstract partial record EtcdStep
                 return MissingOperatorImage.Outcome;
             }
 
-            var encrypted = execution.FindMember(Index)?.Pod is { ServesTls: true };
+            var servesTls = execution.FindMember(Index)?.Pod is { ServesTls: true };
             SnapshotVerifierSettings? verifier = operatorImage is null
                 ? null
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
             await ToolPodWriter.ApplyAsync(
                 objects,
                 ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache),
-                context => EtcdRendering.RenderSnapshotPod(desired, File, Location, Index, Version, Image, encrypted, verifier, context),
+                context => EtcdRendering.RenderSnapshotPod(desired, File, Location, Index, Version, Image, servesTls, verifier, context),
                 cancellationToken
             );
             return Done;

@@ -12,13 +12,14 @@ public abstract partial record EtcdStep
         public override StepDescription Describe(EtcdLive before)
         {
             var liveRole = before.Auth?.Granted.Roles.FirstOrDefault(role => role.Name == Role.Name);
-            var revoked = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
+            var revokedPermissions = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
             return new()
             {
                 Symbol = liveRole is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence = $"grant role {Role.Name} {PermissionText}",
-                ClientImpact = revoked.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(revoked)}",
+                ClientImpact =
+                    revokedPermissions.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(revokedPermissions)}",
                 Risk = RiskClass.None,
                 Undo = "restore the previous permissions",
                 IsMinor = false,

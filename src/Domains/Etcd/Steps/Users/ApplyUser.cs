@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
@@ -29,7 +30,7 @@ public abstract partial record EtcdStep
             };
         }
 
-        private string DescribeChange(EtcdUser? liveUser, string certificate)
+        private string DescribeChange(EtcdUser? liveUser, string certificateSecretName)
         {
             var changesOnlyPassword =
                 liveUser is not null && liveUser.Password != User.Password && liveUser.Roles.SequenceEqual(User.Roles);
@@ -42,7 +43,7 @@ public abstract partial record EtcdStep
 
             var password = User.Password is { } source ? $"password from Secret {source.Secret}, " : "";
             var roles = User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]);
-            return $"grant {roles} to user {User.Name} ({password}client certificate in Secret {certificate})";
+            return $"grant {roles} to user {User.Name} ({password}client certificate in Secret {certificateSecretName})";
         }
 
         private IEnumerable<string> ListClientImpacts(EtcdUser liveUser)
@@ -77,25 +78,26 @@ public abstract partial record EtcdStep
                     execution.GetKey(source.Secret),
                     cancellationToken
                 );
-                (password, var error) = PasswordSecret.Read(secret, source);
+                var (storedPassword, error) = PasswordSecret.Read(secret, source);
                 if (error is not null)
                 {
                     return new StepOutcome.NotYet(error);
                 }
+
+                password = storedPassword;
             }
 
-            return await CallVoterAsync(
-                execution,
-                async voter =>
+            async Task WriteUserAsync(IEtcdEndpoint voter)
+            {
+                if (changesPassword)
                 {
-                    if (changesPassword)
-                    {
-                        await voter.Users.SetPasswordAsync(User.Name, password, cancellationToken);
-                    }
-
-                    await voter.Users.ApplyAsync(User, cancellationToken);
+                    await voter.Users.SetPasswordAsync(User.Name, password, cancellationToken);
                 }
-            );
+
+                await voter.Users.ApplyAsync(User, cancellationToken);
+            }
+
+            return await CallVoterAsync(execution, WriteUserAsync);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

@@ -16,13 +16,13 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"{(On ? "enable" : "disable")} etcd authentication",
+                Sentence = On ? "enable etcd authentication" : "disable etcd authentication",
                 ClientImpact = On
                     ? "clients without an etcd user are rejected. Clients of the HTTP gateway, such as APISIX and Patroni, need a user "
                         + "with a password"
                     : "any client that can connect can read and write all keys",
                 Risk = RiskClass.None,
-                Undo = $"{(On ? "disable" : "enable")} authentication again",
+                Undo = On ? "disable authentication again" : "enable authentication again",
                 IsMinor = false,
                 IsDisruptive = false,
             };
