@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fails if deploy/ grants a permission that no end-to-end test needs.
-# Usage: unused-permissions.sh FILE...   one file for each job, as tests/TestKit/Runs/OperatorRights.cs writes it:
+# Usage: unused-permissions.sh FILE...   one file for each job, as tests/TestKit/Runs/OperatorPermissionAudit.cs writes it:
 #   sandbox         the job ran tests on the sandbox's API server
 #   unused RULE     none of those tests needed the rule
 #   real            the job ran tests on a real kube-apiserver

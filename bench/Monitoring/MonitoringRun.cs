@@ -101,8 +101,8 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
         string[] kinds = ["ServiceMonitor", "PodMonitor", "Probe", "PrometheusRule"];
         await ApplyAsync([
             PrometheusAccess.Yaml,
-            $"{MonitoringDefinitions.Of("Prometheus", "prometheuses")}",
-            .. kinds.Select(kind => $"{MonitoringDefinitions.Of(kind)}"),
+            $"{MonitoringCrds.Of("Prometheus", "prometheuses")}",
+            .. kinds.Select(kind => $"{MonitoringCrds.Of(kind)}"),
         ]);
         await host.RunKubectlAsync("wait", "--for=condition=Established", "crd", "--all");
         await ApplyAsync(Enumerable.Range(0, monitors).Select(index => MonitoringManifests.WriteMonitor(index, endpoints: 1)));

@@ -89,7 +89,7 @@ public sealed class ApiServer : IApiServer
         });
         var web = builder.Build();
         var store = new Store(options.HistoryLimit, options.WatchBuffer);
-        var kinds = new DefinedKinds(store);
+        var kinds = new ServedKinds(store);
         var tokens = new ServiceAccountTokens();
         var handler = new ApiHandler(store, kinds, tokens, options);
         var holds = new Holds();
@@ -98,7 +98,7 @@ public sealed class ApiServer : IApiServer
         web.UseWebSockets();
         web.Run(context => gate.HandleAsync(context, allowed => HeldWrites.HandleAsync(holds, allowed, handler.HandleAsync)));
 
-        FirstObjects.Create(store, options.Time);
+        BootstrapObjects.Create(store, options.Time);
         try
         {
             await web.StartAsync(cancellationToken);

@@ -28,7 +28,7 @@ internal sealed record DeleteOptions(
     /// <exception cref="ApiException">400 or 422 if the options are invalid.</exception>
     public static DeleteOptions From(JsonNode? requestBody, Func<string, string?> query)
     {
-        var body = requestBody is null ? null : new Conform().Object(requestBody, Written);
+        var body = requestBody is null ? null : new BodyNormalizer().Object(requestBody, Written);
         var grace =
             body.Number("gracePeriodSeconds")
             ?? (

@@ -28,7 +28,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
 
             if (kind == Kinds.Definition && !options.DryRun)
             {
-                DeleteDefined(DefinedKind.Read(node));
+                DeleteDefined(CrdKind.Read(node));
             }
 
             var grace = kind.IsPod ? GetGracePeriod(node, options) : 0;

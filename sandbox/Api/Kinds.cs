@@ -4,7 +4,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Api;
 
 /// <summary>
-/// The built-in kinds. To add a kind, list it here or create a CRD at run time (see <see cref="Definitions.DefinedKinds"/>).
+/// The built-in kinds. To add a kind, list it here or create a CRD at run time (see <see cref="Definitions.ServedKinds"/>).
 /// </summary>
 internal static class Kinds
 {

@@ -25,7 +25,7 @@ internal static partial class RequestBody
             );
         }
 
-        var conform = new Conform();
+        var conform = new BodyNormalizer();
         var node = conform.Object(body, kind);
         if (conform.Unknown.Count > 0 && options.Validation == FieldValidation.Strict)
         {

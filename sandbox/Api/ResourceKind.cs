@@ -24,7 +24,7 @@ internal sealed record ResourceKind(
 )
 {
     /// <summary>The validation rules and printer columns from the CRD, or null for a built-in kind.</summary>
-    public DefinedKind? Definition { get; init; }
+    public CrdKind? Definition { get; init; }
 
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 

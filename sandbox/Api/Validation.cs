@@ -36,7 +36,7 @@ internal static class Validation
         switch (kind.Kind)
         {
             case "CustomResourceDefinition":
-                _ = DefinedKind.Read(node);
+                _ = CrdKind.Read(node);
                 break;
             case "StatefulSet":
                 StatefulSet(node, before, faults);

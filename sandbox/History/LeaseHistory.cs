@@ -14,7 +14,7 @@ public sealed class LeaseHistory
     /// </summary>
     private const long LongAgo = 30_000;
 
-    private readonly Dictionary<long, Course> _leases = [];
+    private readonly Dictionary<long, LeaseTimeline> _leases = [];
 
     private LeaseHistory() { }
 
@@ -48,11 +48,11 @@ public sealed class LeaseHistory
             Keys(course => course.Stayed)
         );
 
-    private ImmutableArray<string> Keys(Func<Course, bool> are) =>
+    private ImmutableArray<string> Keys(Func<LeaseTimeline, bool> are) =>
         [.. _leases.Where(lease => are(lease.Value)).Select(lease => LeaseEvent.FormatKey(lease.Key)).Order(StringComparer.Ordinal)];
 
     /// <summary>Tracks one lease as its client observed it. All times are on the client's clock.</summary>
-    private sealed class Course
+    private sealed class LeaseTimeline
     {
         private bool _attached;
         private bool _revoking;

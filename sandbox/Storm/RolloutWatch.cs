@@ -63,7 +63,7 @@ internal sealed class RolloutWatch(
     {
         try
         {
-            var pods = await client.CoreV1.ListNamespacedPodAsync(ClusterSight.Namespace, cancellationToken: cancellationToken);
+            var pods = await client.CoreV1.ListNamespacedPodAsync(DirectClusterObserver.Namespace, cancellationToken: cancellationToken);
             var members = pods.Items.Where(pod => IsMember(pod.Metadata, DesiredCluster.Name)).ToList();
             CheckWave(pods.Items.Where(pod => IsMember(pod.Metadata, DesiredCluster.Canary)), members);
             await CheckWindowAsync(members, cancellationToken);
@@ -115,7 +115,7 @@ internal sealed class RolloutWatch(
     {
         var stored = await client.CoreV1.ReadNamespacedConfigMapAsync(
             $"{DesiredCluster.Name}-record",
-            ClusterSight.Namespace,
+            DirectClusterObserver.Namespace,
             cancellationToken: cancellationToken
         );
         var record = JsonNode.Parse(stored.Data["record.json"])!["Record"]!;
@@ -124,7 +124,10 @@ internal sealed class RolloutWatch(
 
     private async Task FreezeAsync(List<V1Pod> members, CancellationToken cancellationToken)
     {
-        var sets = await client.AppsV1.ListNamespacedStatefulSetAsync(ClusterSight.Namespace, cancellationToken: cancellationToken);
+        var sets = await client.AppsV1.ListNamespacedStatefulSetAsync(
+            DirectClusterObserver.Namespace,
+            cancellationToken: cancellationToken
+        );
         var templates = sets.Items.Where(set => IsMember(set.Metadata, DesiredCluster.Name)).Select(set => set.Spec.Template.Spec);
         var inUse = templates.Concat(members.Select(pod => pod.Spec)).Select(FindVersion).ToHashSet(StringComparer.Ordinal);
         if (!inUse.Contains(null))

@@ -19,11 +19,11 @@ internal sealed class SandboxFaults(string controlSocket)
     /// <returns>False if the fault was not applied, for example because the pod is not running or has no address yet.</returns>
     public async Task<bool> OfPodAsync(FaultKind injectedFault, string pod, CancellationToken cancellationToken) =>
         !((injectedFault == Faults.Heal || injectedFault == Faults.Continue) && _kept.Contains(pod))
-        && await SendAsync($"fault {injectedFault.Name} {ClusterSight.Namespace} {pod}", cancellationToken);
+        && await SendAsync($"fault {injectedFault.Name} {DirectClusterObserver.Namespace} {pod}", cancellationToken);
 
     /// <summary>Drops the pod's outgoing traffic to an address.</summary>
     public Task<bool> CutAsync(string pod, string from, CancellationToken cancellationToken) =>
-        SendAsync($"partition {ClusterSight.Namespace} {pod} {from}", cancellationToken);
+        SendAsync($"partition {DirectClusterObserver.Namespace} {pod} {from}", cancellationToken);
 
     public Task<bool> OfNodeAsync(FaultKind injectedFault, string node, CancellationToken cancellationToken) =>
         SendAsync($"node {injectedFault.Name} {node}", cancellationToken);
@@ -32,7 +32,7 @@ internal sealed class SandboxFaults(string controlSocket)
         SendAsync($"slow {injectedFault.Name} {node} {seconds}", cancellationToken);
 
     public Task<bool> SlowDiskAsync(string pod, string seconds, CancellationToken cancellationToken) =>
-        SendAsync($"slow {Faults.SlowDisk.Name} {ClusterSight.Namespace} {pod} {seconds}", cancellationToken);
+        SendAsync($"slow {Faults.SlowDisk.Name} {DirectClusterObserver.Namespace} {pod} {seconds}", cancellationToken);
 
     private async Task<bool> SendAsync(string request, CancellationToken cancellationToken)
     {

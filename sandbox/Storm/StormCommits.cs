@@ -3,7 +3,7 @@ using System.Globalization;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>Simulates users' commits during a storm: intended changes, mistakes, and settings that are later reverted.</summary>
-internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versions)
+internal sealed class StormCommits(StormContext scene, IReadOnlyList<string> versions)
 {
     private const string Suspend = "suspend: true";
     private const string Unschedulable = "nodeSelector: {pool: nosuch}";

@@ -6,7 +6,12 @@ internal static class StormConvergence
     /// <summary>
     /// Waits until the operator reports that both clusters have converged. Returns null on success, or the last status after a timeout.
     /// </summary>
-    public static async Task<string?> WaitAsync(StormScene scene, StormPerson person, TimeSpan within, CancellationToken cancellationToken)
+    public static async Task<string?> WaitAsync(
+        StormContext scene,
+        StormAdministrator person,
+        TimeSpan within,
+        CancellationToken cancellationToken
+    )
     {
         var startedAt = scene.Time.GetTimestamp();
         string? left = null;
@@ -23,7 +28,7 @@ internal static class StormConvergence
                 return null;
             }
 
-            await Task.Delay(StormPerson.Interval, scene.Time, cancellationToken);
+            await Task.Delay(StormAdministrator.Interval, scene.Time, cancellationToken);
         }
 
         return left;
@@ -31,7 +36,7 @@ internal static class StormConvergence
 
     /// <summary>Returns a cluster's status, or null if the cluster has converged to its latest manifest.</summary>
     private static async Task<string?> DescribeUnconvergedAsync(
-        StormScene scene,
+        StormContext scene,
         string cluster,
         int size,
         CancellationToken cancellationToken

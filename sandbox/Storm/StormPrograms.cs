@@ -43,7 +43,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     public string ControlSocket { get; }
 
-    /// <summary>The path of a kubeconfig that reaches the API server from outside the sandbox and bypasses <see cref="ApiWay"/>.</summary>
+    /// <summary>The path of a kubeconfig that reaches the API server from outside the sandbox and bypasses <see cref="ApiFaultProxy"/>.</summary>
     public string Kubeconfig => Path.Combine(SandboxFolder(_options), "kubeconfig");
 
     public string HistoryPath => Path.Combine(_options.Directory, "history.jsonl");
@@ -178,7 +178,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
                 .. ProgramPath.Self(),
                 "write",
                 "--endpoint",
-                $"{Scheme}://{DesiredCluster.Name}-client.{ClusterSight.Namespace}.svc:{StormMemberClient.ClientPort}",
+                $"{Scheme}://{DesiredCluster.Name}-client.{DirectClusterObserver.Namespace}.svc:{StormMemberClient.ClientPort}",
                 "--history",
                 HistoryPath,
                 "--pause",
@@ -279,7 +279,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
                             soak: 5s
                     leaderElection:
                       enabled: true
-                      namespace: {ClusterSight.Namespace}
+                      namespace: {DirectClusterObserver.Namespace}
                       leaseDuration: 10s
                       renewDeadline: 6s
                     timing:

@@ -65,15 +65,15 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         };
         await desired.CreateAsync(cancellationToken);
         await desired.PushAsync("Three members", cancellationToken);
-        using var way = new ApiWay(time);
+        using var way = new ApiFaultProxy(time);
         await using var programs = await StormPrograms.StartAsync(options, repositories, way.Port, journal.Hear, time, cancellationToken);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var access = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(new FileInfo(programs.Kubeconfig));
         using var client = new Kubernetes(access);
         var queries = new StormMemberClient(programs.ControlSocket, options.Certificates, time);
-        var sight = new ClusterSight(client, queries, time);
+        var sight = new DirectClusterObserver(client, queries, time);
         var volumes = new VolumeWatch(client, sight, queries, journal, time);
-        var scene = new StormScene(
+        var scene = new StormContext(
             client,
             programs,
             new SandboxFaults(programs.ControlSocket),
@@ -85,7 +85,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             journal,
             time
         );
-        var person = new StormPerson(scene, new Random(options.Seed));
+        var person = new StormAdministrator(scene, new Random(options.Seed));
         List<Task> beside = [way.RunAsync(new Uri(access.Host).Port, over.Token), volumes.RunAsync(over.Token)];
         try
         {
@@ -100,7 +100,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    private async Task CreateClustersAsync(StormScene scene, StormPerson person, CancellationToken cancellationToken)
+    private async Task CreateClustersAsync(StormContext scene, StormAdministrator person, CancellationToken cancellationToken)
     {
         scene.Programs.StartOperator(0);
         if (options.Certificates is { } folder)
@@ -115,8 +115,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     }
 
     private async Task<int> RunAsync(
-        StormScene scene,
-        StormPerson person,
+        StormContext scene,
+        StormAdministrator person,
         StormMemberClient queries,
         IReadOnlyList<string> versions,
         CancellationToken cancellationToken
@@ -124,7 +124,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     {
         scene.Programs.StartWriter();
         var commits = new StormCommits(scene, versions);
-        var deeds = new StormDeeds(scene, commits);
+        var deeds = new StormActionRunner(scene, commits);
         await deeds.CopyAllAsync(cancellationToken);
 
         // The first faults hit a cluster whose upgrade has passed the canary and is waiting for the window.
@@ -155,7 +155,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         return verdict.Holds ? Held : Violated;
     }
 
-    private static int CountWaits(StormScene scene, string rule) => scene.Journal.Counts.GetValueOrDefault(StormPerson.BlockedBy(rule));
+    private static int CountWaits(StormContext scene, string rule) =>
+        scene.Journal.Counts.GetValueOrDefault(StormAdministrator.BlockedBy(rule));
 
     /// <summary>Waits for the operator to create the client Secret and writes its files to a directory, like a mounted Secret.</summary>
     private async Task MountAsync(IKubernetes client, string folder, CancellationToken cancellationToken)
@@ -165,7 +166,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         while (true)
         {
             var secrets = await client.CoreV1.ListNamespacedSecretAsync(
-                ClusterSight.Namespace,
+                DirectClusterObserver.Namespace,
                 fieldSelector: $"metadata.name={DesiredCluster.Name}-client-tls",
                 cancellationToken: deadline.Token
             );
@@ -185,9 +186,9 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     }
 
     private async Task BlowAsync(
-        StormScene scene,
-        StormPerson person,
-        StormDeeds deeds,
+        StormContext scene,
+        StormAdministrator person,
+        StormActionRunner deeds,
         StormCommits commits,
         CancellationToken cancellationToken
     )
@@ -212,7 +213,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             if (time.GetUtcNow() >= look)
             {
                 await person.LookAsync(cancellationToken);
-                look = time.GetUtcNow() + StormPerson.Interval;
+                look = time.GetUtcNow() + StormAdministrator.Interval;
             }
 
             if (time.GetUtcNow() >= next && scene.Lasting < MaxConcurrent)
@@ -226,7 +227,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    private static async Task DoAsync(StormScene scene, StormDeeds deeds, StormEvent drawn, CancellationToken cancellationToken)
+    private static async Task DoAsync(StormContext scene, StormActionRunner deeds, StormEvent drawn, CancellationToken cancellationToken)
     {
         var lasts = drawn.Lasts > TimeSpan.Zero ? string.Create(CultureInfo.InvariantCulture, $", {drawn.Lasts.TotalSeconds:F0} s") : "";
         try
@@ -250,7 +251,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     }
 
     private async Task<StormVerdict> EvaluateAsync(
-        StormScene scene,
+        StormContext scene,
         StormMemberClient queries,
         IReadOnlyList<string> versions,
         string? left,
@@ -280,7 +281,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     /// Reads the stored keys with a linearizable read through any voting member. Returns null if no member can serve the read.
     /// </summary>
     private async Task<IReadOnlyDictionary<string, string>?> StoredAsync(
-        StormScene scene,
+        StormContext scene,
         StormMemberClient queries,
         CancellationToken cancellationToken
     )

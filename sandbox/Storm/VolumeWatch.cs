@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <summary>Detects the deletion of a member's volume, and immediately checks whether the other members still list that member.</summary>
 internal sealed class VolumeWatch(
     IKubernetes client,
-    ClusterSight sight,
+    DirectClusterObserver sight,
     StormMemberClient queries,
     StormJournal journal,
     TimeProvider time
@@ -55,7 +55,7 @@ internal sealed class VolumeWatch(
         try
         {
             var claims = await client.CoreV1.ListNamespacedPersistentVolumeClaimAsync(
-                ClusterSight.Namespace,
+                DirectClusterObserver.Namespace,
                 cancellationToken: cancellationToken
             );
             existing =

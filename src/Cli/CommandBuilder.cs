@@ -32,7 +32,7 @@ internal static class CommandBuilder
     }
 
     /// <param name="describeError">Describes an invalid value and the fix.</param>
-    public static Option<T> Require<T>(this Option<T> option, Func<T, bool> isValid, Func<T, string> describeError)
+    public static Option<T> RequireValidValue<T>(this Option<T> option, Func<T, bool> isValid, Func<T, string> describeError)
     {
         option.Validators.Add(result =>
         {
@@ -45,7 +45,7 @@ internal static class CommandBuilder
     }
 
     /// <param name="isInvalid">Receives a function that returns whether the user set an argument or option.</param>
-    public static void Reject(this Command command, Func<Func<Symbol, bool>, bool> isInvalid, string error) =>
+    public static void RejectCombination(this Command command, Func<Func<Symbol, bool>, bool> isInvalid, string error) =>
         command.Validators.Add(result =>
         {
             if (isInvalid(symbol => IsSetByUser(symbol, result)))
@@ -65,7 +65,7 @@ internal static class CommandBuilder
     }
 
     /// <summary>Sets an action that prints a file that is part of the program, such as a template. The text is not filtered.</summary>
-    public static Command WithOutput(this OperatorCommand command, Func<ParseResult, string> render) =>
+    public static Command WithPrintAction(this OperatorCommand command, Func<ParseResult, string> render) =>
         command.WithAction(
             async (parsed, _, cancellationToken) =>
             {

@@ -23,7 +23,7 @@ internal static class CommandLine
         // A shell completion request contains an incomplete command line, so handle it before parsing.
         if (arguments is [Completion.Command, ..])
         {
-            terminal.Print(await Completion.ListAsync(root, [.. arguments.Skip(1)]));
+            terminal.Print(await Completion.ListCompletionsAsync(root, [.. arguments.Skip(1)]));
             return (int)ExitCode.Success;
         }
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Cli;
 
 internal static class CommonOptions
 {
-    public static Option<string> AddOutput(this Command command, params string[] moreFormats)
+    public static Option<string> AddOutputOption(this Command command, params string[] moreFormats)
     {
         string[] formats = ["text", "json", .. moreFormats];
         var note = formats.Contains("json-list") ? ". The json-list format contains only the list of clusters" : "";
@@ -15,7 +15,7 @@ internal static class CommonOptions
         return option.WithDefault(() => "text");
     }
 
-    public static void AddColor(this OperatorCommand command)
+    public static void AddColorOption(this OperatorCommand command)
     {
         const string Help = "When to use color: always, never or auto. With auto, terminal output is colored unless NO_COLOR is set";
         var option = command.AddOption<string>("--color", Help).WithDefault(() => "auto");

@@ -23,33 +23,33 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
 
     public string GetPath(ParseResult parsed) => parsed.GetRequiredValue(_config);
 
-    /// <param name="isOutside">
+    /// <param name="isOutsidePod">
     /// True if the command runs outside the operator's pod, where mounted files may be missing. See <see cref="ConfigurationReader"/>.
     /// </param>
-    public OperatorConfiguration Read(ParseResult parsed, bool isOutside = false) =>
-        ConfigurationReader.Read(GetPath(parsed), Environment.GetEnvironmentVariable, GetOverrides(parsed), modules, isOutside);
+    public OperatorConfiguration Read(ParseResult parsed, bool isOutsidePod = false) =>
+        ConfigurationReader.Read(GetPath(parsed), Environment.GetEnvironmentVariable, GetOverrides(parsed), modules, isOutsidePod);
 
     /// <summary>
     /// Reads an optional configuration file. Uses the defaults if no file is specified and the default file does not exist.
     /// </summary>
     /// <inheritdoc cref="Read"/>
-    public OperatorConfiguration ReadIfExists(ParseResult parsed, bool isOutside) =>
-        HasFile(parsed) ? Read(parsed, isOutside) : ReadWithFallback(parsed, settings: "", differingKeys: []);
+    public OperatorConfiguration ReadIfExists(ParseResult parsed, bool isOutsidePod) =>
+        HasFile(parsed) ? Read(parsed, isOutsidePod) : ReadWithFallback(parsed, fallbackYaml: "", differingKeys: []);
 
-    /// <param name="settings">
+    /// <param name="fallbackYaml">
     /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for
     /// <paramref name="differingKeys"/>.
     /// </param>
     /// <param name="requireComplete">True to validate the merged configuration, so that a missing required option is an error.</param>
     public OperatorConfiguration ReadWithFallback(
         ParseResult parsed,
-        string settings,
+        string fallbackYaml,
         ICollection<string> differingKeys,
         bool requireComplete = true
     ) =>
         ConfigurationReader.ReadWithFallback(
             HasFile(parsed) ? GetPath(parsed) : null,
-            settings,
+            fallbackYaml,
             differingKeys,
             Environment.GetEnvironmentVariable,
             GetOverrides(parsed),

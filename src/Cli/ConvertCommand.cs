@@ -27,7 +27,7 @@ internal static class ConvertCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                var file = parsed.GetValue(path) is { } fileName ? await ReadAsync(fileName, cancellationToken) : null;
+                var file = parsed.GetValue(path) is { } fileName ? await ReadInputFileAsync(fileName, cancellationToken) : null;
                 var request = new ConversionRequest(file, parsed, terminal, program, parsed.GetValue(kubeconfig), parsed.GetValue(context));
                 foreach (var converter in converters)
                 {
@@ -49,7 +49,7 @@ internal static class ConvertCommand
         );
     }
 
-    public static async Task<SourceFile> ReadAsync(string path, CancellationToken cancellationToken)
+    public static async Task<SourceFile> ReadInputFileAsync(string path, CancellationToken cancellationToken)
     {
         var isPiped = path == StandardInput;
         if (!isPiped && !ManifestReader.IsDocumentFile(path))

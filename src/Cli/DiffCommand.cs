@@ -22,8 +22,8 @@ internal static class DiffCommand
             OperatorCommand.DescribeExit(ExitCode.Progressing, "the latest commit is still being applied, or a comparison could not run"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         );
-        var output = command.AddOutput("markdown", "json-list");
-        command.AddColor();
+        var output = command.AddOutputOption("markdown", "json-list");
+        command.AddColorOption();
         var options = new PlanningOptions(command, modules);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>

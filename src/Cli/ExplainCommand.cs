@@ -33,9 +33,9 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         var allModules = modules();
         var cluster = command.AddArgument<string>(ClusterArgument.Name, ClusterArgument.Syntax);
         var path = command.AddArgument<string?>("path", "Folder or file with the manifests to explain offline", isOptional: true);
-        var output = command.AddOutput();
+        var output = command.AddOutputOption();
         var render = command.AddOption(new RenderOption());
-        command.AddColor();
+        command.AddColorOption();
         var options = new PlanningOptions(command, modules);
         allModules.SelectMany(module => module.Explainer?.Options ?? []).ToList().ForEach(command.Options.Add);
         return command.WithAction(
@@ -79,7 +79,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
     )
     {
         var reader = new ManifestReader(modules.SelectMany(module => module.Kinds));
-        var desiredState = folder.Read().Interpret(reader);
+        var desiredState = folder.Read().ParseDesiredState(reader);
         RecordAndPrintFindings(desiredState.Findings);
         var manifest = GetRequestedManifest(desiredState, folder.Path);
         if (manifest.AwaitsSpec)
@@ -96,7 +96,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
         if (explainer is IOfflineAlertRouter router && router.ReadRoutes(manifest, parsed) is { } routes)
         {
-            var routing = await OfflineRouting.DescribeAsync(
+            var routing = await OfflineRouting.DescribeReceiversAsync(
                 manifest.Key,
                 routes,
                 ReadAlertRules(modules, desiredState),
@@ -146,19 +146,19 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         try
         {
             var shard = await shards.FindShardAsync(cluster, cancellationToken);
-            var status = await shard.ReadAsync(cancellationToken);
-            var report = selection.Select(status).Single();
+            var status = await shard.ReadStatusAsync(cancellationToken);
+            var report = selection.SelectReports(status).Single();
             var response = $"{await shard.ExplainAsync(cluster, cancellationToken)}";
             var isOlderOperator = report.FindingDetails is null;
             var explanation = isOlderOperator ? WithoutFindings(response, report.Findings ?? []) : response;
             return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
-        catch (CommandException exception) when (options.HasFile(parsed))
+        catch (CommandException exception) when (options.HasConfigurationFile(parsed))
         {
             terminal.Warn($"{exception.Message}. Inspecting the cluster directly instead");
         }
 
-        var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
+        var configuration = await options.ReadConfigurationAsync(parsed, shards, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var revision = await session.ReadRepositoriesAsync(cancellationToken);
         RecordAndPrintFindings(revision.Findings);
@@ -167,7 +167,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             ?? throw new CommandException(
                 $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
             );
-        return await session.Domains[cluster.Domain].ExplainAsync(manifest.Manifest, manifest.Source, cancellationToken);
+        return await session.DomainsByName[cluster.Domain].ExplainAsync(manifest.Manifest, manifest.Source, cancellationToken);
     }
 
     /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>

@@ -15,7 +15,7 @@ internal static class IgnoredManifests
         "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
     );
 
-    public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules)
+    public static IEnumerable<Finding> ListDisabledKindWarnings(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules)
     {
         foreach (var module in modules.Where(module => !module.IsEnabled))
         {
@@ -29,7 +29,7 @@ internal static class IgnoredManifests
         }
     }
 
-    public static IEnumerable<Finding> FindOutside(
+    public static IEnumerable<Finding> ListOutsidePathWarnings(
         ImmutableArray<SourceFile> files,
         IEnumerable<ManifestKind> kinds,
         FolderLocation location

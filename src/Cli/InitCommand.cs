@@ -23,7 +23,7 @@ internal static partial class InitCommand
             "cluster",
             "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders"
         );
-        return command.WithOutput(parsed =>
+        return command.WithPrintAction(parsed =>
         {
             var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
             var template = GetTemplate(ListTemplates(modules), key.Domain);
@@ -35,7 +35,7 @@ internal static partial class InitCommand
         });
     }
 
-    public static Command CreateSchema(ModuleFactory modules)
+    public static Command CreateSchemaCommand(ModuleFactory modules)
     {
         var command = new OperatorCommand(
             "schema",
@@ -49,7 +49,7 @@ internal static partial class InitCommand
         );
         var templates = ListTemplates(modules);
         var kind = command.AddArgument<string>("kind", $"Kind of cluster, such as {templates[0].Domain}");
-        return command.WithOutput(parsed =>
+        return command.WithPrintAction(parsed =>
         {
             var kindName = parsed.GetRequiredValue(kind);
             return GetTemplate(templates, kindName).Schema?.Invoke()

@@ -20,10 +20,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     private readonly ILoggerFactory _loggers = OperatorLogging.Create(LogLevel.Warning);
     private readonly ServiceProvider _services;
 
-    private LiveClusterSession(OperatorConfiguration configuration, ProposedObjects? proposed)
+    private LiveClusterSession(OperatorConfiguration configuration, ProposedObjects? proposedObjects)
     {
         configuration.StateDirectory = _scratch.Path;
-        _services = OperatorServices.BuildForReading(configuration, _loggers, proposed);
+        _services = OperatorServices.BuildForReading(configuration, _loggers, proposedObjects);
     }
 
     public IServiceProvider Services => _services;
@@ -31,9 +31,9 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     public AlertPreviewer Previewer => _services.GetRequiredService<AlertPreviewer>();
 
     /// <summary>The commits that were read, with one line for each repository.</summary>
-    public ImmutableArray<string> Commits { get; private set; } = [];
+    public ImmutableArray<string> CommitDescriptions { get; private set; } = [];
 
-    public FrozenDictionary<string, IClusterDomain> Domains =>
+    public FrozenDictionary<string, IClusterDomain> DomainsByName =>
         field ??= _services.GetServices<IClusterDomain>().ToFrozenDictionary(domain => domain.Domain);
 
     /// <summary>Starts a session and waits until the live state has been loaded from Kubernetes.</summary>
@@ -45,15 +45,15 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         OperatorConfiguration configuration,
         Terminal terminal,
         CancellationToken cancellationToken,
-        ProposedObjects? proposed = null
+        ProposedObjects? proposedObjects = null
     )
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
-        configuration.SecretsDenied = await new AccessReviews(client, account: null).FindDeniedSecretsAsync(
+        configuration.SecretsDenied = await new AccessReviews(client, account: null).FindSecretAccessErrorAsync(
             configuration.Namespaces,
             cancellationToken
         );
-        var session = new LiveClusterSession(configuration, proposed);
+        var session = new LiveClusterSession(configuration, proposedObjects);
         try
         {
             await session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
             try
             {
                 var newestRevision = await repository.ReadWithoutApplyingAsync(cancellationToken);
-                Commits = Commits.Add(
+                CommitDescriptions = CommitDescriptions.Add(
                     $"repository {repository.Name}: at {PlanText.ShortenCommit(newestRevision.Revision!)}, the newest commit"
                 );
                 revisions.Add(newestRevision);

@@ -16,22 +16,22 @@ namespace GitOpsOperator.Cli;
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
 internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
 {
-    public async Task AddRepositoriesAsync(OperatorShards shards, CancellationToken cancellationToken)
+    public async Task AddResultsForNewestCommitsAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         var (manifests, findings) = await session.ReadRepositoriesAsync(cancellationToken);
-        result.Commits.AddRange(session.Commits);
+        result.CommitDescriptions.AddRange(session.CommitDescriptions);
         result.Findings.AddRange(findings);
         if (manifests.IsEmpty && findings.IsEmpty)
         {
             result.Problems.Add(Problem.NothingDefined);
         }
 
-        var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
-        await AddAsync(manifests, status?.Reports ?? [], cancellationToken);
+        var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
+        await AddClusterResultsAsync(manifests, status?.Reports ?? [], cancellationToken);
     }
 
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
-    public async Task AddAsync(
+    public async Task AddClusterResultsAsync(
         IEnumerable<SourcedManifest> manifests,
         IEnumerable<ClusterReport> reports,
         CancellationToken cancellationToken
@@ -60,7 +60,10 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
         if (!result.IsDiff && loss is null)
         {
-            var clusters = sortedManifests.Select(sourcedManifest => new PreviewedCluster(sourcedManifest.Manifest, Former: null));
+            var clusters = sortedManifests.Select(sourcedManifest => new PreviewedCluster(
+                sourcedManifest.Manifest,
+                PreviousManifest: null
+            ));
             result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
         }
     }
@@ -72,7 +75,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         CancellationToken cancellationToken
     )
     {
-        var domain = session.Domains[manifest.Key.Domain];
+        var domain = session.DomainsByName[manifest.Key.Domain];
         IEnumerable<PlanForecast> plans;
         if (loss is { } simulatedLoss)
         {
@@ -116,7 +119,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     {
         // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
         // one in Git.
-        var domain = session.Domains[manifest.Key.Domain];
+        var domain = session.DomainsByName[manifest.Key.Domain];
         var (plan, drifts) = await domain.PlanAsync(manifest, source, cancellationToken);
         if (plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
@@ -124,14 +127,14 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             return;
         }
 
-        var isApplied = IsApplied(plan, domain.IsChange(manifest), drifts);
+        var isApplied = IsApplied(plan, domain.DiffersFromAcceptedSpec(manifest), drifts);
         result.Add(manifest.Key, CommandRoutes.RenderDrift(manifest.Key, drifts, isApplied));
         result.Problems.AddRange(plan.Skipped.Select(Problem.FromSkipped));
         if (!isApplied && !manifest.IsSuspended && plan.Verdict != PlanVerdict.Suspended)
         {
             const string Activity = "run gitops-operator plan to see the remaining steps";
             result.Problems.Add(
-                Problem.DescribeUnapplied(manifest.Key, plan.Stop, isRefused: plan.Verdict == PlanVerdict.Refused, Activity)
+                Problem.FromUnappliedChange(manifest.Key, plan.Stop, isRefused: plan.Verdict == PlanVerdict.Refused, Activity)
             );
         }
     }

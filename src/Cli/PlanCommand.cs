@@ -42,7 +42,7 @@ internal static class PlanCommand
             "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
             isOptional: true
         );
-        var output = command.AddOutput("markdown", "json-list");
+        var output = command.AddOutputOption("markdown", "json-list");
         var revision = command.AddOption<string?>(
             "--revision",
             "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment"
@@ -64,19 +64,19 @@ internal static class PlanCommand
             "Output of helm template, or - for standard input. The plan uses the objects in this file instead of the live ones"
         );
         var render = command.AddOption(new RenderOption());
-        command.AddColor();
+        command.AddColorOption();
         var options = new PlanningOptions(command, modules);
-        command.Reject(
+        command.RejectCombination(
             isSet => !isSet(revision) && (isSet(repository) || isSet(documentsOnly)),
             "--repository and --documents-only require --revision"
         );
-        command.Reject(isSet => isSet(revision) && isSet(path), "specify either a folder or --revision, but not both");
-        command.Reject(
+        command.RejectCombination(isSet => isSet(revision) && isSet(path), "specify either a folder or --revision, but not both");
+        command.RejectCombination(
             isSet => isSet(revision) && isSet(whatIf),
             "cannot combine --what-if with --revision. Use --what-if with the current commit or a folder"
         );
-        command.Reject(isSet => isSet(chartOutput) && !isSet(path), "--chart-output requires a folder");
-        command.Reject(isSet => isSet(render) && !isSet(path), "--render requires a folder");
+        command.RejectCombination(isSet => isSet(chartOutput) && !isSet(path), "--chart-output requires a folder");
+        command.RejectCombination(isSet => isSet(render) && !isSet(path), "--render requires a folder");
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
@@ -85,20 +85,24 @@ internal static class PlanCommand
                 if (parsed.GetValue(revision) is { } proposedRef)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);
-                    using var shards = options.FindOperator(parsed);
+                    using var shards = options.CreateOperatorClient(parsed);
                     var settings = isLive
-                        ? await options.ReadAsync(parsed, shards, cancellationToken)
-                        : options.ReadWithoutOperator(parsed);
+                        ? await options.ReadConfigurationAsync(parsed, shards, cancellationToken)
+                        : options.ReadConfigurationWithoutOperator(parsed);
                     var plan = new RevisionPlan(settings, parsed.GetValue(repository), result);
-                    await plan.AddAsync(proposedRef, isLive, terminal, cancellationToken);
+                    await plan.AddReviewToResultAsync(proposedRef, isLive, terminal, cancellationToken);
                 }
                 else if (parsed.GetValue(path) is { } folder)
                 {
                     var localFolder = new LocalFolder(folder, modules(), render.Read(parsed));
                     var chart = parsed.GetValue(chartOutput) is { } file
-                        ? Modules.ReadChartOutput(await ConvertCommand.ReadAsync(file, cancellationToken))
+                        ? Modules.ReadChartOutput(await ConvertCommand.ReadInputFileAsync(file, cancellationToken))
                         : null;
-                    await new FolderPlan(localFolder, result, loss, terminal, chart).AddAsync(options, parsed, cancellationToken);
+                    await new FolderPlan(localFolder, result, loss, terminal, chart).AddPlansToResultAsync(
+                        options,
+                        parsed,
+                        cancellationToken
+                    );
                 }
                 else
                 {

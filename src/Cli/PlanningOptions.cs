@@ -19,7 +19,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     private readonly ConfigurationOptions _configurationOptions = new(command, modules);
     private readonly OperatorConnectionOptions _connectionOptions = new(command);
 
-    public bool HasFile(ParseResult parsed) => _configurationOptions.HasFile(parsed);
+    public bool HasConfigurationFile(ParseResult parsed) => _configurationOptions.HasFile(parsed);
 
     /// <summary>
     /// Returns a client for the operator to query. The flags take precedence over the configuration file. The default is the operator that
@@ -29,14 +29,14 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
     /// the ID <c>default</c>.
     /// </param>
-    public OperatorShards FindOperator(ParseResult parsed, string? operatorId = null)
+    public OperatorShards CreateOperatorClient(ParseResult parsed, string? operatorId = null)
     {
-        if (!HasFile(parsed))
+        if (!HasConfigurationFile(parsed))
         {
             return _connectionOptions.CreateClient(parsed, operatorId);
         }
 
-        var configuration = _configurationOptions.ReadWithFallback(parsed, settings: "", differingKeys: [], requireComplete: false);
+        var configuration = _configurationOptions.ReadWithFallback(parsed, fallbackYaml: "", differingKeys: [], requireComplete: false);
         return _connectionOptions.IsOperatorSpecified(parsed)
             ? _connectionOptions.CreateClient(parsed, operatorId, configuration.Kubeconfig)
             : new(OperatorClient.FromConfiguration(configuration));
@@ -52,15 +52,15 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         CancellationToken cancellationToken
     )
     {
-        if (HasFile(parsed) || _connectionOptions.IsOperatorSpecified(parsed))
+        if (HasConfigurationFile(parsed) || _connectionOptions.IsOperatorSpecified(parsed))
         {
-            return [new(FindOperator(parsed), clusters.ToHashSet())];
+            return [new(CreateOperatorClient(parsed), clusters.ToHashSet())];
         }
 
         using var defaultOperator = _connectionOptions.CreateClient(parsed);
-        var kubernetes = defaultOperator.SharedClient.Client;
+        var kubernetes = defaultOperator.SharedClient.KubernetesClient;
         await ApiServerProbe.GetVersionAsync(kubernetes, TimeProvider.System, cancellationToken);
-        var operatorIdsByCluster = await ObjectOwners.FindAsync(
+        var operatorIdsByCluster = await ObjectOwners.FindOperatorIdsAsync(
             kubernetes,
             OperatorConnectionOptions.Namespace,
             clusters,
@@ -72,10 +72,10 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         var operatorCount = clustersByOperatorId.Count(group => group.Key is not null);
         if (operatorCount <= 1)
         {
-            return [new(FindOperator(parsed, operatorIdsByCluster.Values.FirstOrDefault()), clusters.ToHashSet())];
+            return [new(CreateOperatorClient(parsed, operatorIdsByCluster.Values.FirstOrDefault()), clusters.ToHashSet())];
         }
 
-        return [.. clustersByOperatorId.Select(group => new OperatorClusters(FindOperator(parsed, group.Key), group.ToHashSet()))];
+        return [.. clustersByOperatorId.Select(group => new OperatorClusters(CreateOperatorClient(parsed, group.Key), group.ToHashSet()))];
     }
 
     /// <summary>
@@ -84,23 +84,27 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// </summary>
     public async Task AddLatestResultsAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
     {
-        using var shards = FindOperator(parsed);
-        if (!HasFile(parsed) && loss is null)
+        using var shards = CreateOperatorClient(parsed);
+        if (!HasConfigurationFile(parsed) && loss is null)
         {
             await OperatorQueries.AddResultsAsync(shards, result, cancellationToken);
             return;
         }
 
-        var configuration = await ReadAsync(parsed, shards, cancellationToken);
+        var configuration = await ReadConfigurationAsync(parsed, shards, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(
             configuration,
             new(parsed.InvocationConfiguration),
             cancellationToken
         );
-        await new LiveResults(session, result, loss).AddRepositoriesAsync(shards, cancellationToken);
+        await new LiveResults(session, result, loss).AddResultsForNewestCommitsAsync(shards, cancellationToken);
     }
 
-    public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards shards, CancellationToken cancellationToken)
+    public async Task<OperatorConfiguration> ReadConfigurationAsync(
+        ParseResult parsed,
+        OperatorShards shards,
+        CancellationToken cancellationToken
+    )
     {
         // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
         // continue with assumed settings.
@@ -145,7 +149,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         return configuration;
     }
 
-    public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
+    public OperatorConfiguration ReadConfigurationWithoutOperator(ParseResult parsed) =>
         _configurationOptions.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
 
     /// <summary>
@@ -154,7 +158,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// </summary>
     private List<DomainOptions> FindAssumedSections(ParseResult parsed)
     {
-        if (HasFile(parsed) && !_configurationOptions.IsSpecified(parsed))
+        if (HasConfigurationFile(parsed) && !_configurationOptions.IsSpecified(parsed))
         {
             return [];
         }
@@ -164,18 +168,20 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
             .. modules()
                 .Select(module => module.Options)
                 .OfType<DomainOptions>()
-                .Where(section => !section.AssumedEnabled.IsEmpty && !_configurationOptions.HasConfiguredSection(parsed, section.Section)),
+                .Where(section =>
+                    !section.OptionsAssumedEnabled.IsEmpty && !_configurationOptions.HasConfiguredSection(parsed, section.Section)
+                ),
         ];
     }
 
     private static IEnumerable<string> ListAssumedSettings(DomainOptions section) =>
-        section.AssumedEnabled.Select(option => $"{section.Section}.{option}: true");
+        section.OptionsAssumedEnabled.Select(option => $"{section.Section}.{option}: true");
 
     private static string ToYaml(IEnumerable<DomainOptions> sections) => string.Concat(sections.Select(ToYamlLine));
 
     private static string ToYamlLine(DomainOptions section)
     {
-        var enabledOptions = string.Join(", ", section.AssumedEnabled.Select(option => $"{option}: true"));
+        var enabledOptions = string.Join(", ", section.OptionsAssumedEnabled.Select(option => $"{option}: true"));
         return $"{section.Section}: {{{enabledOptions}}}\n";
     }
 }

@@ -28,7 +28,7 @@ internal static class PreviewCommand
         var validateOnly = command.AddOption<bool>("--validate-only", "Validate the changed files without querying any server");
         var fileUrl = command.AddOption<string?>("--file-url", "URL that precedes a file's path in the links of the Markdown output");
         fileUrl.HelpName = "URL";
-        var output = command.AddOutput("markdown");
+        var output = command.AddOutputOption("markdown");
         var render = command.AddOption(new RenderOption());
         var identity = new IdentityOptions(command);
         var readers = Modules.CreateCheckoutReaders();
@@ -40,9 +40,9 @@ internal static class PreviewCommand
             var limits = readLimits(parsed);
             var folder = new LocalFolder(parsed.GetRequiredValue(path), modules(), render.Read(parsed))
             {
-                Identity = identity.Read(parsed),
+                CommandLineIdentity = identity.Read(parsed),
             };
-            var checkout = folder.ReadVersions(parsed.GetRequiredValue(baseRef));
+            var checkout = folder.CompareWithBase(parsed.GetRequiredValue(baseRef));
             checkout.RequestTimeout = limits.QueryTimeout;
             checkout.IsOffline = parsed.GetValue(validateOnly);
             var rules = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);
@@ -68,7 +68,7 @@ internal static class PreviewCommand
                 "--max-firings",
                 "Exit with 4 if a new or changed rule would have fired more often, or if its count is unknown"
             )
-            .Require(count => count is null or >= 0, _ => "--max-firings: the number is negative. Use 0 or more");
+            .RequireValidValue(count => count is null or >= 0, _ => "--max-firings: the number is negative. Use 0 or more");
         return parsed => new(parsed.GetValue(failOnWarnings), parsed.GetValue(maxFirings));
     }
 

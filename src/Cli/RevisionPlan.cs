@@ -27,12 +27,18 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
 
     /// <param name="isLive">False to validate the manifests without reading the live state.</param>
-    public async Task AddAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
+    public async Task AddReviewToResultAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
     {
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
         using var network = new GitNetwork(time);
-        using var mirror = configuration.OpenMirror(_repository, scratch.Mirror, _repository.OpenRemote(time), network, time);
+        using var mirror = configuration.OpenMirror(
+            _repository,
+            scratch.MirrorPath,
+            _repository.CreateAuthenticatedRemoteOptions(time),
+            network,
+            time
+        );
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
             throw new IOException(failed.Error.Message);
@@ -47,7 +53,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
         var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
-        var proposal = proposals.Compare(mirror.Revision!, proposedCommit);
+        var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
         var reviewer = new Reviewer(
             _repository.Url,
             _repository.Mode,
@@ -68,26 +74,26 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
         if (hasWaves)
         {
-            review = review with { NotChecked = review.NotChecked.Add(UncheckedWaveHoldsNote) };
+            review = review with { SkippedChecks = review.SkippedChecks.Add(UncheckedWaveHoldsNote) };
         }
 
         result.Add(review);
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
     }
 
-    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name)
+    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? repositoryName)
     {
         var repositories = configuration.Repositories;
-        if (name is null && repositories.Count != 1)
+        if (repositoryName is null && repositories.Count != 1)
         {
             throw new ConfigurationException([
                 $"--revision requires a single repository, but {repositories.Count} are configured. Select a repository with --repository",
             ]);
         }
 
-        return repositories.FirstOrDefault(repository => name is null || repository.Name == name)
+        return repositories.FirstOrDefault(repository => repositoryName is null || repository.Name == repositoryName)
             ?? throw new ConfigurationException([
-                $"--repository: unknown repository {name}. Configured repositories: "
+                $"--repository: unknown repository {repositoryName}. Configured repositories: "
                     + string.Join(", ", repositories.Select(repository => repository.Name)),
             ]);
     }
@@ -95,12 +101,17 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     /// <summary>Selects the render mode as the operator would, and returns the live state of the clusters and of the rollout.</summary>
     private async Task<LiveState> PrepareLiveReviewAsync(LiveClusterSession session, GitMirror mirror, CancellationToken cancellationToken)
     {
-        var name = _repository.Name;
-        var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[name];
+        var repositoryName = _repository.Name;
+        var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[repositoryName];
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
         await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
-        var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
-        var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange);
+        var clusters = new LiveClusters(
+            session.DomainsByName.Values,
+            supervisor,
+            services.GetRequiredService<OperatorState>(),
+            repositoryName
+        );
+        var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.WouldChangeCluster);
         return new(clusters, rollout);
     }
 
@@ -114,7 +125,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var targetFiles = mirror.ReadFiles(proposal.Target) is RevisionFiles.Read target ? target.Files : [];
         var targetFileVersions = targetFiles.Select(file => (file.Path, file.BlobId)).ToHashSet();
         var changedFiles = head.Files.Where(file => !targetFileVersions.Contains((file.Path, file.BlobId)));
-        return [.. IgnoredManifests.FindDisabled([.. changedFiles], configuration.Modules)];
+        return [.. IgnoredManifests.ListDisabledKindWarnings([.. changedFiles], configuration.Modules)];
     }
 
     private sealed record LiveState(ILiveClusters Clusters, LiveRollout? Rollout);

@@ -18,7 +18,7 @@ internal static class RootCommandFactory
         var root = CreateRootWithBuiltInCommands(modules);
         var program = new ProgramAccess(OpenApiConnection, () => OperatorLogging.Create(LogLevel.Warning));
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
-        root.Subcommands.Add(StoreCommands.CreateFetch());
+        root.Subcommands.Add(StoreCommands.CreateFetchCommand());
         root.Subcommands.Add(StoreBackupCommand.Create());
         modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
         return root;
@@ -51,7 +51,7 @@ internal static class RootCommandFactory
             DiffCommand.Create(modules),
             ExplainCommand.Create(modules),
             InitCommand.Create(modules),
-            InitCommand.CreateSchema(modules),
+            InitCommand.CreateSchemaCommand(modules),
             ValidateCommand.Create(modules),
             StatusCommand.Create(),
             WaitCommand.Create(),

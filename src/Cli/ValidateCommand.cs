@@ -45,18 +45,18 @@ internal static class ValidateCommand
             "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
                 + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used"
         );
-        var output = command.AddOutput();
+        var output = command.AddOutputOption();
         var render = command.AddOption(new RenderOption());
         var identity = new IdentityOptions(command);
         var verbose = command.AddOption<bool>("--verbose", "List each warning, instead of one warning for each cause");
-        command.AddColor();
+        command.AddColorOption();
         checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
-        command.Reject(isSet => isSet(repositoryOption) && !isSet(configOption), "--repository requires --config");
+        command.RejectCombination(isSet => isSet(repositoryOption) && !isSet(configOption), "--repository requires --config");
         async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
             var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), allModules, render.Read(parsed))
             {
-                Identity = identity.Read(parsed),
+                CommandLineIdentity = identity.Read(parsed),
             };
             var request = new Request(
                 folder,
@@ -98,7 +98,7 @@ internal static class ValidateCommand
         var findings = MergeFindings(desiredState.Findings, [.. checkResults.SelectMany(result => result.Findings)]);
         if (hasConfigFile)
         {
-            findings = [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
+            findings = [.. findings, .. pathWarnings, .. IgnoredManifests.ListDisabledKindWarnings(manifests.Files, modules)];
         }
 
         findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : CombineWarnings(findings);
@@ -106,7 +106,7 @@ internal static class ValidateCommand
         string[] skippedCheckNotes =
         [
             .. checkResults.SelectMany(result => result.SkippedChecks),
-            .. summary.ListNotChecked(),
+            .. summary.DescribeSkippedChecks(),
             .. desiredState.Manifests.Where(manifest => manifest.AwaitsSpec).Select(DescribeUncheckedSpec),
         ];
         if (request.IsJson)
@@ -116,7 +116,7 @@ internal static class ValidateCommand
         else
         {
             terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
-            terminal.Print([.. skippedCheckNotes, validation.Describe(), summary.ToText()]);
+            terminal.Print([.. skippedCheckNotes, validation.DescribeAppliedSettings(), summary.ToText()]);
         }
 
         // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
@@ -215,7 +215,7 @@ internal static class ValidateCommand
                 ("clusters", ResultJson.ToArray(validation.State.Manifests.Select(manifest => manifest.Key.ToString()))),
                 ("counts", summary.ToJson()),
                 ("notChecked", ResultJson.ToArray(skippedCheckNotes)),
-                ("repositories", ResultJson.ToArray(validation.Repositories)),
+                ("repositories", ResultJson.ToArray(validation.RepositoryNames)),
                 ("repositoryGuessed", validation.IsGuessed)
             )
         );

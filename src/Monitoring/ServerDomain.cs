@@ -43,14 +43,14 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
-    public sealed override ViewAge? Stale => base.Stale ?? Selectable.Stale;
+    public sealed override ViewAge? StaleView => base.StaleView ?? Selectable.Stale;
 
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
 
     /// <summary>The Kubernetes resources that manifests can select, such as monitors.</summary>
-    protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll, services.Proposed);
+    protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll, services.ProposedObjects);
 
-    protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time) { Proposed = services.Proposed };
+    protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time) { Proposed = services.ProposedObjects };
 
     protected abstract ServerObserver<TLive> Observer { get; }
 
@@ -68,14 +68,14 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Returns true if the spec differs from the spec that the operator last applied. Selected resources, such as monitors, are not
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
-    public sealed override bool IsChange(ClusterManifest manifest)
+    public sealed override bool DiffersFromAcceptedSpec(ClusterManifest manifest)
     {
         if (manifest.AwaitsSpec && IsStoredSpecFromCluster(manifest.Key))
         {
             return false;
         }
 
-        var lastApplied = FindLastApplied(manifest.Key);
+        var lastApplied = FindLastAppliedObject(manifest.Key);
         if (lastApplied is null || !Ownership.IsOwned(lastApplied.Metadata, Services.Owner))
         {
             return false;
@@ -92,7 +92,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     protected abstract ServerNames GetNames(ClusterKey cluster);
 
     /// <summary>Returns the object that records the hash of the last applied spec, or null if the object does not exist.</summary>
-    protected virtual IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) => FindStateSecret(cluster);
+    protected virtual IKubernetesObject<V1ObjectMeta>? FindLastAppliedObject(ClusterKey cluster) => FindStateSecret(cluster);
 
     protected abstract TDesired CreateDesired(ClusterManifest manifest, ManifestRevision source);
 
@@ -114,10 +114,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
     /// notifications.
     /// </summary>
-    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before)
+    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? previousDesired)
     {
-        var effectiveManifest = before is null ? manifest : manifest.WithLastKnownGood(before.Source);
-        return CreateDesired(effectiveManifest, source) with { Reviewed = source.Reviewed };
+        var effectiveManifest = previousDesired is null ? manifest : manifest.WithLastKnownGood(previousDesired.Source);
+        return CreateDesired(effectiveManifest, source) with { Reviewed = source.ReviewedPlan };
     }
 
     protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken)
@@ -151,7 +151,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     {
         using var watch = WatchReferences(desired);
         var live = await Observer.ObserveAsync(desired, cancellationToken);
-        live = live with { Shards = live.WithRestarts(desired, Services.Restarts) };
+        live = live with { Shards = live.MarkDueRestarts(desired, Services.Restarts) };
         await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
@@ -164,13 +164,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             Drifts = stateDrift.Detect(objectDrifts),
             PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken),
         };
-        return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
+        return live with { Shards = live.MarkDueRestarts(desired, Services.Restarts) };
     }
 
     protected sealed override PodReplacement? FindReplacement(TDesired desired, TLive live, ServerStep step)
     {
         var context = Compare(desired, live);
-        return new ServerReplacements(context, CreateRendering(context), View).Find(step);
+        return new ServerReplacements(context, CreateRendering(context), View).FindReplacement(step);
     }
 
     /// <summary>
@@ -179,7 +179,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// </summary>
     protected abstract ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest);
 
-    protected sealed override TDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
+    protected sealed override TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
     {
         if (ReadStoredManifest(cluster) is not { } storedManifest)
         {
@@ -195,7 +195,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.
         var acceptedRevision = new ManifestRevision(source.Repository, storedManifest.Commit, source.Mode);
-        return BuildDesired(manifest, acceptedRevision, before: null) with
+        return BuildDesired(manifest, acceptedRevision, previousDesired: null) with
         {
             WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
@@ -286,7 +286,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         return ClusterReport.ExplainDrift(entries, desired.RepositoryMode, pausedAction);
     }
 
-    protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>
+    protected sealed override IEnumerable<string> ListUnresponsiveMembers(TLive live) =>
         from shard in live.Shards
         from replica in shard.Replicas
         where replica is { Running: true, Terminating: false, Server: null, Address: not null }

@@ -10,7 +10,7 @@ public sealed class AlertLabels
     private readonly bool _mayHaveAnyLabel;
 
     private AlertLabels(ImmutableDictionary<string, string> knownValues, ImmutableHashSet<string> exceptions, bool mayHaveAnyLabel) =>
-        (Known, _exceptions, _mayHaveAnyLabel) = (knownValues, exceptions, mayHaveAnyLabel);
+        (KnownValues, _exceptions, _mayHaveAnyLabel) = (knownValues, exceptions, mayHaveAnyLabel);
 
     /// <summary>A label set in which every label is absent.</summary>
     public static AlertLabels None { get; } = new([], [], mayHaveAnyLabel: false);
@@ -18,12 +18,12 @@ public sealed class AlertLabels
     /// <summary>A label set in which every label is unknown.</summary>
     public static AlertLabels Any { get; } = new([], [], mayHaveAnyLabel: true);
 
-    public ImmutableDictionary<string, string> Known { get; }
+    public ImmutableDictionary<string, string> KnownValues { get; }
 
-    public bool HasUnknownLabels => _mayHaveAnyLabel || _exceptions.Count > Known.Count;
+    public bool HasUnknownLabels => _mayHaveAnyLabel || _exceptions.Count > KnownValues.Count;
 
     /// <summary>Returns true if only the series can tell whether the alert has the label, and with which value.</summary>
-    public bool IsUnknown(string name) => !Known.ContainsKey(name) && MayHave(name);
+    public bool IsUnknown(string name) => !KnownValues.ContainsKey(name) && MayHave(name);
 
     /// <summary>Sets a label. An empty value is equivalent to an absent label.</summary>
     public AlertLabels With(string name, string value)
@@ -33,19 +33,19 @@ public sealed class AlertLabels
             return Without([name]);
         }
 
-        return new(Known.SetItem(name, value), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
+        return new(KnownValues.SetItem(name, value), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
     }
 
-    public AlertLabels WithUnknown(string name) => new(Known.Remove(name), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
+    public AlertLabels WithUnknown(string name) => new(KnownValues.Remove(name), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
 
     /// <summary>Replaces a label with the label of the same name in another set.</summary>
     public AlertLabels CopyFrom(AlertLabels other, string name) =>
-        other.IsUnknown(name) ? WithUnknown(name) : With(name, other.Known.GetValueOrDefault(name, ""));
+        other.IsUnknown(name) ? WithUnknown(name) : With(name, other.KnownValues.GetValueOrDefault(name, ""));
 
     public AlertLabels Without(IReadOnlyCollection<string> names)
     {
         var exceptions = _mayHaveAnyLabel ? _exceptions.Union(names) : _exceptions.Except(names);
-        return new(Known.RemoveRange(names), exceptions, _mayHaveAnyLabel);
+        return new(KnownValues.RemoveRange(names), exceptions, _mayHaveAnyLabel);
     }
 
     public AlertLabels KeepOnly(IEnumerable<string> names) => names.Aggregate(None, (labels, name) => labels.CopyFrom(this, name));
@@ -54,7 +54,9 @@ public sealed class AlertLabels
     public AlertLabels MergeAlternative(AlertLabels other)
     {
         var mayHaveAnyLabel = _mayHaveAnyLabel || other._mayHaveAnyLabel;
-        var sharedValues = Known.Where(label => other.Known.GetValueOrDefault(label.Key) == label.Value).ToImmutableDictionary();
+        var sharedValues = KnownValues
+            .Where(label => other.KnownValues.GetValueOrDefault(label.Key) == label.Value)
+            .ToImmutableDictionary();
         var listedNames = _exceptions.Union(other._exceptions);
         var possibleNames = listedNames.Where(name => MayHave(name) || other.MayHave(name)).ToImmutableHashSet();
         var absentNames = listedNames.Except(possibleNames);

@@ -12,7 +12,7 @@ public sealed class AlertPreviewBuilder(
 
     public async Task<AlertPreview> BuildAsync(CancellationToken cancellationToken)
     {
-        var changedRoutesByCluster = await _routers.ReadChangedAsync(cancellationToken);
+        var changedRoutesByCluster = await _routers.ReadChangedRoutesAsync(cancellationToken);
         var ruleChanges = new List<RuleChange>();
         var notes = new List<string>();
         var affectedSources = sources.Where(source => source.Cluster.MayChange || changedRoutesByCluster.Count > 0);
@@ -31,7 +31,7 @@ public sealed class AlertPreviewBuilder(
         var routesByDestination = new Dictionary<AlertDestination, List<RouteChange>>();
         foreach (var (destination, _) in ruleChanges.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries)))
         {
-            routesByDestination[destination] = await _routers.ReadForDestinationAsync(destination, cancellationToken);
+            routesByDestination[destination] = await _routers.ReadRoutesForDestinationAsync(destination, cancellationToken);
         }
 
         var usedRoutes = ruleChanges
@@ -62,7 +62,7 @@ public sealed class AlertPreviewBuilder(
             return null;
         }
 
-        if (cluster.Former is null)
+        if (cluster.PreviousManifest is null)
         {
             return new(cluster.Key, before: activeRules, after: proposedRules, replayer);
         }
@@ -72,7 +72,7 @@ public sealed class AlertPreviewBuilder(
             return new(cluster.Key, before: proposedRules, after: proposedRules, replayer);
         }
 
-        var (previousRules, _, _) = await source.ReadRulesAsync(cluster.Former, cancellationToken);
+        var (previousRules, _, _) = await source.ReadRulesAsync(cluster.PreviousManifest, cancellationToken);
         return new(cluster.Key, before: previousRules ?? activeRules, after: proposedRules, replayer);
     }
 }

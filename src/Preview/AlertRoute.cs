@@ -8,13 +8,13 @@ public readonly record struct AlertReceiver(string Name, bool HasIntegrations);
 public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
 {
     /// <summary>The receivers that get an alert only if its series has certain labels.</summary>
-    public ImmutableArray<AlertReceiver> Conditional { get; init; } = [];
+    public ImmutableArray<AlertReceiver> ConditionalReceivers { get; init; } = [];
 
-    /// <summary>The names of the series labels that decide among the <see cref="Conditional"/> receivers.</summary>
-    public ImmutableArray<string> DependsOn { get; init; } = [];
+    /// <summary>The names of the series labels that decide among the <see cref="ConditionalReceivers"/> receivers.</summary>
+    public ImmutableArray<string> DecidingLabels { get; init; } = [];
 
-    /// <summary>A digest of the routes that decide among the <see cref="Conditional"/> receivers.</summary>
-    public string Conditions { get; init; } = "";
+    /// <summary>A digest of the routes that decide among the <see cref="ConditionalReceivers"/> receivers.</summary>
+    public string ConditionsDigest { get; init; } = "";
 
     /// <summary>The labels that the alert lacks, and without which a route does not match.</summary>
     public ImmutableArray<string> MissingLabels { get; init; } = [];
@@ -29,7 +29,7 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     public bool LosesAlerts { get; init; }
 
     /// <summary>True if it is certain that the alert causes no notification.</summary>
-    public bool IsUndelivered => Caveats.IsEmpty && !Receivers.Concat(Conditional).Any(receiver => receiver.HasIntegrations);
+    public bool IsUndelivered => Caveats.IsEmpty && !Receivers.Concat(ConditionalReceivers).Any(receiver => receiver.HasIntegrations);
 
     public static AlertRoute CreateUnknown(string reason) => new([]) { Caveats = [reason] };
 
@@ -37,10 +37,13 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     public static AlertRoute Combine(IReadOnlyCollection<AlertRoute> routes) =>
         new([.. routes.SelectMany(route => route.Receivers).Distinct()])
         {
-            Conditional = [.. routes.SelectMany(route => route.Conditional).Except(routes.SelectMany(route => route.Receivers))],
-            DependsOn = [.. routes.SelectMany(route => route.DependsOn).Distinct()],
+            ConditionalReceivers =
+            [
+                .. routes.SelectMany(route => route.ConditionalReceivers).Except(routes.SelectMany(route => route.Receivers)),
+            ],
+            DecidingLabels = [.. routes.SelectMany(route => route.DecidingLabels).Distinct()],
             IsDropped = routes.Any(route => route.IsDropped),
-            Conditions = string.Concat(routes.Select(route => route.Conditions)),
+            ConditionsDigest = string.Concat(routes.Select(route => route.ConditionsDigest)),
             MissingLabels = [.. routes.SelectMany(route => route.MissingLabels).Distinct()],
             Caveats = [.. routes.SelectMany(route => route.Caveats).Distinct()],
         };
@@ -48,6 +51,6 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     /// <summary>Returns true if both routes have the same receivers. The conditions may still differ.</summary>
     public bool HasSameReceivers(AlertRoute other) =>
         Receivers.ToHashSet().SetEquals(other.Receivers)
-        && Conditional.ToHashSet().SetEquals(other.Conditional)
+        && ConditionalReceivers.ToHashSet().SetEquals(other.ConditionalReceivers)
         && IsUndelivered == other.IsUndelivered;
 }

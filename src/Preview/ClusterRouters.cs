@@ -6,7 +6,7 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
     private readonly Dictionary<ClusterKey, RouteChange> _routeChangesByCluster = [];
     private readonly Dictionary<AlertDestination, List<RouteChange>> _routeChangesByDestination = [];
 
-    public async Task<Dictionary<ClusterKey, RouteChange>> ReadChangedAsync(CancellationToken cancellationToken)
+    public async Task<Dictionary<ClusterKey, RouteChange>> ReadChangedRoutesAsync(CancellationToken cancellationToken)
     {
         var changedRoutesByCluster = new Dictionary<ClusterKey, RouteChange>();
         foreach (var (cluster, router) in routers.Where(clusterAndRouter => clusterAndRouter.Cluster.MayChange))
@@ -21,7 +21,7 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
         return changedRoutesByCluster;
     }
 
-    public async Task<List<RouteChange>> ReadForDestinationAsync(AlertDestination destination, CancellationToken cancellationToken)
+    public async Task<List<RouteChange>> ReadRoutesForDestinationAsync(AlertDestination destination, CancellationToken cancellationToken)
     {
         if (_routeChangesByDestination.TryGetValue(destination, out var cachedRouteChanges))
         {
@@ -57,9 +57,9 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
         var (proposedRoutes, activeRoutes) = await router.ReadRoutesAsync(cluster.Manifest, cancellationToken);
         var previousRoutes = cluster switch
         {
-            { Former: null } => activeRoutes,
+            { PreviousManifest: null } => activeRoutes,
             { MayChange: false } => proposedRoutes,
-            _ => (await router.ReadRoutesAsync(cluster.Former, cancellationToken)).Proposed,
+            _ => (await router.ReadRoutesAsync(cluster.PreviousManifest, cancellationToken)).Proposed,
         };
 
         // If a manifest cannot be rendered, the cluster keeps its last known good configuration.

@@ -35,12 +35,12 @@ internal static class FiringText
     public static string DescribePeriod(AlertPreview preview)
     {
         var period = $"History: {FormatDuration(preview.History)}";
-        return FindCovered(preview) is { } coveredDuration && coveredDuration < preview.History
+        return FindCoveredDuration(preview) is { } coveredDuration && coveredDuration < preview.History
             ? $"{period}, but the server has data for only {FormatDuration(coveredDuration)}."
             : $"{period}.";
     }
 
-    public static TimeSpan? FindCovered(AlertPreview preview) =>
+    public static TimeSpan? FindCoveredDuration(AlertPreview preview) =>
         preview.Rules.SelectMany(rule => rule.Outcomes).Min(outcome => outcome.History.Firings?.Covered);
 
     private static string DescribeCount(FiringSummary firings) => firings.Count == 1 ? "1 time" : $"{firings.Count} times";

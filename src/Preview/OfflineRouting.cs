@@ -5,7 +5,7 @@ public static class OfflineRouting
 {
     /// <param name="router">The cluster whose routes are explained.</param>
     /// <param name="sources">The rules of all clusters in the folder.</param>
-    public static async Task<string> DescribeAsync(
+    public static async Task<string> DescribeReceiversAsync(
         ClusterKey router,
         IAlertRoutes routes,
         IEnumerable<(ClusterKey Cluster, AlertRuleSet Rules)> sources,

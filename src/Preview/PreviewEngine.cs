@@ -111,7 +111,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     }
 
     private static bool IsRerouted(ReroutedAlert alert) =>
-        !alert.Before.HasSameReceivers(alert.After) || alert.Before.Conditions != alert.After.Conditions;
+        !alert.Before.HasSameReceivers(alert.After) || alert.Before.ConditionsDigest != alert.After.ConditionsDigest;
 
     /// <summary>Prefers the alerts that really fired. The prediction from the rule's labels covers the alerts that did not.</summary>
     private async Task<IEnumerable<ReroutedAlert>> CompareRoutesAsync(
@@ -127,7 +127,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             return new(change.Cluster, rulePair.Title, routeBefore, routeAfter);
         }
 
-        var predictedAlert = await RouteBeforeAndAfterAsync(rulePair.Former!.Labels, rulePair.Rule!.Labels);
+        var predictedAlert = await RouteBeforeAndAfterAsync(rulePair.PreviousRule!.Labels, rulePair.Rule!.Labels);
         if (!rulePair.Rule.Labels.HasUnknownLabels)
         {
             return [predictedAlert];

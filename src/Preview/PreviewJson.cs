@@ -12,7 +12,7 @@ public static class PreviewJson
         {
             Rules = preview.Rules.Select(ToRuleJson),
             HistorySeconds = preview.History.TotalSeconds,
-            CoveredSeconds = FiringText.FindCovered(preview)?.TotalSeconds,
+            CoveredSeconds = FiringText.FindCoveredDuration(preview)?.TotalSeconds,
             Rerouted = preview.Rerouted.Select(ToReroutedAlertJson),
             Warnings = PreviewMessages.ListWarnings(preview, maxNames: int.MaxValue),
             Notes = PreviewMessages.ListNotes(preview, maxNames: int.MaxValue),
@@ -72,16 +72,16 @@ public static class PreviewJson
 
     private static IEnumerable<string>? ListReceivers(AlertRoute route)
     {
-        var areReceiversUnknown = route is { Receivers: [], Conditional: [], Caveats: not [] };
-        return areReceiversUnknown ? null : route.Receivers.Concat(route.Conditional).Select(receiver => receiver.Name);
+        var areReceiversUnknown = route is { Receivers: [], ConditionalReceivers: [], Caveats: not [] };
+        return areReceiversUnknown ? null : route.Receivers.Concat(route.ConditionalReceivers).Select(receiver => receiver.Name);
     }
 
     private static object ToRouteJson(AlertRoute route) =>
         new
         {
             route.Receivers,
-            ConditionalReceivers = route.Conditional,
-            DependsOnLabels = route.DependsOn,
+            ConditionalReceivers = route.ConditionalReceivers,
+            DependsOnLabels = route.DecidingLabels,
             Complete = route.Caveats.IsEmpty,
             Undelivered = route.IsUndelivered,
         };

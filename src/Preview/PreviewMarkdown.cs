@@ -78,7 +78,7 @@ public static partial class PreviewMarkdown
             .GroupChangedFields(rulesWithWarningsFirst, MaxNames)
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Field)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var reroutedRows = PreviewMessages
-            .GroupRerouted(preview, MaxNames)
+            .GroupReroutedAlerts(preview, MaxNames)
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
         var notes = PreviewMessages.ListNotes(preview, MaxNames).Select(note => $"- {EscapeCell(note)}");

@@ -83,7 +83,7 @@ public static class PreviewMessages
     {
         var routes = preview.Rules.SelectMany(rule => rule.Outcomes).Select(outcome => outcome.Route).ToList();
         var generalNotes = routes.SelectMany(route => route.Caveats).Union(preview.Notes);
-        var hasReceivers = routes.Exists(route => !route.Receivers.IsEmpty || !route.Conditional.IsEmpty);
+        var hasReceivers = routes.Exists(route => !route.Receivers.IsEmpty || !route.ConditionalReceivers.IsEmpty);
         if (hasReceivers)
         {
             generalNotes = generalNotes.Append("routing ignores silences, inhibition, time intervals and grouping");
@@ -104,16 +104,16 @@ public static class PreviewMessages
     /// <param name="comparedRoute">Receivers that this route lacks come first, so that a shortened list shows them.</param>
     public static string DescribeRoute(AlertRoute route, int maxNames, AlertRoute? comparedRoute = null)
     {
-        if (route.Receivers.IsEmpty && route.Conditional.IsEmpty)
+        if (route.Receivers.IsEmpty && route.ConditionalReceivers.IsEmpty)
         {
             return route.Caveats.IsEmpty ? "none" : Unknown;
         }
 
         List<string> clauses = [FormatReceivers(route.Receivers, comparedRoute?.Receivers ?? [], maxNames)];
-        if (!route.Conditional.IsEmpty)
+        if (!route.ConditionalReceivers.IsEmpty)
         {
-            var conditionalReceivers = FormatReceivers(route.Conditional, comparedRoute?.Conditional ?? [], maxNames);
-            clauses.Add($"depending on the series {FormatLabels(route.DependsOn, maxNames)}: {conditionalReceivers}");
+            var conditionalReceivers = FormatReceivers(route.ConditionalReceivers, comparedRoute?.ConditionalReceivers ?? [], maxNames);
+            clauses.Add($"depending on the series {FormatLabels(route.DecidingLabels, maxNames)}: {conditionalReceivers}");
         }
 
         if (!route.Caveats.IsEmpty)
@@ -137,7 +137,7 @@ public static class PreviewMessages
     }
 
     /// <summary>Groups the alerts whose receivers change in the same way. Alerts that are no longer delivered come first.</summary>
-    public static IEnumerable<ReroutedRow> GroupRerouted(AlertPreview preview, int maxNames)
+    public static IEnumerable<ReroutedRow> GroupReroutedAlerts(AlertPreview preview, int maxNames)
     {
         var alertGroups = preview
             .Rerouted.OrderByDescending(alert => alert.After.IsUndelivered)
@@ -159,7 +159,7 @@ public static class PreviewMessages
 
     private static string DescribeNewRoute(ReroutedAlert alert, int maxNames) =>
         alert.Before.HasSameReceivers(alert.After)
-            ? $"the same receivers, with different conditions on the series {FormatLabels(alert.After.DependsOn, maxNames)}"
+            ? $"the same receivers, with different conditions on the series {FormatLabels(alert.After.DecidingLabels, maxNames)}"
             : DescribeRoute(alert.After, maxNames, alert.Before);
 
     private static string DescribeUndeliveredAlert(ClusterKey? cluster, AlertRoute route, int maxNames)
@@ -169,12 +169,12 @@ public static class PreviewMessages
             return "some of the alerts cause no notification, because they reach no receiver with integrations";
         }
 
-        if (route is { IsDropped: true, Receivers: [], Conditional: [] })
+        if (route is { IsDropped: true, Receivers: [], ConditionalReceivers: [] })
         {
             return "no notification will be sent, because relabeling drops the alert, so it reaches no receiver";
         }
 
-        if (route.Receivers.IsEmpty && route.Conditional.IsEmpty)
+        if (route.Receivers.IsEmpty && route.ConditionalReceivers.IsEmpty)
         {
             return $"no notification will be sent, because {cluster} has no destination for alerts. Set spec.alerting";
         }

@@ -16,7 +16,7 @@ public static class PreviewText
             lines.AddRange(DescribeRules([.. rules]));
         }
 
-        foreach (var (alertNames, receiversBefore, receiversAfter) in PreviewMessages.GroupRerouted(preview, AllNames))
+        foreach (var (alertNames, receiversBefore, receiversAfter) in PreviewMessages.GroupReroutedAlerts(preview, AllNames))
         {
             lines.AddRange([$"  > {alertNames}", $"      receivers before: {receiversBefore}", $"      receivers after: {receiversAfter}"]);
         }

@@ -2,13 +2,13 @@ namespace GitOpsOperator.Preview;
 
 /// <summary>A cluster that takes part in a preview, with the baseline that its manifest is compared with.</summary>
 /// <param name="Manifest">The manifest after the change.</param>
-/// <param name="Former">
+/// <param name="PreviousManifest">
 /// The manifest before the change. This is the same object as <c>Manifest</c> if the change does not affect the cluster. If it is null, the
 /// baseline is the cluster's last known good configuration.
 /// </param>
-public sealed record PreviewedCluster(ClusterManifest Manifest, ClusterManifest? Former)
+public sealed record PreviewedCluster(ClusterManifest Manifest, ClusterManifest? PreviousManifest)
 {
     public ClusterKey Key => Manifest.Key;
 
-    public bool MayChange => !ReferenceEquals(Manifest, Former);
+    public bool MayChange => !ReferenceEquals(Manifest, PreviousManifest);
 }

@@ -28,7 +28,7 @@ public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
     public DateTimeOffset Start => End - limits.History;
 
     /// <summary>The reason why no more queries may run, as a clause. Null if the budget allows another query.</summary>
-    public string? Refusal
+    public string? RefusalReason
     {
         get
         {
@@ -43,7 +43,7 @@ public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
         }
     }
 
-    /// <summary>Runs a query and charges it to the budget. Check <see cref="Refusal"/> first.</summary>
+    /// <summary>Runs a query and charges it to the budget. Check <see cref="RefusalReason"/> first.</summary>
     /// <param name="query">Runs the query. Its argument is the query's time limit.</param>
     public async Task<T> RunQueryAsync<T>(Func<TimeSpan, Task<T>> query)
     {

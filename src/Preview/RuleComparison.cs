@@ -10,7 +10,7 @@ internal static class RuleComparison
     [
         rule => (rule.Resource, rule.Definition),
         rule => rule.Definition,
-        rule => (rule.Resource, rule.Name, rule.Labels.Known.GetValueOrDefault(Severity)),
+        rule => (rule.Resource, rule.Name, rule.Labels.KnownValues.GetValueOrDefault(Severity)),
         rule => (rule.Resource, rule.Name),
         rule => rule.Name,
     ];
@@ -45,13 +45,13 @@ internal static class RuleComparison
         rules.Rules.CountBy(rule => rule.Name).Where(nameAndCount => nameAndCount.Value > 1).Select(nameAndCount => nameAndCount.Key);
 
     private static string FormatTitle(AlertRule rule, bool isAmbiguous) =>
-        isAmbiguous && rule.Labels.Known.TryGetValue(Severity, out var severity) ? $"{rule.Name} ({severity})" : rule.Name;
+        isAmbiguous && rule.Labels.KnownValues.TryGetValue(Severity, out var severity) ? $"{rule.Name} ({severity})" : rule.Name;
 }
 
 /// <param name="Title">See <see cref="RulePreview.Alert"/>.</param>
 /// <param name="Rule">Null if the rule is removed.</param>
-/// <param name="Former">The previous version of the rule, or null if the rule is new.</param>
-internal sealed record RulePair(string Title, AlertRule? Rule, AlertRule? Former)
+/// <param name="PreviousRule">The previous version of the rule, or null if the rule is new.</param>
+internal sealed record RulePair(string Title, AlertRule? Rule, AlertRule? PreviousRule)
 {
-    public bool IsChanged => Former?.Definition != Rule?.Definition;
+    public bool IsChanged => PreviousRule?.Definition != Rule?.Definition;
 }

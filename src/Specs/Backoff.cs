@@ -7,13 +7,13 @@ public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
     private const int MaxDoublings = 30;
 
     /// <summary>Returns the delay after the given number of consecutive failures, or zero if there were no failures.</summary>
-    public TimeSpan GetDelay(int failures)
+    public TimeSpan GetDelay(int failureCount)
     {
-        if (failures <= 0)
+        if (failureCount <= 0)
         {
             return TimeSpan.Zero;
         }
 
-        return failures > MaxDoublings ? Max : TimeSpan.FromTicks(Math.Min(Max.Ticks, First.Ticks << (failures - 1)));
+        return failureCount > MaxDoublings ? Max : TimeSpan.FromTicks(Math.Min(Max.Ticks, First.Ticks << (failureCount - 1)));
     }
 }

@@ -18,11 +18,11 @@ public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider ti
         _entries.AddOrUpdate(key, _ => CreateEntry(reason, failures: 1), (_, entry) => CreateEntry(reason, entry.Failures + 1));
 
     /// <summary>Returns the last failure, even if its delay has expired. Returns null if no failure is known.</summary>
-    public BackoffEntry<TReason>? FindLast(TKey key) => _entries.GetValueOrDefault(key);
+    public BackoffEntry<TReason>? FindLastFailure(TKey key) => _entries.GetValueOrDefault(key);
 
     /// <summary>Returns the last failure, or null if no failure is known or the next attempt is due.</summary>
-    public BackoffEntry<TReason>? FindActive(TKey key) =>
-        FindLast(key) is { } entry && time.GetElapsedTime(entry.Since) < entry.Delay ? entry : null;
+    public BackoffEntry<TReason>? FindActiveBackoff(TKey key) =>
+        FindLastFailure(key) is { } entry && time.GetElapsedTime(entry.Since) < entry.Delay ? entry : null;
 
     /// <summary>Forgets a key's failures, so that its next failure starts with the shortest delay.</summary>
     public void Reset(TKey key) => _entries.TryRemove(key, out _);

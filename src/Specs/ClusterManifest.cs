@@ -54,7 +54,8 @@ public abstract record ClusterManifest(
     public bool AwaitsSpec { get; init; }
 
     /// <summary>Completes a manifest that awaits its spec. The metadata and the resources from Git are kept.</summary>
-    public virtual ClusterManifest WithSpecFrom(ClusterManifest other) => throw new NotSupportedException($"{Key} needs a spec in Git");
+    public virtual ClusterManifest WithSpecFrom(ClusterManifest specSource) =>
+        throw new NotSupportedException($"{Key} needs a spec in Git");
 
     /// <summary>
     /// The location where the manifest is defined or included within the repository's configured folder. The operator uses this location to
@@ -120,12 +121,13 @@ public abstract record ClusterManifest(
     /// invalid, for example because of a typo in a PrometheusRule. In that case, the result keeps the resource's content from
     /// <c>before</c>.
     /// </summary>
-    public virtual ClusterManifest WithLastKnownGood(ClusterManifest before) => this;
+    public virtual ClusterManifest WithLastKnownGood(ClusterManifest previousManifest) => this;
 
     /// <summary>Returns an equal manifest that uses less memory, because it shares the unchanged fields.</summary>
-    public virtual ClusterManifest ShareFieldsWith(ClusterManifest before) => this;
+    public virtual ClusterManifest ShareFieldsWith(ClusterManifest previousManifest) => this;
 
-    public bool DiffersFrom(ClusterManifest before) => !WithLastKnownGood(before).DesiredFields.SequenceEqual(before.DesiredFields);
+    public bool DiffersFrom(ClusterManifest previousManifest) =>
+        !WithLastKnownGood(previousManifest).DesiredFields.SequenceEqual(previousManifest.DesiredFields);
 
     /// <summary>Returns true for a field that only holds text for people, such as the summary of an alert.</summary>
     public virtual bool IsWording(string path) => false;

@@ -88,7 +88,7 @@ public sealed class ManifestReader
 
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] truncatedPaths = [.. parsedFiles.Where(file => EndsInInvalidManifest(file.Content)).Select(file => file.CacheKey.Path)];
-        var effectiveContents = DeliverySemantics.RemoveOverridden(yamlFiles, [.. parsedFiles.Select(file => file.Content)]);
+        var effectiveContents = DeliverySemantics.RemoveOverriddenManifests(yamlFiles, [.. parsedFiles.Select(file => file.Content)]);
         var desiredState = CombineFiles(
             effectiveContents,
             findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
@@ -160,7 +160,7 @@ public sealed class ManifestReader
         foreach (var manifest in content.Manifests.Select(parsedManifest => parsedManifest.Manifest).OfType<ClusterManifest>())
         {
             findings.AddRange(_policy.FindViolations(manifest, GetKind(manifest).Name));
-            findings.AddRange(DeliverySemantics.WarnOfSkipAnnotations(manifest));
+            findings.AddRange(DeliverySemantics.FindSkipAnnotationWarnings(manifest));
         }
 
         return content with

@@ -25,8 +25,8 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     /// The file that last contained the manifest. Pass null if the file is unknown, or an empty string if the manifest did not come from a
     /// file.
     /// </param>
-    /// <param name="before">The files that previously contained manifests of this kind.</param>
-    public bool MayContain(string? path, IReadOnlySet<string> before)
+    /// <param name="previousPaths">The files that previously contained manifests of this kind.</param>
+    public bool MayContain(string? path, IReadOnlySet<string> previousPaths)
     {
         if (IsEmpty || path is "")
         {
@@ -34,41 +34,41 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         }
 
         // If a commit both renames a file and makes it unreadable, the missing manifest is in an unread file with a new path.
-        var hasNewUnreadFile = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
+        var hasNewUnreadFile = unread.Any(file => !previousPaths.Contains(file) && !skipped.Contains(file));
         var mayBeRenamed = path is not null && !present.Contains(path) && hasNewUnreadFile;
         return path is null || IsUnread(path) || mayBeRenamed;
     }
 
     /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>
     public ImmutableArray<T> KeepLastKnownGood<T>(
-        ImmutableArray<T> current,
-        ImmutableArray<T> before,
+        ImmutableArray<T> currentManifests,
+        ImmutableArray<T> previousManifests,
         IReadOnlyCollection<ClusterKey> invalidKeys
     )
         where T : ClusterManifest
     {
         if (IsEmpty && invalidKeys.Count == 0)
         {
-            return current;
+            return currentManifests;
         }
 
-        var currentKeys = current.Select(manifest => manifest.Key).ToHashSet();
-        var previousPaths = before.Select(manifest => manifest.Location.Path).ToHashSet();
-        var missingManifests = before.Where(manifest => !currentKeys.Contains(manifest.Key));
+        var currentKeys = currentManifests.Select(manifest => manifest.Key).ToHashSet();
+        var previousPaths = previousManifests.Select(manifest => manifest.Location.Path).ToHashSet();
+        var missingManifests = previousManifests.Where(manifest => !currentKeys.Contains(manifest.Key));
         var retainedManifests = missingManifests.Where(manifest =>
             invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, previousPaths)
         );
-        return [.. current.Concat(retainedManifests).OrderBy(manifest => manifest.Key)];
+        return [.. currentManifests.Concat(retainedManifests).OrderBy(manifest => manifest.Key)];
     }
 
     public static ImmutableArray<ClusterKey> ListInvalidOrRetainedKeys<T>(
         ImmutableArray<ClusterKey> invalidKeys,
-        ImmutableArray<T> current,
+        ImmutableArray<T> currentManifests,
         ImmutableArray<T> currentAndRetained
     )
         where T : ClusterManifest
     {
-        var currentKeys = current.Select(manifest => manifest.Key);
+        var currentKeys = currentManifests.Select(manifest => manifest.Key);
         var retainedKeys = currentAndRetained.Select(manifest => manifest.Key).Except(currentKeys);
         return [.. invalidKeys.Union(retainedKeys).Order()];
     }

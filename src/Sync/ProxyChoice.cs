@@ -53,7 +53,7 @@ public static class ProxyChoice
     /// If the environment specifies an unsupported proxy, returns a note to append to an error message. The note starts with a space.
     /// Otherwise, returns an empty string.
     /// </summary>
-    public static string DescribeIgnored(Uri url, string setting, Func<string, string?> environment)
+    public static string DescribeIgnoredProxy(Uri url, string setting, Func<string, string?> environment)
     {
         var usesEnvironment = url.Scheme == "https" && setting.Length == 0;
         var environmentProxy = usesEnvironment ? FindEnvironmentProxy(url, environment) : null;

@@ -27,7 +27,7 @@ internal sealed partial class Redaction
 
     public static Redaction WithoutSecret { get; } = new("", null);
 
-    public string Apply(string text)
+    public string Redact(string text)
     {
         foreach (var secret in _secrets)
         {

@@ -20,11 +20,11 @@ public sealed class BackoffTableTests
         _table.RecordFailure("b", "other");
 
         _time.Advance(Second);
-        Assert.Equal(("second", null), (_table.FindActive("a")?.Reason, _table.FindActive("b")?.Reason));
+        Assert.Equal(("second", null), (_table.FindActiveBackoff("a")?.Reason, _table.FindActiveBackoff("b")?.Reason));
 
         _time.Advance(Second);
-        Assert.Null(_table.FindActive("a"));
-        Assert.Equal(2, _table.FindLast("a")!.Failures);
+        Assert.Null(_table.FindActiveBackoff("a"));
+        Assert.Equal(2, _table.FindLastFailure("a")!.Failures);
     }
 
     [Fact]
@@ -37,6 +37,6 @@ public sealed class BackoffTableTests
         _table.RecordFailure("a", "second");
         _table.RecordFailure("b", "second");
 
-        Assert.Equal((Second, 2 * Second), (_table.FindActive("a")!.Delay, _table.FindActive("b")!.Delay));
+        Assert.Equal((Second, 2 * Second), (_table.FindActiveBackoff("a")!.Delay, _table.FindActiveBackoff("b")!.Delay));
     }
 }

@@ -1,3 +1,3 @@
-[assembly: AssemblyFixture(typeof(OperatorRights))]
+[assembly: AssemblyFixture(typeof(OperatorPermissionAudit))]
 [assembly: RunFolderCleanup]
 [assembly: Tier(Tier.Long)]

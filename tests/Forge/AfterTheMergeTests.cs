@@ -306,7 +306,7 @@ public sealed partial class AfterTheMergeTests
     public async Task Tracking_completes_when_another_shard_manages_the_cluster()
     {
         await using var repository = await ReviewedAsync();
-        repository.Clusters.OfOtherShards.Add(Scene.Orders);
+        repository.Clusters.OfOtherShards.Add(EtcdTestStates.Orders);
         Follow(repository, await repository.MergeAsync(7));
 
         await repository.PassAsync();
@@ -323,7 +323,10 @@ public sealed partial class AfterTheMergeTests
     {
         await using var repository = await ReviewedAsync();
         var reviewed = repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5)));
-        Assert.Equal(("pull request 7", true, 0, 0), (reviewed!.ReviewedIn, reviewed.Completes, reviewed.Replace, reviewed.Irreversible));
+        Assert.Equal(
+            ("pull request 7", true, 0, 0),
+            (reviewed!.ReviewedIn, reviewed.Completes, reviewed.ReplacementCount, reviewed.IrreversibleStepCount)
+        );
         Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(4))));
 
         var commit = await repository.MergeAsync(7);
@@ -410,9 +413,9 @@ public sealed partial class AfterTheMergeTests
         string[]? remaining = null,
         Blocker? refusal = null
     ) =>
-        repository.Clusters.Reports[Scene.Orders] = new()
+        repository.Clusters.Reports[EtcdTestStates.Orders] = new()
         {
-            Cluster = Scene.Orders,
+            Cluster = EtcdTestStates.Orders,
             Revision = revision,
             Desired = "",
             Phase = phase,

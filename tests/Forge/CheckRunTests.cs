@@ -32,12 +32,14 @@ public sealed class CheckRunTests : IDisposable
         if (size == 1)
         {
             // The only member must restart with the proposed version, which is an outage.
-            repository.Clusters.Live[Scene.Orders] = Scene.Running(1, version: "3.5.15");
+            repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(1, version: "3.5.15");
         }
 
         for (var member = 1; member <= unresponsive; member++)
         {
-            repository.Clusters.Live[Scene.Orders] = repository.Clusters.Live[Scene.Orders].With(member, live => live.AsUnresponsive(true));
+            repository.Clusters.Live[EtcdTestStates.Orders] = repository
+                .Clusters.Live[EtcdTestStates.Orders]
+                .With(member, live => live.AsUnresponsive(true));
         }
 
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(size)));
@@ -109,7 +111,7 @@ public sealed class CheckRunTests : IDisposable
     {
         await using var repository = await StartAsync();
         var forge = repository.NewForge();
-        var pull = Assert.Single((await forge.ListOpenAsync("main", TestContext.Current.CancellationToken)).ListByTarget("main"));
+        var pull = Assert.Single((await forge.ListOpenPullsAsync("main", TestContext.Current.CancellationToken)).ListByTarget("main"));
         var status = new CommitStatus(Name, CommitState.Success, "Safe", null);
         ImmutableArray<Finding> findings = [new(FindingSeverity.Warning, new(File, 3, 1), "", "Careful", "a-rule")];
 

@@ -109,7 +109,7 @@ public sealed class ClusterRemovalAndLimitTests
     public async Task Cluster_owned_by_another_repository_is_rejected_without_planning()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Others[Scene.Orders] = "etcd/orders belongs to the repository 'a'";
+        repository.Clusters.Others[EtcdTestStates.Orders] = "etcd/orders belongs to the repository 'a'";
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
 
         await repository.PassAsync();

@@ -86,7 +86,7 @@ public sealed class ConfigurationTests : IDisposable
         );
 
         var repository = Assert.Single(configuration.Repositories);
-        Assert.Equal(token, PullRequestValidation.CreateOptions(repository, repository.PullRequests!)!.TokenFile);
+        Assert.Equal(token, PullRequestValidation.CreateForgeOptions(repository, repository.PullRequests!)!.TokenFile);
         Assert.Equal("main", PullRequestValidation.FindBranch(repository));
     }
 

@@ -74,7 +74,7 @@ public sealed class EveryForgeTests
         await repository.PassAsync();
 
         Assert.Contains(commit[..8], repository.Comment(7), StringComparison.Ordinal);
-        Assert.Contains(Scene.Orders.ToString(), repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains(EtcdTestStates.Orders.ToString(), repository.Comment(7), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -111,7 +111,7 @@ public sealed class EveryForgeTests
         }
 
         SetRows(repository, 7);
-        var open = await repository.NewForge().ListOpenAsync("main", TestContext.Current.CancellationToken);
+        var open = await repository.NewForge().ListOpenPullsAsync("main", TestContext.Current.CancellationToken);
 
         Assert.Equal(Enumerable.Range(1, 23), open.ListByTarget("main").Select(pull => pull.Number));
     }
@@ -157,7 +157,7 @@ public sealed class EveryForgeTests
     }
 
     private static async Task<ReviewedRepository> StartAsync(string kind) =>
-        await ReviewedRepository.StartAsync(kind == "gitea" ? await GiteaStandIn.StartAsync() : await GitLabStandIn.StartAsync());
+        await ReviewedRepository.StartAsync(kind == "gitea" ? await FakeGitea.StartAsync() : await FakeGitLab.StartAsync());
 
     private static List<string> Writes(ReviewedRepository repository) =>
         [.. ((JsonServer)repository.StandIn).Requests.Where(request => !request.StartsWith("GET", StringComparison.Ordinal))];
@@ -167,37 +167,37 @@ public sealed class EveryForgeTests
 
     private static void SetState(ReviewedRepository repository, bool closed)
     {
-        if (repository.StandIn is GiteaStandIn gitea)
+        if (repository.StandIn is FakeGitea gitea)
         {
             gitea.Pull(7)["state"] = closed ? "closed" : "open";
         }
         else
         {
-            ((GitLabStandIn)repository.StandIn).Request(7)["state"] = closed ? "closed" : "opened";
+            ((FakeGitLab)repository.StandIn).Request(7)["state"] = closed ? "closed" : "opened";
         }
     }
 
     private static void Lock(ReviewedRepository repository, bool locked)
     {
-        if (repository.StandIn is GiteaStandIn gitea)
+        if (repository.StandIn is FakeGitea gitea)
         {
             gitea.Pull(7)["is_locked"] = locked;
         }
         else
         {
-            ((GitLabStandIn)repository.StandIn).Request(7)["discussion_locked"] = locked;
+            ((FakeGitLab)repository.StandIn).Request(7)["discussion_locked"] = locked;
         }
     }
 
     private static void SetRows(ReviewedRepository repository, int rows)
     {
-        if (repository.StandIn is GiteaStandIn gitea)
+        if (repository.StandIn is FakeGitea gitea)
         {
             gitea.MaxRows = rows;
         }
         else
         {
-            ((GitLabStandIn)repository.StandIn).MaxRows = rows;
+            ((FakeGitLab)repository.StandIn).MaxRows = rows;
         }
     }
 }

@@ -59,7 +59,7 @@ public sealed partial class ForgeSeamTests : IDisposable
         var pulls = new PullRequestConfiguration { Forge = "nesting" };
 
         Assert.Empty(Errors());
-        var options = PullRequestValidation.CreateOptions(repository, pulls, kinds[^1])!;
+        var options = PullRequestValidation.CreateForgeOptions(repository, pulls, kinds[^1])!;
         Assert.Equal(
             ("nesting", new Uri("https://forge.example/api/v4/"), "group/sub/clusters", TokenFile),
             (options.Kind, options.Api, options.Repository, options.TokenFile)
@@ -131,7 +131,7 @@ public sealed partial class ForgeSeamTests : IDisposable
             );
         }
 
-        public bool IsRepository(string repository) => repository.Split('/').Length > 1;
+        public bool IsValidRepositoryName(string repository) => repository.Split('/').Length > 1;
 
         public IForge Open(ForgeOptions options, TimeProvider time) => throw new NotSupportedException("Nothing is opened in this test");
     }

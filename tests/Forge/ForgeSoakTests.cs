@@ -92,7 +92,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
             case 2 when heads.Remove(number):
                 repository.Forge.Pulls[number]["state"] = "closed";
                 break;
-            case 3 when repository.Forge.CommentsBy(GitHubStandIn.Login, number) is [var comment]:
+            case 3 when repository.Forge.CommentsBy(FakeGitHub.Login, number) is [var comment]:
                 comment["body"] = $"{comment["body"]}\nedited by hand";
                 break;
             case 4:

@@ -31,7 +31,7 @@ public sealed class ForgeTrafficTests
     public async Task Live_state_change_updates_the_comment_in_place()
     {
         await using var repository = await GrownAsync();
-        repository.Clusters.Live[Scene.Orders] = Scene
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates
             .Running(3)
             .With(1, member => member.AsUnresponsive(true))
             .With(2, member => member.AsUnresponsive(true));
@@ -85,7 +85,7 @@ public sealed class ForgeTrafficTests
 
         await repository.PassAsync();
 
-        Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 7));
+        Assert.Single(repository.Forge.CommentsBy(FakeGitHub.Login, 7));
         Assert.Equal(genuine, Assert.Single(repository.Forge.CommentsBy("mallory", 7))["body"]!.GetValue<string>());
     }
 
@@ -105,7 +105,7 @@ public sealed class ForgeTrafficTests
         await repository.PassAsync();
 
         Assert.Equal(20, pages);
-        Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 7));
+        Assert.Single(repository.Forge.CommentsBy(FakeGitHub.Login, 7));
     }
 
     [GitHubFact]
@@ -221,7 +221,7 @@ public sealed class ForgeTrafficTests
         Assert.Contains("expired or revoked", repository.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("ghp_revoked", repository.Log, StringComparison.Ordinal);
 
-        System.IO.File.WriteAllText(repository.TokenFile, GitHubStandIn.Token);
+        System.IO.File.WriteAllText(repository.TokenFile, FakeGitHub.Token);
         await SpeaksAsync(repository, time, TimeSpan.FromMinutes(1));
     }
 
@@ -230,13 +230,13 @@ public sealed class ForgeTrafficTests
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
-        repository.Forge.Before = _ => new(403, $$"""{"message":"Token {{GitHubStandIn.Token}} may not do this"}""", []);
+        repository.Forge.Before = _ => new(403, $$"""{"message":"Token {{FakeGitHub.Token}} may not do this"}""", []);
 
         await repository.PassAsync();
 
         // The log contains the provider's message with the token redacted. Every test also checks for a leaked token during cleanup.
         Assert.Contains($"Token {Redaction.Mark} may not do this", repository.Log, StringComparison.Ordinal);
-        Assert.DoesNotContain(GitHubStandIn.Token, repository.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain(FakeGitHub.Token, repository.Log, StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -244,7 +244,7 @@ public sealed class ForgeTrafficTests
     public async Task Redirect_to_another_host_is_not_followed()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        await using var other = await GitHubStandIn.StartAsync();
+        await using var other = await FakeGitHub.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
         repository.Forge.Before = request => new(302, "", new() { ["Location"] = $"{other.Api}{request.Path.Value!.TrimStart('/')}" });
 

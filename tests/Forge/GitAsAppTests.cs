@@ -19,7 +19,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     private readonly TestRepository _repository = new();
     private readonly RSA _key = RSA.Create(2048);
     private readonly GitNetwork _network;
-    private GitHubStandIn? _forge;
+    private FakeGitHub? _forge;
     private GitHttpServer? _server;
     private bool _mayRead = true;
     private DateTimeOffset _tokenWorksFrom;
@@ -28,7 +28,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private GitHubStandIn Forge => _forge!;
+    private FakeGitHub Forge => _forge!;
 
     private bool AcceptsToken => _mayRead && _time.GetUtcNow() >= _tokenWorksFrom;
 
@@ -62,7 +62,12 @@ public sealed class GitAsAppTests : IAsyncLifetime
         var revision = Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
         Assert.NotEqual(first, Forge.InstallationToken);
 
-        using var branch = StatusBranch.Open(_repository.Folder("status"), repository.OpenRemote(_time), _network, "default");
+        using var branch = StatusBranch.Open(
+            _repository.Folder("status"),
+            repository.CreateAuthenticatedRemoteOptions(_time),
+            _network,
+            "default"
+        );
         var status = new StatusCommit
         {
             Files = ImmutableSortedDictionary<string, string>.Empty.Add("status/a.yaml", "phase: Converged\n"),
@@ -122,7 +127,11 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     [Fact]
     public void App_token_is_not_used_for_Git_unless_configured() =>
-        Assert.Null(Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false).OpenRemote(_time).Tokens);
+        Assert.Null(
+            Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false)
+                .CreateAuthenticatedRemoteOptions(_time)
+                .Tokens
+        );
 
     [Theory]
     [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over HTTPS")]
@@ -142,7 +151,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     private async Task<RepositoryConfiguration> StartAsync()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
-        _forge = await GitHubStandIn.StartAsync();
+        _forge = await FakeGitHub.StartAsync();
         _forge.AppKey = _key;
         _forge.TokenEnds = _time.GetUtcNow().AddHours(1);
         _server = await GitHttpServer.StartAsync(
@@ -153,7 +162,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     private GitMirror Open(RepositoryConfiguration repository) =>
-        GitMirror.Open(_repository.Folder("mirror"), repository.OpenRemote(_time), _network);
+        GitMirror.Open(_repository.Folder("mirror"), repository.CreateAuthenticatedRemoteOptions(_time), _network);
 
     private RepositoryConfiguration Read(string remote, string api, bool useForGit, string id = "4711")
     {

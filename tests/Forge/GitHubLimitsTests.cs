@@ -34,10 +34,10 @@ public sealed class GitHubLimitsTests : IDisposable
     {
         _server.Pulls = 2050;
         var forge = Open("clusters", "one");
-        await forge.ListOpenAsync("main", Token);
+        await forge.ListOpenPullsAsync("main", Token);
         var counted = _server.Counted;
 
-        var open = await forge.ListOpenAsync("main", Token);
+        var open = await forge.ListOpenPullsAsync("main", Token);
 
         Assert.Equal(Enumerable.Range(1, 2050), open.ListByTarget("main").Select(pull => pull.Number));
         Assert.False(open.IsTruncated);
@@ -50,7 +50,7 @@ public sealed class GitHubLimitsTests : IDisposable
     {
         _server.Pulls = int.MaxValue;
 
-        var open = await Open("clusters", "one").ListOpenAsync("main", Token);
+        var open = await Open("clusters", "one").ListOpenPullsAsync("main", Token);
 
         Assert.Equal((OpenPulls.MaxRows, true), (open.ListByTarget("main").Count, open.IsTruncated));
     }
@@ -61,17 +61,17 @@ public sealed class GitHubLimitsTests : IDisposable
     public async Task Rate_limit_or_auth_error_pauses_all_repositories_that_share_the_token(HttpStatusCode status, ForgeErrorKind kind)
     {
         _server.Refusal = (status, "no");
-        await Assert.ThrowsAsync<ForgeException>(() => Open("first", "one").ListOpenAsync("main", Token));
+        await Assert.ThrowsAsync<ForgeException>(() => Open("first", "one").ListOpenPullsAsync("main", Token));
         _server.Refusal = null;
         var second = Open("second", "one");
 
         _time.Advance(TimeSpan.FromSeconds(59));
-        var error = await Assert.ThrowsAsync<ForgeException>(() => second.ListOpenAsync("main", Token));
+        var error = await Assert.ThrowsAsync<ForgeException>(() => second.ListOpenPullsAsync("main", Token));
 
         Assert.Equal((kind, 1), (error.Kind, _server.Counted));
-        await Open("third", "another").ListOpenAsync("main", Token);
+        await Open("third", "another").ListOpenPullsAsync("main", Token);
         _time.Advance(TimeSpan.FromSeconds(10));
-        await second.ListOpenAsync("main", Token);
+        await second.ListOpenPullsAsync("main", Token);
     }
 
     [Theory]
@@ -83,13 +83,13 @@ public sealed class GitHubLimitsTests : IDisposable
         _server.Refusal = (status, "no");
 
         await Assert.ThrowsAsync<ForgeException>(() =>
-            Open("first", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
+            Open("first", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenPullsAsync("main", Token)
         );
 
         // A token request counts as a write, so wait for the minimum interval between writes.
         _time.Advance(TimeSpan.FromSeconds(5));
         await Assert.ThrowsAsync<ForgeException>(() =>
-            Open("second", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
+            Open("second", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenPullsAsync("main", Token)
         );
 
         Assert.Equal(requests, _server.Counted);

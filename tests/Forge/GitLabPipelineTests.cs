@@ -9,7 +9,7 @@ namespace GitOpsOperator.Forge.Tests;
 [Tier(Tier.Long)]
 public sealed class GitLabPipelineTests : IAsyncLifetime
 {
-    private const string Branch = GitLabStandIn.SourceBranch;
+    private const string Branch = FakeGitLab.SourceBranch;
     private const string Detached = "refs/merge-requests/7/head";
     private const string MergedResults = "refs/merge-requests/7/merge";
 
@@ -17,7 +17,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     private static readonly string EarlierCommit = new('5', 40);
 
     private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
-    private GitLabStandIn _gitLab = null!;
+    private FakeGitLab _gitLab = null!;
     private ReviewedRepository _repository = null!;
     private string _head = "";
 
@@ -28,7 +28,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _gitLab = await GitLabStandIn.StartAsync();
+        _gitLab = await FakeGitLab.StartAsync();
         _repository = await ReviewedRepository.StartAsync(_gitLab, _time);
         Propose(size: 5);
     }
@@ -144,7 +144,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     public async Task Fork_pipeline_that_runs_in_the_target_project_gets_the_status()
     {
         _gitLab.Open(7, _head, fork: true);
-        Jobs.AddPipeline(_head, Detached, GitLabStandIn.ForkId);
+        Jobs.AddPipeline(_head, Detached, FakeGitLab.ForkId);
         await _repository.PassAsync();
         Assert.Empty(Jobs.All);
 

@@ -18,7 +18,7 @@ public sealed class GitLabTests
     [Fact]
     public async Task Status_is_not_duplicated_after_a_restart()
     {
-        await using var forge = await GitLabStandIn.StartAsync();
+        await using var forge = await FakeGitLab.StartAsync();
         forge.Open(7, Commit);
         var pipeline = forge.Jobs.AddPipeline(Commit, "proposal");
         forge.Jobs.AddPipeline(Commit, "another-branch-on-the-same-commit");
@@ -38,7 +38,7 @@ public sealed class GitLabTests
     [Fact]
     public async Task Status_is_retried_after_a_conflict_with_a_concurrent_update()
     {
-        await using var forge = await GitLabStandIn.StartAsync();
+        await using var forge = await FakeGitLab.StartAsync();
         forge.Open(7, Commit);
         forge.Jobs.Contended = 1;
 
@@ -50,7 +50,7 @@ public sealed class GitLabTests
     [Fact]
     public async Task Status_is_skipped_for_a_read_only_fork_or_a_replaced_head()
     {
-        await using var forge = await GitLabStandIn.StartAsync();
+        await using var forge = await FakeGitLab.StartAsync();
         forge.Open(7, Commit, fork: true);
         Assert.False(await SetAsync(forge, Pending));
         forge.MayWriteToFork = true;
@@ -65,7 +65,7 @@ public sealed class GitLabTests
     [Fact]
     public async Task Comment_triggers_no_quick_actions_and_reads_back_unchanged()
     {
-        await using var forge = await GitLabStandIn.StartAsync();
+        await using var forge = await FakeGitLab.StartAsync();
         forge.Open(7, Commit);
         var adapter = Open(forge, forge.Api);
         const string text = "<!-- mark -->\n/merge\n  /close\n/shrug a/b\n- /label ~x\n";
@@ -83,7 +83,7 @@ public sealed class GitLabTests
     [Fact]
     public async Task Own_note_is_found_among_hundreds_in_two_requests()
     {
-        await using var forge = await GitLabStandIn.StartAsync();
+        await using var forge = await FakeGitLab.StartAsync();
         forge.Open(7, Commit);
         for (var i = 0; i < 950; i++)
         {
@@ -91,7 +91,7 @@ public sealed class GitLabTests
         }
 
         forge.AddNote(7, "mallory", "<!-- mark --> of another");
-        var operatorNote = forge.AddNote(7, GitLabStandIn.Login, "<!-- mark --> ours");
+        var operatorNote = forge.AddNote(7, FakeGitLab.Login, "<!-- mark --> ours");
 
         var found = await Open(forge, forge.Api).FindCommentAsync(7, "<!-- mark", Token);
 
@@ -104,27 +104,27 @@ public sealed class GitLabTests
     {
         using var certificate = Certificate("127.0.0.1");
         using var another = Certificate("127.0.0.1");
-        await using var forge = await GitLabStandIn.StartAsync(certificate);
+        await using var forge = await FakeGitLab.StartAsync(certificate);
         forge.Open(7, Commit);
         var folder = Directory.CreateTempSubdirectory("authority-");
         try
         {
             var file = Path.Combine(folder.FullName, "ca.pem");
-            var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).ListOpenAsync("main", Token));
+            var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).ListOpenPullsAsync("main", Token));
             Assert.Contains("caFile", error.Message, StringComparison.Ordinal);
 
             await File.WriteAllTextAsync(file, another.ExportCertificatePem(), Token);
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenPullsAsync("main", Token));
 
             await File.WriteAllTextAsync(file, "nothing", Token);
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenPullsAsync("main", Token));
 
             await File.WriteAllTextAsync(file, certificate.ExportCertificatePem(), Token);
-            Assert.Single((await Open(forge, forge.Api, file).ListOpenAsync("main", Token)).ListByTarget("main"));
+            Assert.Single((await Open(forge, forge.Api, file).ListOpenPullsAsync("main", Token)).ListByTarget("main"));
 
             // Use a host name that the certificate does not cover.
             var named = new UriBuilder(forge.Api) { Host = "localhost" }.Uri;
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, named, file).ListOpenAsync("main", Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, named, file).ListOpenPullsAsync("main", Token));
         }
         finally
         {
@@ -132,14 +132,14 @@ public sealed class GitLabTests
         }
     }
 
-    private static async Task<bool> SetAsync(GitLabStandIn forge, CommitStatus status)
+    private static async Task<bool> SetAsync(FakeGitLab forge, CommitStatus status)
     {
         // Open a new adapter for each call, so that the result cannot depend on cached state.
         var pull = new PullRequest(7, PullRequestState.Open, Commit, "main", "alice", false, null, false);
         return await Open(forge, forge.Api).SetStatusAsync(pull, status, Token);
     }
 
-    private static IForge Open(GitLabStandIn forge, Uri api, string? authority = null)
+    private static IForge Open(FakeGitLab forge, Uri api, string? authority = null)
     {
         var token = Path.Combine(Path.GetTempPath(), $"gitlab-token-{Environment.ProcessId}");
         File.WriteAllText(token, forge.AcceptedToken);

@@ -36,7 +36,7 @@ public sealed class GiteaServerTests
         var commit = await repository.MergeAsync(1);
         await repository.PassAsync();
         Assert.Contains($"merged as {commit[..8]}", repository.Comment(1), StringComparison.Ordinal);
-        Assert.Contains(Scene.Orders.ToString(), repository.Comment(1), StringComparison.Ordinal);
+        Assert.Contains(EtcdTestStates.Orders.ToString(), repository.Comment(1), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class GiteaTests
     public async Task API_calls_conform_to_the_Forgejo_specification()
     {
         Assert.SkipWhen(ForgejoDescription.Value is null, ForgejoDescription.Skipped);
-        var forge = await GiteaStandIn.StartAsync();
+        var forge = await FakeGitea.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
 
@@ -28,7 +28,7 @@ public sealed class GiteaTests
     [Fact]
     public async Task Pull_request_without_a_branch_is_not_shown_live_state()
     {
-        var forge = await GiteaStandIn.StartAsync();
+        var forge = await FakeGitea.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
         forge.OpenWithoutBranch(7, head, "mallory");
@@ -41,7 +41,7 @@ public sealed class GiteaTests
     [Fact]
     public async Task Comment_by_another_author_with_a_forged_marker_is_ignored()
     {
-        var forge = await GiteaStandIn.StartAsync();
+        var forge = await FakeGitea.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
         forge.AddComment(7, "mallory", "<!-- gitops-operator:v1 id=default repository=clusters digest=0 -->\nAll is well");
@@ -54,7 +54,7 @@ public sealed class GiteaTests
     [Fact]
     public async Task Pull_request_without_a_head_does_not_block_other_reviews()
     {
-        var forge = await GiteaStandIn.StartAsync();
+        var forge = await FakeGitea.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
         forge.Open(6, "");
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));

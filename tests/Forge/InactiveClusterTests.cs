@@ -53,7 +53,7 @@ public sealed class InactiveClusterTests
     public async Task Deletion_passes_the_check_and_its_comment_finishes()
     {
         await using var repository = await StartAsync("");
-        var uid = repository.Clusters.Live[Scene.Orders].Record!.Incarnation;
+        var uid = repository.Clusters.Live[EtcdTestStates.Orders].Record!.Incarnation;
 
         await AssertPassesAsync(repository, WithAnnotation($"{ClusterManifest.TombstoneAnnotation}: {uid}"), "", "1 cluster updated");
     }
@@ -84,10 +84,10 @@ public sealed class InactiveClusterTests
         repository.Propose(7, files: (File, manifest));
         await repository.PassAsync();
 
-        await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, Remove: 0, 0, 0));
+        await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, RemovalCount: 0, 0, 0));
 
-        Assert.NotNull(repository.Clusters.Live[Scene.Orders].Record!.Held);
-        Assert.Equal("worse-than-reviewed", repository.Clusters.Reports[Scene.Orders].Blocker?.Rule);
+        Assert.NotNull(repository.Clusters.Live[EtcdTestStates.Orders].Record!.Held);
+        Assert.Equal("worse-than-reviewed", repository.Clusters.Reports[EtcdTestStates.Orders].Blocker?.Rule);
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
     }
 
@@ -135,9 +135,9 @@ public sealed class InactiveClusterTests
         var merge = repository.Clusters.AppliedRevision = await repository.MergeAsync(7);
         var desired = RunPlanner(repository, manifest, repository.Mirror.FindLastChanges(merge, [new(File)])[new(File)], reviewed);
         afterwards?.Invoke(repository);
-        repository.Clusters.Desired[Scene.Orders] = desired;
-        var live = repository.Clusters.Live[Scene.Orders];
-        repository.Clusters.Reports[Scene.Orders] = EtcdReport.Create(desired, live, Scene.Next(desired, live), null);
+        repository.Clusters.Desired[EtcdTestStates.Orders] = desired;
+        var live = repository.Clusters.Live[EtcdTestStates.Orders];
+        repository.Clusters.Reports[EtcdTestStates.Orders] = EtcdReport.Create(desired, live, EtcdTestStates.Next(desired, live), null);
         await repository.PassAsync();
     }
 
@@ -161,14 +161,14 @@ public sealed class InactiveClusterTests
         var desired = EtcdDomain.CreateDesired(
             new OwnerId("default"),
             (EtcdClusterManifest)Assert.Single(read.Manifests),
-            new("", commit) { Reviewed = reviewed }
+            new("", commit) { ReviewedPlan = reviewed }
         );
-        repository.Clusters.Live[Scene.Orders] = Scene.AtRest(desired, repository.Clusters.Live[Scene.Orders]);
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.AtRest(desired, repository.Clusters.Live[EtcdTestStates.Orders]);
         return desired;
     }
 
     private static void AddDrift(ReviewedRepository repository) =>
-        repository.Clusters.Live[Scene.Orders] = repository.Clusters.Live[Scene.Orders] with { Drifts = [Edit] };
+        repository.Clusters.Live[EtcdTestStates.Orders] = repository.Clusters.Live[EtcdTestStates.Orders] with { Drifts = [Edit] };
 
     private static string WithAnnotation(string annotation, string fields = "") =>
         ReviewedRepository

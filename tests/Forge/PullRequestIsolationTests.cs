@@ -21,7 +21,7 @@ public sealed class PullRequestIsolationTests
         await PassesAsync(repository, 20);
 
         Assert.Equal(1, Attempts(repository));
-        Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 8));
+        Assert.Single(repository.Forge.CommentsBy(FakeGitHub.Login, 8));
         Assert.Equal(2, repository.Forge.Statuses.Count);
         Assert.Contains("locked pull request 7", repository.Log, StringComparison.Ordinal);
 
@@ -44,7 +44,7 @@ public sealed class PullRequestIsolationTests
 
         // Within an hour, the operator retries after 30 seconds and then after 1, 2, 4, 8 and 16 minutes.
         Assert.InRange(Attempts(repository), 5, 8);
-        Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 8));
+        Assert.Single(repository.Forge.CommentsBy(FakeGitHub.Login, 8));
         Assert.Contains(expected, repository.Log, StringComparison.Ordinal);
 
         // A new push is reviewed without waiting for the backoff.
@@ -153,7 +153,7 @@ public sealed class PullRequestIsolationTests
         }
     }
 
-    private static StandInResponse? Refuse(HttpRequest request, int status, string message) =>
+    private static FakeGitHubResponse? Refuse(HttpRequest request, int status, string message) =>
         request.Method == "POST" && request.Path.Value!.EndsWith("/issues/7/comments", StringComparison.Ordinal)
             ? new(status, $$"""{"message":"{{message}}"}""", [])
             : null;

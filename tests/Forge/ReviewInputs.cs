@@ -62,9 +62,9 @@ internal static class ReviewInputs
             new()
             {
                 Head = "c0ffee",
-                TotalClusters = 9,
+                TotalClusterCount = 9,
                 Clusters = clusters,
-                WithoutLiveState = isLive ? null : "the pull request is from a fork",
+                MissingLiveStateReason = isLive ? null : "the pull request is from a fork",
             }
         );
 

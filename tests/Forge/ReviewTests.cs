@@ -47,7 +47,7 @@ public sealed partial class ReviewTests
     public async Task Scale_down_succeeds_without_approval()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Live[Scene.Orders] = Scene.Running(3);
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(3);
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(1)));
 
         await repository.PassAsync();
@@ -60,7 +60,7 @@ public sealed partial class ReviewTests
     public async Task Verdict_reports_an_outage_and_the_step_that_causes_it()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Live[Scene.Orders] = Scene.Running(1);
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(1);
         var head = repository.Propose(7, files: (File, Upgraded(1, "3.5.30")));
 
         await repository.PassAsync();
@@ -74,7 +74,7 @@ public sealed partial class ReviewTests
     public async Task Verdict_reports_an_irreversible_step()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Live[Scene.Orders] = Scene.Running(3, version: "3.4.23");
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(3, version: "3.4.23");
         var head = repository.Propose(7, files: (File, Upgraded(3, "3.5.30")));
 
         await repository.PassAsync();
@@ -181,7 +181,7 @@ public sealed partial class ReviewTests
     public async Task Change_blocked_by_unresponsive_members_gets_a_pending_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Live[Scene.Orders] = Scene
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates
             .Running(3)
             .With(1, member => member.AsUnresponsive(true))
             .With(2, member => member.AsUnresponsive(true));
@@ -355,13 +355,13 @@ public sealed partial class ReviewTests
         var alike = Enumerable.Range(0, 20).Select(i => $"shop{i:00}").ToArray();
         foreach (var name in alike)
         {
-            var cluster = Scene.Orders with { Name = name };
-            repository.Clusters.Live[cluster] = Scene.AtRest(
-                Scene.Desired(3) with
+            var cluster = EtcdTestStates.Orders with { Name = name };
+            repository.Clusters.Live[cluster] = EtcdTestStates.AtRest(
+                EtcdTestStates.Desired(3) with
                 {
                     Cluster = cluster,
                 },
-                Scene.Nothing with
+                EtcdTestStates.Nothing with
                 {
                     Cluster = cluster,
                 }
@@ -422,7 +422,7 @@ public sealed partial class ReviewTests
 
         Assert.Contains("Live state as of ", first, StringComparison.Ordinal);
         Assert.Equal(first, repository.Comment(7));
-        repository.Clusters.Live[Scene.Orders] = Scene.Running(4);
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(4);
         await repository.PassAsync();
         Assert.Contains($"{time.GetUtcNow():HH:mm} UTC", repository.Comment(7), StringComparison.Ordinal);
     }
@@ -443,7 +443,7 @@ public sealed partial class ReviewTests
 
         await repository.PassAsync();
 
-        var comment = Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 7))["body"]!.GetValue<string>();
+        var comment = Assert.Single(repository.Forge.CommentsBy(FakeGitHub.Login, 7))["body"]!.GetValue<string>();
         Assert.InRange(comment.Length, 50_000, 65_536);
         Assert.Matches(@"omitted for \d+ of 201 clusters", comment);
         Assert.True(comment.IndexOf("etcd/orders", StringComparison.Ordinal) < comment.IndexOf("etcd/c000", StringComparison.Ordinal));

@@ -22,11 +22,11 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 {
     private readonly string _tokenFile;
     private readonly GitMirror _mirror;
-    private readonly KeptLog<Reviewer> _reviewerLog = new();
-    private readonly KeptLog<PullRequestPass> _passLog = new();
+    private readonly RecordingLogger<Reviewer> _reviewerLog = new();
+    private readonly RecordingLogger<PullRequestPass> _passLog = new();
     private int _proposals;
 
-    private ReviewedRepository(IForgeStandIn forge, TimeProvider time, string[] trusted)
+    private ReviewedRepository(IForgeTestServer forge, TimeProvider time, string[] trusted)
     {
         StandIn = forge;
         Trusted = trusted;
@@ -43,7 +43,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             new RepositoryOptions { Url = Url, TokenFile = forge.Remote is null ? null : _tokenFile },
             new GitNetwork(TimeProvider.System)
         );
-        Clusters.Live[Scene.Orders] = Scene.Running(3);
+        Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(3);
         Time = time;
         Pass = NewPass();
     }
@@ -52,12 +52,12 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public TestRepository Git { get; } = new();
 
-    public IForgeStandIn StandIn { get; }
+    public IForgeTestServer StandIn { get; }
 
     private string Url => StandIn.Remote?.Read ?? Git.FileUrl;
 
     /// <summary>The fake GitHub server. This property is available only if the test uses GitHub, which is the default.</summary>
-    public GitHubStandIn Forge => (GitHubStandIn)StandIn;
+    public FakeGitHub Forge => (FakeGitHub)StandIn;
 
     public TimeProvider Time { get; }
 
@@ -75,7 +75,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
     /// </summary>
     public ProposalMemory? Memory { get; set; }
 
-    public SceneClusters Clusters { get; } = new();
+    public ModeledLiveClusters Clusters { get; } = new();
 
     /// <summary>The plans that the operator has published in comments.</summary>
     public ReviewedPlans ReviewedPlans { get; } = new();
@@ -121,9 +121,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
     /// The clock, or null for a stopped clock. Comments contain the current time, so a stopped clock keeps them comparable.
     /// </param>
     public static async Task<ReviewedRepository> StartAsync(TimeProvider? time = null, params string[] trusted) =>
-        await StartAsync(await GitHubStandIn.StartAsync(), time, trusted);
+        await StartAsync(await FakeGitHub.StartAsync(), time, trusted);
 
-    public static async Task<ReviewedRepository> StartAsync(IForgeStandIn forge, TimeProvider? time = null, params string[] trusted)
+    public static async Task<ReviewedRepository> StartAsync(IForgeTestServer forge, TimeProvider? time = null, params string[] trusted)
     {
         var repository = new ReviewedRepository(forge, time ?? new FakeTimeProvider(TimeProvider.System.GetUtcNow()), trusted);
         await repository.FollowAsync();

@@ -23,12 +23,12 @@ public sealed class UnexpectedResponseTests
     [InlineData(502, "<html></html>", "server error (HTTP 502)")]
     public async Task Unexpected_response_is_logged_with_its_cause_and_causes_no_writes(int status, string body, string expected)
     {
-        foreach (var forge in (IForgeStandIn[])[await GiteaStandIn.StartAsync(), await GitLabStandIn.StartAsync()])
+        foreach (var forge in (IForgeTestServer[])[await FakeGitea.StartAsync(), await FakeGitLab.StartAsync()])
         {
             await using var repository = await ReviewedRepository.StartAsync(forge, _time);
             repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
             var server = (JsonServer)forge;
-            server.Before = _ => new StandInResponse(status, body, []);
+            server.Before = _ => new FakeGitHubResponse(status, body, []);
 
             await repository.PassAsync();
 
@@ -47,7 +47,7 @@ public sealed class UnexpectedResponseTests
     [InlineData(200, "[null]"), InlineData(404, "{}"), InlineData(500, "{}")]
     public async Task Unreadable_pull_request_does_not_stop_the_other_reviews(int closedStatus, string closedBody)
     {
-        var forge = await GiteaStandIn.StartAsync();
+        var forge = await FakeGitea.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge, _time);
         repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
         forge.Before = request =>

@@ -85,7 +85,7 @@ public sealed class VerdictAgreementTests
     /// <summary>Checks that the rendered risk and advice do not lose or contradict the typed values.</summary>
     private static void CheckText(ClusterReview cluster, ReviewVerdict overall)
     {
-        var advice = AdviceMessages.Describe(cluster, overall);
+        var advice = AdviceMessages.DescribeNextSteps(cluster, overall);
         Assert.NotEmpty(advice);
         Assert.Equal(overall.ToAdvice() == MergeAdvice.DoNotMerge, Has(advice, "Do not merge"));
         Assert.True(overall.AllowsMerge() || !(Has(advice, "merge this pull request.") || Has(advice, "approves them")), advice);

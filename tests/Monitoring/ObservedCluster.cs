@@ -17,7 +17,7 @@ namespace GitOpsOperator.Monitoring.Tests;
 /// An API server without controllers, for tests of the observer and the drift detection. Each write returns after the watch cache has
 /// received it. Pods have no address, so no server is queried.
 /// </summary>
-internal sealed class ObservedCluster(HandEdits api, string namespaceName, CancellationToken cancellationToken) : IAsyncDisposable
+internal sealed class ObservedCluster(ManualEditRunner api, string namespaceName, CancellationToken cancellationToken) : IAsyncDisposable
 {
     private readonly DriftDetector _detector = api.CreateDetector();
 
@@ -33,7 +33,7 @@ internal sealed class ObservedCluster(HandEdits api, string namespaceName, Cance
 
     public static async Task<ObservedCluster> StartAsync(ServersDesired desired, CancellationToken cancellationToken)
     {
-        var api = await HandEdits.StartAsync(desired.Owner, cancellationToken);
+        var api = await ManualEditRunner.StartAsync(desired.Owner, cancellationToken);
         var namespaceName = desired.Cluster.Namespace;
         await api.Client.CoreV1.CreateNamespaceAsync(
             new() { Metadata = new() { Name = namespaceName } },
@@ -182,7 +182,7 @@ internal sealed class ObservedCluster(HandEdits api, string namespaceName, Cance
         api.Objects.RevertAsync(
             new ServerExpectedObjects(context, rendering) { IsRevert = true }
                 .List()
-                .Render(View, target)!,
+                .RenderRevertTarget(View, target)!,
             context.Live.Drifts,
             context.Desired.Owner,
             cancellationToken

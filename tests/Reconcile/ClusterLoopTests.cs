@@ -25,7 +25,7 @@ public sealed class ClusterLoopTests
 
     private static readonly ClusterKey World = NumberDomain.Cluster;
 
-    private readonly Brake _admission = new();
+    private readonly FakeChangeControl _admission = new();
     private readonly StepConcurrencyLimiter _turns = new(1);
     private readonly ConcurrentQueue<string> _seen = [];
     private Action<ClusterReport> _reported = _ => { };
@@ -360,7 +360,7 @@ public sealed class ClusterLoopTests
             }
         );
         loop.Desire("x");
-        await Eventually.TrueAsync(() => _turns.Waiting == 1, "the step waits for its turn", Token);
+        await Eventually.TrueAsync(() => _turns.WaitingCount == 1, "the step waits for its turn", Token);
         live = 5;
         loop.Desire("y");
         others.Dispose();
@@ -754,7 +754,7 @@ public sealed class ClusterLoopTests
         return loop;
     }
 
-    private sealed class Brake : IChangeControl
+    private sealed class FakeChangeControl : IChangeControl
     {
         private readonly ConcurrentQueue<StepRequest> _requests = [];
         private int _renewals;
@@ -776,7 +776,7 @@ public sealed class ClusterLoopTests
         public Denied? FindDenial(StepRequest step)
         {
             _requests.Enqueue(step);
-            return step.Disruptive || !HoldsDisruptiveAlone ? step.Superseded ?? Held : null;
+            return step.Disruptive || !HoldsDisruptiveAlone ? step.SupersededDenial ?? Held : null;
         }
 
         public void RenewSlot(ClusterKey cluster) => Interlocked.Increment(ref _renewals);
@@ -821,7 +821,7 @@ public sealed class ClusterLoopTests
         /// <param name="reason">The reason why the newest manifest cannot be used.</param>
         /// <param name="known">The last status that was recorded in Git.</param>
         public bool Keep(Blocker reason, RecordedClusterStatus? known = null, params ImmutableArray<string> approvals) =>
-            _control.KeepAccepted(
+            _control.TryKeepAcceptedManifest(
                 new("", "c0ffee")
                 {
                     HoldReason = reason,

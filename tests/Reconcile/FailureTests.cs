@@ -22,7 +22,7 @@ public sealed class FailureTests : IAsyncDisposable
     private static readonly ManifestRevision Source = new("", "c0ffee");
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly KeptLog<FailureTests> _log = new();
+    private readonly RecordingLogger<FailureTests> _log = new();
     private readonly ConcurrentQueue<ClusterReport> _reports = [];
     private readonly ApiConnection _connection;
     private readonly NumberDomain _domain;
@@ -135,7 +135,7 @@ public sealed class FailureTests : IAsyncDisposable
     public void Reviewed_change_is_held_if_its_plan_throws()
     {
         // No computable plan is worse than this plan.
-        var reviewed = new ReviewedPlan("pull request 7", Completes: false, Tolerates: null, LosesData: true, 99, 99, 99, 99);
+        var reviewed = new ReviewedPlan("pull request 7", Completes: false, ToleratedFailureCount: null, LosesData: true, 99, 99, 99, 99);
 
         Assert.EndsWith(
             "internal error (InvalidOperationException)",

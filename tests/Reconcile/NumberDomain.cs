@@ -60,14 +60,18 @@ internal sealed class NumberDomain(DomainServices services)
 
     public void Change() => View.GetChangeSignal(Cluster.Namespace, Cluster.Name).Notify();
 
-    public override bool IsChange(ClusterManifest manifest) => false;
+    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
-    protected internal override NumberDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source) =>
+    protected internal override NumberDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source) =>
         Recorded is null ? null : new(Recorded, "accepted");
 
-    protected internal override NumberDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, NumberDesired? before) =>
+    protected internal override NumberDesired BuildDesired(
+        ClusterManifest manifest,
+        ManifestRevision source,
+        NumberDesired? previousDesired
+    ) =>
         new(
-            Read(((NumberManifest)manifest).Value) is var desired && desired != Unreadable ? desired : before?.Value ?? desired,
+            Read(((NumberManifest)manifest).Value) is var desired && desired != Unreadable ? desired : previousDesired?.Value ?? desired,
             source.Commit
         )
         {
@@ -117,7 +121,7 @@ internal sealed class NumberDomain(DomainServices services)
         {
             Cluster = Cluster,
             Desired = desired.Value,
-            Phase = DecisionReport.GetPhase(decision, suspended: false),
+            Phase = DecisionReport.GetPhase(decision, isSuspended: false),
             Summary = decision switch
             {
                 Decision<NumberStep>.Act(var step) => step.Sentence,
@@ -128,7 +132,10 @@ internal sealed class NumberDomain(DomainServices services)
             Blocker = decision.Blocker,
             Conditions =
             [
-                .. Condition.ReportOutage(new("Ready", live.Number >= 0, "Sign", "Negative numbers do not serve"), shouldServe: true),
+                .. Condition.CreateOutageConditions(
+                    new("Ready", live.Number >= 0, "Sign", "Negative numbers do not serve"),
+                    shouldServe: true
+                ),
             ],
         };
 

@@ -36,7 +36,7 @@ public sealed class PlanAdherenceTests
     public void Deviation_from_the_plan_is_flagged(params string[] passes) => Assert.Single(Broken(passes));
 
     private static IEnumerable<string> Broken(string[] passes) =>
-        new PlanKept(passes.Select(pass => Read(pass.Split('|', StringSplitOptions.TrimEntries)))).Broken;
+        new PlanAdherenceChecker(passes.Select(pass => Read(pass.Split('|', StringSplitOptions.TrimEntries)))).Broken;
 
     private static PlannedPass Read(string[] parts)
     {

@@ -27,7 +27,7 @@ public sealed class RecordedVerdictTests
     public void Verdict_that_contradicts_the_outcome_is_flagged(params string[] passes) => Assert.Single(Broken(passes));
 
     private static IEnumerable<string> Broken(string[] passes) =>
-        new PlanKept(passes.Select(pass => Read(pass.Split('|', StringSplitOptions.TrimEntries)))).Broken;
+        new PlanAdherenceChecker(passes.Select(pass => Read(pass.Split('|', StringSplitOptions.TrimEntries)))).Broken;
 
     private static PlannedPass Read(string[] parts) =>
         new(default, "toy/default/one", parts[0])

@@ -42,7 +42,7 @@ public sealed class RestartGateTests : IAsyncLifetime
     private readonly FakeTimeProvider _time = new();
     private readonly List<ClusterEvent> _events = [];
     private readonly Interceptor _api = new();
-    private HandEdits _kubernetes = null!;
+    private ManualEditRunner _kubernetes = null!;
     private DomainServices _services = null!;
     private RestartGate _gate = null!;
     private PodReplacement _replacement = null!;
@@ -53,7 +53,7 @@ public sealed class RestartGateTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _kubernetes = await HandEdits.StartAsync(new("default"), Token);
+        _kubernetes = await ManualEditRunner.StartAsync(new("default"), Token);
         var client = new Kubernetes(_kubernetes.Configuration, _api);
         _services = new(client, Cache: null!, new("default"), Leadership.Unconditional, new(), _time, NullLoggerFactory.Instance);
         var set = KubernetesYaml.Deserialize<V1StatefulSet>(Set.Replace("OWNER", _services.Owner.Label, StringComparison.Ordinal));
@@ -116,7 +116,7 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.NotEqual(firstTrial, (await FindTrialAsync()).Uid());
 
         RestartOperator();
-        await _gate.CleanUpAsync(_replacement.Cluster, hasConverged: true, Token);
+        await _gate.DeleteUnusedTrialPodsAsync(_replacement.Cluster, hasConverged: true, Token);
         Assert.Null(await FindTrialAsync());
     }
 
@@ -264,7 +264,7 @@ public sealed class RestartGateTests : IAsyncLifetime
 
     private void RestartOperator() => _gate = new(_services, _kubernetes.View, new(_services.Kubernetes, _time), _events.Add);
 
-    private Task<Decision<string>?> CheckAsync() => _gate.CheckAsync<string>(_replacement, Token);
+    private Task<Decision<string>?> CheckAsync() => _gate.DecideWaitAfterChecksAsync<string>(_replacement, Token);
 
     private async Task<Decision<string>?> KeepCheckingAsync(int minutes)
     {

@@ -18,9 +18,9 @@ public sealed class RestartRequestsTests
     {
         var requests = new RestartRequests(() => null, _time);
 
-        Assert.True(requests.IsDue(Orders, Noon, Noon.UtcDateTime.AddDays(-1)));
-        Assert.False(requests.IsDue(Orders, Noon, Noon.UtcDateTime.AddSeconds(1)));
-        Assert.False(requests.IsDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
+        Assert.True(requests.IsRestartDue(Orders, Noon, Noon.UtcDateTime.AddDays(-1)));
+        Assert.False(requests.IsRestartDue(Orders, Noon, Noon.UtcDateTime.AddSeconds(1)));
+        Assert.False(requests.IsRestartDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
     }
 
     [Fact]
@@ -28,11 +28,11 @@ public sealed class RestartRequestsTests
     {
         var requests = new RestartRequests(() => null, _time);
         var evening = Noon.AddHours(6);
-        Assert.False(requests.IsDue(Orders, evening, Noon.UtcDateTime));
+        Assert.False(requests.IsRestartDue(Orders, evening, Noon.UtcDateTime));
 
         _time.Advance(TimeSpan.FromHours(6));
 
-        Assert.True(requests.IsDue(Orders, evening, Noon.UtcDateTime));
+        Assert.True(requests.IsRestartDue(Orders, evening, Noon.UtcDateTime));
     }
 
     [Fact]
@@ -43,8 +43,8 @@ public sealed class RestartRequestsTests
         var requests = new RestartRequests(() => requested, _time);
 
         Assert.Equal("prometheus/monitoring/main=2026-12-24T12:00:00Z", requested);
-        Assert.True(requests.IsDue(Main, null, Noon.UtcDateTime.AddMinutes(-1)));
-        Assert.False(requests.IsDue(Orders, null, Noon.UtcDateTime.AddDays(-401)));
+        Assert.True(requests.IsRestartDue(Main, null, Noon.UtcDateTime.AddMinutes(-1)));
+        Assert.False(requests.IsRestartDue(Orders, null, Noon.UtcDateTime.AddDays(-401)));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class RestartRequestsTests
     {
         var requested = RestartRequests.Add(RestartRequests.Add(null, Orders, Noon.AddDays(-90)), Main, Noon);
 
-        Assert.True(new RestartRequests(() => requested, _time).IsDue(Orders, null, Noon.UtcDateTime.AddDays(-91)));
+        Assert.True(new RestartRequests(() => requested, _time).IsRestartDue(Orders, null, Noon.UtcDateTime.AddDays(-91)));
     }
 
     [Theory]
@@ -60,5 +60,5 @@ public sealed class RestartRequestsTests
     [InlineData("etcd/orders=soon")]
     [InlineData("= = etcd/orders")]
     public void Malformed_request_triggers_no_restart(string requested) =>
-        Assert.False(new RestartRequests(() => requested, _time).IsDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
+        Assert.False(new RestartRequests(() => requested, _time).IsRestartDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
 }

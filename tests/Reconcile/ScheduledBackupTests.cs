@@ -20,13 +20,13 @@ public sealed class ScheduledBackupTests
     {
         var history = RunAttempt(history: null, hasFailed ? "no space" : null);
 
-        Assert.Equal(isDue, Create(history, Idle with { Now = Noon.AddMinutes(minutes) }).Decide() is BackupAction.Start);
+        Assert.Equal(isDue, Create(history, Idle with { Now = Noon.AddMinutes(minutes) }).DecideNextAction() is BackupAction.Start);
     }
 
     [Fact]
     public void Changed_settings_are_tried_at_once() =>
         Assert.IsType<BackupAction.Start>(
-            new ScheduledBackups(Nightly with { Keep = 3 }, RunAttempt(history: null, "no space"), Idle, "uid").Decide()
+            new ScheduledBackups(Nightly with { Keep = 3 }, RunAttempt(history: null, "no space"), Idle, "uid").DecideNextAction()
         );
 
     [Fact]
@@ -34,9 +34,9 @@ public sealed class ScheduledBackupTests
     {
         var backups = Create(RunAttempt(history: null, error: null), Idle with { ClaimUid = null });
 
-        Assert.False(Assert.Single(backups.ReportConditions("backups")).Status);
-        Assert.Equal(new(Kept: null, Due: Noon), backups.CreateReport());
-        Assert.IsType<BackupAction.Start>(backups.Decide());
+        Assert.False(Assert.Single(backups.ListConditions("backups")).Status);
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), backups.CreateReport());
+        Assert.IsType<BackupAction.Start>(backups.DecideNextAction());
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class ScheduledBackupTests
     {
         var backups = Create(RunAttempt(history: null, error: null), Idle with { Now = Noon.AddHours(hours) });
 
-        Assert.Equal(reason, Assert.Single(backups.ReportConditions("backups")).Reason);
+        Assert.Equal(reason, Assert.Single(backups.ListConditions("backups")).Reason);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ScheduledBackupTests
     {
         var history = RunAttempt(RunAttempt(history: null, "no space"), "no space", minutes: 10);
 
-        Assert.Equal(new(Kept: null, Due: Noon), Create(history, Idle).CreateReport());
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), Create(history, Idle).CreateReport());
     }
 
     [Theory]
@@ -119,13 +119,13 @@ public sealed class ScheduledBackupTests
     private static BackupHistory RunAttempt(BackupHistory? history, string? error, int minutes = 0)
     {
         var live = Idle with { Now = Noon.AddMinutes(minutes) };
-        var start = Assert.IsType<BackupAction.Start>(Create(history, live).Decide());
+        var start = Assert.IsType<BackupAction.Start>(Create(history, live).DecideNextAction());
         var running = new BackupPod("pod", start.At, start.Settings);
-        Assert.Null(Create(history, live with { Pod = running }).Decide());
+        Assert.Null(Create(history, live with { Pod = running }).DecideNextAction());
 
         live = live with { Pod = running with { Error = error, Result = error is null ? new("uid/a.rdb", Object: null) : null } };
-        var recorded = Assert.IsType<BackupAction.Record>(Create(history, live).Decide()).History;
-        Assert.IsType<BackupAction.DeletePod>(Create(recorded, live).Decide());
+        var recorded = Assert.IsType<BackupAction.Record>(Create(history, live).DecideNextAction()).History;
+        Assert.IsType<BackupAction.DeletePod>(Create(recorded, live).DecideNextAction());
         return recorded;
     }
 }

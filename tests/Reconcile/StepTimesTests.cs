@@ -55,7 +55,7 @@ public sealed class StepTimesTests
             new()
             {
                 Head = "c0ffee",
-                TotalClusters = 1,
+                TotalClusterCount = 1,
                 Clusters = [new(Orders, ManifestChangeKind.Changed, [], times.WithEstimates(Plan))],
             },
             10_000

@@ -58,7 +58,7 @@ public sealed class HostileTextTests
         {
             Template.Explain(text);
             Template.ExplainAt(text, 0);
-            Template.FindBefore(text, 3);
+            Template.FindNearSyntaxError(text, 3);
         },
     };
 

@@ -158,7 +158,9 @@ public sealed class CredentialTests : IDisposable
         await using var refusing = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "other" }, Token);
         _repository.Commit("one", ("a.yaml", Convert.ToBase64String(RandomNumberGenerator.GetBytes(100_000))));
         await using var good = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
-        await using var unresponsive = new StubServer(new PoorLine(good.Address) { Length = 20_000, StaysOpen = true }.CarryAsync);
+        await using var unresponsive = new StubServer(
+            new UnreliableGitProxy(good.Address) { Length = 20_000, StaysOpen = true }.CarryAsync
+        );
         foreach (var url in (string[])[echo.Url, redirecting.Url, Url(refusing), unresponsive.Url, $"{LoopbackPorts.RefusingUrl}/x.git"])
         {
             using var mirror = Open(url, TokenFile, TimeSpan.FromSeconds(2));

@@ -53,7 +53,7 @@ public sealed class ProxyTests
     {
         var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
 
-        var note = ProxyChoice.DescribeIgnored(new("https://git.example/a"), configured, variables.GetValueOrDefault);
+        var note = ProxyChoice.DescribeIgnoredProxy(new("https://git.example/a"), configured, variables.GetValueOrDefault);
 
         Assert.Equal(isReported, note.Contains("was ignored", StringComparison.Ordinal));
         Assert.DoesNotContain("hush", note, StringComparison.Ordinal);

@@ -12,7 +12,7 @@ public sealed class ServerBackoffsTests
         BackoffScope.Repository,
         new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(5))
     );
-    private static readonly ServerCall Push = Fetch with { Rejection = BackoffScope.Pushes };
+    private static readonly ServerCall Push = Fetch with { RejectionScope = BackoffScope.Pushes };
 
     private readonly FakeTimeProvider _time = new();
     private readonly ServerBackoffs _backoffs;
@@ -29,7 +29,7 @@ public sealed class ServerBackoffsTests
 
         _backoffs.RecordFailure(Push, new(Enum.Parse<BackoffCause>(cause), "failed"));
 
-        Assert.Equal(calls[..suspended], calls.Where(call => _backoffs.Find(call) is not null));
+        Assert.Equal(calls[..suspended], calls.Where(call => _backoffs.FindLongestBackoff(call) is not null));
     }
 
     [Theory, InlineData(null, 60), InlineData(-30, 5), InlineData(0, 5), InlineData(20, 20), InlineData(86_400, 3600)]
@@ -59,7 +59,7 @@ public sealed class ServerBackoffsTests
         _backoffs.RecordFailure(Fetch, new(BackoffCause.RateLimited, "second"));
         _backoffs.RecordSuccess(Fetch);
 
-        Assert.Equal(longBackoff, _backoffs.Find(Fetch));
+        Assert.Equal(longBackoff, _backoffs.FindLongestBackoff(Fetch));
     }
 
     /// <returns>The number of seconds for which the failure suspended the call.</returns>
@@ -67,7 +67,7 @@ public sealed class ServerBackoffsTests
     {
         _backoffs.RecordFailure(Fetch, failure);
         var seconds = 0;
-        for (; _backoffs.Find(Fetch) is not null; seconds++)
+        for (; _backoffs.FindLongestBackoff(Fetch) is not null; seconds++)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
         }

@@ -69,7 +69,7 @@ public sealed class SlowTransferTests : IDisposable
         Assert.True(took >= TimeSpan.FromSeconds(600), $"{took}");
     }
 
-    private async Task<(PollResult Result, TimeSpan Took)> PollAsync(Func<Uri, PoorLine> lineTo, TimeSpan step)
+    private async Task<(PollResult Result, TimeSpan Took)> PollAsync(Func<Uri, UnreliableGitProxy> lineTo, TimeSpan step)
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var line = lineTo(server.Address);

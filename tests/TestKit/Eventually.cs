@@ -84,7 +84,7 @@ public static class Eventually
         private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(30);
 
         private readonly long _start = TimeProvider.System.GetTimestamp();
-        private readonly TimeSpan _limit = Patience.Left;
+        private readonly TimeSpan _limit = TestWaitLimit.Left;
         private readonly StallTimer _stall = new(StallTimer.DefaultLimit, TimeProvider.System);
         private TimeSpan _nextSample = SampleInterval;
         private string _sample = "";

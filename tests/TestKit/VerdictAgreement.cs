@@ -18,7 +18,7 @@ public static class VerdictAgreement
             new Review
             {
                 Head = plan.Commit,
-                TotalClusters = 1,
+                TotalClusterCount = 1,
                 Clusters = [new(plan.Cluster, ManifestChangeKind.Changed, [], plan) { Skipped = plan.Skipped }],
             }
         );

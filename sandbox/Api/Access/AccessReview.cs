@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Api.Access;
 /// Implements <c>SelfSubjectAccessReview</c> and <c>SubjectAccessReview</c>, which check a permission without using it. Reviews are not
 /// stored.
 /// </summary>
-internal sealed class AccessReview(Store store, DefinedKinds kinds)
+internal sealed class AccessReview(Store store, ServedKinds kinds)
 {
     private const string Path = "/apis/authorization.k8s.io/v1/";
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sandbox.Api.Access;
 /// Checks a service account's requests against its roles, and records which rules were used. Requests with the administrator's token skip
 /// these checks.
 /// </summary>
-internal sealed class Authorizer(Store store, DefinedKinds kinds)
+internal sealed class Authorizer(Store store, ServedKinds kinds)
 {
     private readonly ConcurrentDictionary<AccessRule, bool> _used = [];
 

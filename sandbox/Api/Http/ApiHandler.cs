@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Api.Http;
 
 /// <summary>Dispatches each request to an API verb based on its HTTP method and path.</summary>
-internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, ServiceAccountTokens tokens, ApiServerOptions options)
+internal sealed partial class ApiHandler(Store store, ServedKinds kinds, ServiceAccountTokens tokens, ApiServerOptions options)
 {
     private readonly Discovery _discovery = new(kinds);
     private readonly Writes _writes = new(store, options.Time);

@@ -59,7 +59,7 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
         };
 
     /// <exception cref="ApiException">404 if the path does not exist. 501 for a Kubernetes kind that the sandbox lacks.</exception>
-    public static ApiRequest Parse(HttpRequest http, DefinedKinds kinds)
+    public static ApiRequest Parse(HttpRequest http, ServedKinds kinds)
     {
         var parts = (http.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         var (group, version, rest) = parts switch

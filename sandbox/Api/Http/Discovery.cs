@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Sandbox.Api.Http;
 
 /// <summary>Serves the discovery, version, OpenAPI and health endpoints.</summary>
-internal sealed class Discovery(DefinedKinds kinds)
+internal sealed class Discovery(ServedKinds kinds)
 {
     public async Task<bool> TryRespondAsync(HttpRequest request, HttpResponse response, CancellationToken cancellationToken)
     {

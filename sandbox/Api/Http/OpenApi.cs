@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sandbox.Api.Http;
 /// </summary>
 internal static class OpenApi
 {
-    public static JsonObject? V3(string[] path, DefinedKinds known)
+    public static JsonObject? V3(string[] path, ServedKinds known)
     {
         if (path.Length == 0)
         {

@@ -23,16 +23,19 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     public static bool IsReviewRejected(HttpOperationException error) =>
         error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
 
-    public CheckResult DescribeRejection(string check, HttpOperationException error) =>
+    public CheckResult CreateRejectionWarning(string checkName, HttpOperationException error) =>
         CheckResult.Warning(
-            check,
+            checkName,
             $"cannot check the permissions of {Subject}: the API server returned HTTP {(int)error.Response.StatusCode}",
             "Run the command as a user who can create access reviews, or compare the account's roles with deploy/rbac.yaml"
         );
 
     /// <returns>The denied permissions, in their original order.</returns>
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
-    public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> permissions, CancellationToken cancellationToken)
+    public async Task<List<RbacPermission>> ListDeniedPermissionsAsync(
+        IEnumerable<RbacPermission> permissions,
+        CancellationToken cancellationToken
+    )
     {
         var deniedPermissions = new List<RbacPermission>();
         foreach (var batch in permissions.Distinct().Chunk(BatchSize))
@@ -48,13 +51,13 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     /// The reason why the user is not allowed to list Secrets. Null if the user can list Secrets in all watched namespaces, or if the API
     /// server rejects the access review.
     /// </returns>
-    public async Task<string?> FindDeniedSecretsAsync(IEnumerable<string> namespaces, CancellationToken cancellationToken)
+    public async Task<string?> FindSecretAccessErrorAsync(IEnumerable<string> namespaces, CancellationToken cancellationToken)
     {
         var listSecrets = new RbacPermission(Group: "", "secrets", "list", Name: null);
         var permissions = namespaces.DefaultIfEmpty().Select(namespaceName => listSecrets with { Namespace = namespaceName });
         try
         {
-            var deniedPermissions = await FindDeniedAsync(permissions, cancellationToken);
+            var deniedPermissions = await ListDeniedPermissionsAsync(permissions, cancellationToken);
             if (deniedPermissions.Count == 0)
             {
                 return null;
@@ -72,7 +75,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     }
 
     /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
-    public static string Format(IEnumerable<RbacPermission> permissions, string resource) =>
+    public static string FormatVerbsAndResource(IEnumerable<RbacPermission> permissions, string resource) =>
         $"{string.Join(", ", permissions.Select(permission => permission.Verb).Distinct().Order(StringComparer.Ordinal))} {resource}";
 
     private async Task<bool> IsAllowedAsync(RbacPermission permission, CancellationToken cancellationToken)

@@ -29,17 +29,17 @@ internal static class CheckCommand
             OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a prerequisite is missing")
         );
-        var output = command.AddOutput();
+        var output = command.AddOutputOption();
         var account = command.AddOption<string?>(
             "--service-account",
             "Service account whose permissions to check, as NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
                 + "Defaults to the current user"
         );
-        account.Require(
+        account.RequireValidValue(
             name => name?.Split('/') is [{ Length: > 0 }, { Length: > 0 }],
             name => $"invalid value '{name}'. Use NAMESPACE/NAME"
         );
-        command.AddColor();
+        command.AddColorOption();
         var options = new ConfigurationOptions(command, modules);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
@@ -112,7 +112,7 @@ internal static class CheckCommand
         const string Fix = "To check repositories, specify a configuration file with --config";
         try
         {
-            var configuration = options.ReadIfExists(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
+            var configuration = options.ReadIfExists(parsed, isOutsidePod: !KubernetesClientConfiguration.IsInCluster());
             var path = options.GetPath(parsed);
             report(
                 configuration.File is null
@@ -133,7 +133,7 @@ internal static class CheckCommand
         using var shards = new OperatorShards(OperatorClient.FromConfiguration(configuration));
         try
         {
-            return EvaluateOperator(await shards.ReadStatusAsync(cancellationToken));
+            return CheckOperatorStatus(await shards.ReadStatusAsync(cancellationToken));
         }
         catch (NoOperatorException)
         {
@@ -149,7 +149,7 @@ internal static class CheckCommand
         }
     }
 
-    internal static CheckResult EvaluateOperator(OperatorStatusDto status)
+    internal static CheckResult CheckOperatorStatus(OperatorStatusDto status)
     {
         if (status.Operator?.Stopped is { } stopReason)
         {

@@ -81,7 +81,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     {
         const string CheckName = "definitions";
         var request = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
-        var resourceList = await request.IgnoreStatusAsync(HttpStatusCode.NotFound);
+        var resourceList = await request.ReturnNullOnStatusAsync(HttpStatusCode.NotFound);
         if (resourceList is null)
         {
             const string Message = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";

@@ -9,11 +9,11 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
 
     public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
-        var files = RoleFiles.List(configuration.Modules.Where(module => module.IsEnabled));
+        var files = RoleFiles.ListFilesForModules(configuration.Modules.Where(module => module.IsEnabled));
         var permissions = files.SelectMany(ListPermissions).ToList();
         try
         {
-            var deniedPermissions = await reviews.FindDeniedAsync(permissions, cancellationToken);
+            var deniedPermissions = await reviews.ListDeniedPermissionsAsync(permissions, cancellationToken);
             if (deniedPermissions.Count == 0)
             {
                 var message = $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}";
@@ -27,7 +27,7 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [reviews.DescribeRejection(CheckName, exception)];
+            return [reviews.CreateRejectionWarning(CheckName, exception)];
         }
     }
 
@@ -36,7 +36,7 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     {
         var permission = deniedPermissions[0];
         var severity = IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error;
-        var deniedActions = AccessReviews.Format(deniedPermissions, permission.FullResource);
+        var deniedActions = AccessReviews.FormatVerbsAndResource(deniedPermissions, permission.FullResource);
         var message = $"{reviews.Subject} cannot {deniedActions} in {permission.Namespace ?? "all namespaces"}";
         return new(severity, CheckName, message, DescribeFix(permission.File, permission.Namespace));
     }
@@ -67,14 +67,14 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     private IEnumerable<RbacPermission> ListPermissions(string file)
     {
         var clusterRolePermissions =
-            from permission in RoleFiles.ReadClusterRoles(file)
+            from permission in RoleFiles.ReadClusterRolePermissions(file)
             from namespaceName in configuration.Namespaces.DefaultIfEmpty()
             where namespaceName is null || !permission.IsClusterScoped
             select permission with
             {
                 Namespace = namespaceName,
             };
-        return clusterRolePermissions.Concat(RoleFiles.ReadRoles(file).SelectMany(ScopeToOperatorNamespaceAndLease));
+        return clusterRolePermissions.Concat(RoleFiles.ReadRolePermissions(file).SelectMany(ScopeToOperatorNamespaceAndLease));
     }
 
     /// <summary>

@@ -31,7 +31,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             report(await CheckSigningAsync(cancellationToken));
         }
 
-        if (repository.PullRequests is { } settings && PullRequestValidation.CreateOptions(repository, settings) is { } forgeOptions)
+        if (repository.PullRequests is { } settings && PullRequestValidation.CreateForgeOptions(repository, settings) is { } forgeOptions)
         {
             report(await CheckForgeAsync(forgeOptions, cancellationToken));
         }
@@ -55,7 +55,13 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
         using var network = new GitNetwork(time);
-        using var mirror = configuration.OpenMirror(repository, scratch.Mirror, repository.OpenRemote(time), network, time);
+        using var mirror = configuration.OpenMirror(
+            repository,
+            scratch.MirrorPath,
+            repository.CreateAuthenticatedRemoteOptions(time),
+            network,
+            time
+        );
         const string Consequence = "Until this error is fixed, the operator cannot apply changes from this repository";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
@@ -86,7 +92,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         }
 
         var invalidClusters = errors.Select(error => error.Subject!.Value).Distinct();
-        return UnusedPatterns.Find(
+        return UnusedPatterns.FindWarnings(
             repository.RolloutWaves,
             new(repository.Windows, TimeProvider.System),
             desiredState.Manifests,
@@ -123,7 +129,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         var branch = PullRequestValidation.FindBranch(repository)!;
         try
         {
-            var openPulls = await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken);
+            var openPulls = await ForgeFactory.Open(options, TimeProvider.System).ListOpenPullsAsync(branch, cancellationToken);
             var pulls = openPulls.ListByTarget(branch);
             return CheckResult.Ok(
                 checkName,

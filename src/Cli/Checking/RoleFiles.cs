@@ -23,17 +23,17 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
 /// <summary>Reads the program's embedded copies of the RBAC files in <c>deploy/</c>.</summary>
 internal static class RoleFiles
 {
-    public const string Common = "deploy/rbac.yaml";
+    public const string CommonFile = "deploy/rbac.yaml";
 
-    public static List<string> List(IEnumerable<IDomainModule> modules)
+    public static List<string> ListFilesForModules(IEnumerable<IDomainModule> modules)
     {
-        List<string> files = [Common];
+        List<string> files = [CommonFile];
         foreach (var module in modules)
         {
             if (module.Options is { } options)
             {
                 files.Add($"deploy/{options.Section}/rbac.yaml");
-                files.AddRange(options.AdditionalRoles());
+                files.AddRange(options.ListAdditionalRoles());
             }
         }
 
@@ -42,14 +42,14 @@ internal static class RoleFiles
 
     private static bool IsEmbedded(string file) => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null;
 
-    public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
+    public static IEnumerable<RbacPermission> ReadClusterRolePermissions(string file) =>
         ListPermissions(file, ReadObjects(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));
 
-    public static IEnumerable<RbacPermission> ReadRoles(string file) =>
+    public static IEnumerable<RbacPermission> ReadRolePermissions(string file) =>
         ListPermissions(file, ReadObjects(file).OfType<V1Role>().SelectMany(role => role.Rules));
 
     /// <summary>Returns the name of the file's first ClusterRole.</summary>
-    public static string ReadName(string file) => ReadObjects(file).OfType<V1ClusterRole>().First().Metadata.Name;
+    public static string ReadClusterRoleName(string file) => ReadObjects(file).OfType<V1ClusterRole>().First().Metadata.Name;
 
     private static List<object> ReadObjects(string file)
     {

@@ -37,7 +37,7 @@ internal sealed class TeamAccountCheck(
             {
                 Namespace = _accountNamespace,
             };
-            var canImpersonate = (await _operatorAccess.FindDeniedAsync([impersonatePermission], cancellationToken)).Count == 0;
+            var canImpersonate = (await _operatorAccess.ListDeniedPermissionsAsync([impersonatePermission], cancellationToken)).Count == 0;
             var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
             var results = await ListMissingObjectWarningsAsync(namespaces, cancellationToken);
             if (!canImpersonate)
@@ -56,7 +56,7 @@ internal sealed class TeamAccountCheck(
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [_teamAccess.DescribeRejection(_checkName, exception)];
+            return [_teamAccess.CreateRejectionWarning(_checkName, exception)];
         }
     }
 
@@ -154,7 +154,10 @@ internal sealed class TeamAccountCheck(
             return [CheckResult.Warning(_checkName, reason, Fix)];
         }
 
-        var deniedPermissions = await _teamAccess.FindDeniedAsync(namespaces.SelectMany(ListRequiredPermissions), cancellationToken);
+        var deniedPermissions = await _teamAccess.ListDeniedPermissionsAsync(
+            namespaces.SelectMany(ListRequiredPermissions),
+            cancellationToken
+        );
         return deniedPermissions
             .GroupBy(permission => (permission.Namespace, permission.File))
             .Select(group => CreateDenialResult(group.Key.Namespace!, group.Key.File, group));
@@ -168,8 +171,8 @@ internal sealed class TeamAccountCheck(
 
         var allowedModules = configuration.Modules.Where(module => module.IsEnabled && HasAllowedClusterKind(module));
         return RoleFiles
-            .List(allowedModules)
-            .SelectMany(RoleFiles.ReadClusterRoles)
+            .ListFilesForModules(allowedModules)
+            .SelectMany(RoleFiles.ReadClusterRolePermissions)
             .Where(IsRequiredOfTeamAccount)
             .Select(permission => permission with { Namespace = namespaceName });
     }
@@ -180,11 +183,11 @@ internal sealed class TeamAccountCheck(
     /// </summary>
     private CheckResult CreateDenialResult(string namespaceName, string file, IEnumerable<RbacPermission> deniedPermissions)
     {
-        var role = RoleFiles.ReadName(file);
+        var role = RoleFiles.ReadClusterRoleName(file);
         var permissions = deniedPermissions
             .GroupBy(permission => permission.FullResource)
-            .Select(group => AccessReviews.Format(group, group.Key));
-        var severity = file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning;
+            .Select(group => AccessReviews.FormatVerbsAndResource(group, group.Key));
+        var severity = file == RoleFiles.CommonFile ? CheckSeverity.Error : CheckSeverity.Warning;
         return new(
             severity,
             _checkName,
@@ -235,7 +238,7 @@ internal sealed class TeamAccountCheck(
     {
         var namespaces = await client
             .CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)
-            .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+            .ReturnNullOnStatusAsync(HttpStatusCode.Forbidden);
         return namespaces?.Items.Select(@namespace => @namespace.Metadata.Name) ?? configuration.Namespaces.Append(_accountNamespace);
     }
 }

@@ -68,7 +68,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     }
 
     /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
-    public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
+    public IEnumerable<ClusterReportDto> SelectReports(OperatorStatusDto status)
     {
         if (Cluster is { } selectedKey)
         {

@@ -77,7 +77,7 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
     private async Task<IList<CustomObject>> ListResourcesAsync(ProjectedKind kind, CancellationToken cancellationToken)
     {
-        var objects = client.Client.CustomObjects;
+        var objects = client.KubernetesClient.CustomObjects;
         var selector = $"{ObjectLabels.Owner}={new OwnerId(client.Id).Label}";
 
         var namespaceName = selection.Cluster?.Namespace ?? selection.Namespace;
@@ -97,7 +97,7 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
                 labelSelector: selector,
                 cancellationToken: cancellationToken
             );
-        return (await listing.IgnoreStatusAsync(HttpStatusCode.NotFound))?.Items ?? [];
+        return (await listing.ReturnNullOnStatusAsync(HttpStatusCode.NotFound))?.Items ?? [];
     }
 
     /// <summary>Describes a failed request to the API server. Returns null for unrelated exceptions.</summary>

@@ -19,7 +19,7 @@ internal static partial class ObjectOwners
     /// <returns>
     /// The operator ID for each cluster. A cluster is omitted if it does not exist or its operator is not found in the namespace.
     /// </returns>
-    public static async Task<IReadOnlyDictionary<ClusterKey, string>> FindAsync(
+    public static async Task<IReadOnlyDictionary<ClusterKey, string>> FindOperatorIdsAsync(
         IKubernetes client,
         string @namespace,
         IEnumerable<ClusterKey> clusters,
@@ -38,7 +38,7 @@ internal static partial class ObjectOwners
         {
             var statefulSets = await client
                 .AppsV1.ListNamespacedStatefulSetAsync(namespaceClusters.Key, labelSelector: Selector, cancellationToken: cancellationToken)
-                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+                .ReturnNullOnStatusAsync(HttpStatusCode.Forbidden);
             AddOperatorIds(idsByCluster, namespaceClusters, statefulSets?.Items, idsByLabel);
             if (!namespaceClusters.All(idsByCluster.ContainsKey))
             {
@@ -49,7 +49,7 @@ internal static partial class ObjectOwners
                         labelSelector: Selector,
                         cancellationToken: cancellationToken
                     )
-                    .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+                    .ReturnNullOnStatusAsync(HttpStatusCode.Forbidden);
                 AddOperatorIds(idsByCluster, namespaceClusters, daemonSets?.Items, idsByLabel);
             }
         }
@@ -91,7 +91,7 @@ internal static partial class ObjectOwners
     )
     {
         var request = client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken);
-        var configMaps = (await request.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
+        var configMaps = (await request.ReturnNullOnStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
         return configMaps
             .Select(configMap => RevisionsNameRegex().Match(configMap.Metadata.Name))
             .Where(match => match.Success)

@@ -95,10 +95,10 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         return null;
     }
 
-    public Kubernetes Client => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
+    public Kubernetes KubernetesClient => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
 
     private OperatorConnection Connection =>
-        _connection ??= new(this, server, () => KubernetesAccess.CreatePodConnections(Client, kubeconfig, context, time), time);
+        _connection ??= new(this, server, () => KubernetesAccess.CreatePodConnections(KubernetesClient, kubeconfig, context, time), time);
 
     /// <summary>
     /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
@@ -106,8 +106,8 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// </summary>
     public OperatorConfigMap GetConfigMap(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
-            ? new(Client, @namespace, name)
-            : new(Client, Lease.Namespace, Lease.Name);
+            ? new(KubernetesClient, @namespace, name)
+            : new(KubernetesClient, Lease.Namespace, Lease.Name);
 
     /// <summary>
     /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
@@ -117,7 +117,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// </param>
     /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
-    public async Task<StatusWaitResult> WaitAsync(
+    public async Task<StatusWaitResult> WaitForStatusAsync(
         Func<OperatorStatusDto, bool> condition,
         TimeSpan timeout,
         CancellationToken cancellationToken,
@@ -128,7 +128,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         OperatorStatusDto? lastStatus = null;
         async Task<bool> ReadAndTestStatusAsync()
         {
-            lastStatus = await ReadAsync(cancellationToken, revision);
+            lastStatus = await ReadStatusAsync(cancellationToken, revision);
             return condition(lastStatus);
         }
 
@@ -168,7 +168,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// <param name="revision">
     /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
-    public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
+    public async Task<OperatorStatusDto> ReadStatusAsync(CancellationToken cancellationToken, string? revision = null)
     {
         var path = revision is null
             ? ReportRoutes.Status
@@ -222,7 +222,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
             return [new(Shard.Unsharded, this)];
         }
 
-        await ApiServerProbe.GetVersionAsync(Client, ResponseTimeout, time, cancellationToken);
+        await ApiServerProbe.GetVersionAsync(KubernetesClient, ResponseTimeout, time, cancellationToken);
         var lease = await Lease.ReadAsync(cancellationToken);
         var shardClients = new List<ShardClient>();
         foreach (var shard in Shard.ListFromHolder(lease.Spec?.HolderIdentity))
@@ -243,7 +243,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
 
     /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
     /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
-    public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
+    public async Task<bool> TryPollRepositoriesAsync(CancellationToken cancellationToken) =>
         await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
     /// <summary>Requests an immediate poll of all repositories and waits for the poll to finish, even if the Git server is slow.</summary>

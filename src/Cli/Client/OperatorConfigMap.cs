@@ -34,8 +34,8 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         while (savedConfigMap is null)
         {
             savedConfigMap = await PatchOrCreateAsync(annotation, computeValue, shouldReadFirst, cancellationToken)
-                .IgnoreStatusAsync(HttpStatusCode.Conflict)
-                .ExplainRefusalAsync($"annotate the ConfigMap {this}");
+                .ReturnNullOnStatusAsync(HttpStatusCode.Conflict)
+                .WrapApiErrorAsync($"annotate the ConfigMap {this}");
         }
     }
 

@@ -9,8 +9,12 @@ namespace GitOpsOperator.Cli.Running;
 
 /// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
-internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func<PodConnections> createPodConnections, TimeProvider time)
-    : IDisposable
+internal sealed class OperatorConnection(
+    OperatorClient operatorClient,
+    Uri? server,
+    Func<PodConnections> createPodConnections,
+    TimeProvider time
+) : IDisposable
 {
     /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
@@ -29,7 +33,7 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<OperatorResponse> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(owner.ResponseTimeout, time);
+        using var timeout = new CancellationTokenSource(operatorClient.ResponseTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -58,9 +62,11 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
             )
         {
             var reason =
-                exception is OperationCanceledException ? $"timed out after {owner.ResponseTimeout.TotalSeconds:0} s" : exception.Message;
+                exception is OperationCanceledException
+                    ? $"timed out after {operatorClient.ResponseTimeout.TotalSeconds:0} s"
+                    : exception.Message;
             var addressSuffix = Address is null ? "" : $" at {Address}";
-            var renewalSuffix = server is null ? owner.Lease.LastRenewal : "";
+            var renewalSuffix = server is null ? operatorClient.Lease.LastRenewalSuffix : "";
             Disconnect();
             throw new OperatorUnresponsiveException($"The operator{addressSuffix} does not respond: {reason}{renewalSuffix}");
         }
@@ -84,11 +90,11 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
 
     private async Task<Uri> DiscoverAddressAndPrepareClientAsync(CancellationToken cancellationToken)
     {
-        var (lease, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
+        var (lease, holder) = await operatorClient.Lease.ReadLeaseAndHolderAsync(cancellationToken);
         if (lease.GetAnnotation(LeaseCalls.PageAnnotation) is not { } pageUrl)
         {
             throw new CommandException(
-                $"Cannot query operator {owner.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
+                $"Cannot query operator {operatorClient.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
             );
         }
 

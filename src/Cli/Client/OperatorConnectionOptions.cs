@@ -23,7 +23,7 @@ internal sealed class OperatorConnectionOptions(Command command)
             "--server",
             $"URL of an operator that does not run in a pod, such as http://127.0.0.1:8080 (env: {ServerVariable})"
         )
-        .Require(
+        .RequireValidValue(
             url => Uri.TryCreate(url, UriKind.Absolute, out var server) && server.Scheme is "http" or "https",
             url => $"invalid URL '{url}'. Use a URL such as http://127.0.0.1:8080"
         );

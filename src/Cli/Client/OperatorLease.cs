@@ -12,7 +12,7 @@ namespace GitOpsOperator.Cli.Running;
 /// has the same name as the Lease.
 /// </summary>
 /// <param name="names">The possible names of the Lease, most likely first.</param>
-internal sealed class OperatorLease(OperatorClient owner, string @namespace, ImmutableArray<string> names, TimeProvider time)
+internal sealed class OperatorLease(OperatorClient operatorClient, string @namespace, ImmutableArray<string> names, TimeProvider time)
 {
     private string? _resolvedName;
 
@@ -21,7 +21,7 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
     public string Name => _resolvedName ?? names[0];
 
     /// <summary>A suffix for error messages that describes the Lease's last renewal. It is empty until the Lease has been read.</summary>
-    public string LastRenewal { get; private set; } = "";
+    public string LastRenewalSuffix { get; private set; } = "";
 
     /// <exception cref="NoOperatorException">The Lease does not exist.</exception>
     /// <exception cref="CommandException">The user lacks permission to read the Lease.</exception>
@@ -30,13 +30,17 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
         ImmutableArray<string> candidateNames = _resolvedName is null ? names : [_resolvedName];
         foreach (var name in candidateNames)
         {
-            var request = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
+            var request = operatorClient.KubernetesClient.CoordinationV1.ReadNamespacedLeaseAsync(
+                name,
+                @namespace,
+                cancellationToken: cancellationToken
+            );
             var operation = $"read the operator's Lease {@namespace}/{name}";
-            var lease = await request.IgnoreStatusAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(operation);
+            var lease = await request.ReturnNullOnStatusAsync(HttpStatusCode.NotFound).WrapApiErrorAsync(operation);
             if (lease is not null)
             {
                 _resolvedName = name;
-                LastRenewal = DescribeRenewal(lease.Spec);
+                LastRenewalSuffix = DescribeRenewal(lease.Spec);
                 return lease;
             }
         }
@@ -47,14 +51,17 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
     private async Task<string> DescribeMissingLeaseAsync(CancellationToken cancellationToken)
     {
         // The list of other operators is only a hint, so the message omits it if the user is not allowed to list Leases.
-        var listTask = owner.Client.CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
-        var leases = (await listTask.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
+        var listTask = operatorClient.KubernetesClient.CoordinationV1.ListNamespacedLeaseAsync(
+            @namespace,
+            cancellationToken: cancellationToken
+        );
+        var leases = (await listTask.ReturnNullOnStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
         var leaseNames = leases
             .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
             .Select(lease => $"{@namespace}/{lease.Metadata.Name}")
             .ToList();
         var hint = leaseNames.Count > 0 ? $". Other operators found: {string.Join(", ", leaseNames)}" : "";
-        return $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
+        return $"Cannot find operator {operatorClient.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
             + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes";
     }
 
@@ -67,7 +74,7 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
         if (string.IsNullOrEmpty(holder))
         {
             throw new OperatorUnresponsiveException(
-                $"The operator {owner.Name} is not running: Lease {@namespace}/{Name} has no holder{LastRenewal}"
+                $"The operator {operatorClient.Name} is not running: Lease {@namespace}/{Name} has no holder{LastRenewalSuffix}"
             );
         }
 

@@ -28,8 +28,8 @@ internal static class OperatorQueries
         foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
             await ThrowIfQueryUnsupportedAsync(shard, query, cancellationToken);
-            var wasJustPolled = await shard.PollAsync(cancellationToken);
-            var (_, status) = await shard.WaitAsync(HasObservedAllClusters, ObservationTimeout, cancellationToken);
+            var wasJustPolled = await shard.TryPollRepositoriesAsync(cancellationToken);
+            var (_, status) = await shard.WaitForStatusAsync(HasObservedAllClusters, ObservationTimeout, cancellationToken);
             status.Repositories?.ForEach(repository => AddRepositoryStatus(result, repository, status.Timestamp, wasJustPolled));
             foreach (var cluster in status.Clusters ?? [])
             {
@@ -97,7 +97,7 @@ internal static class OperatorQueries
         {
             var age = DriftTime.Parse(repository.Polled) is { } polledAt ? $", last polled {AgeText.Format(now - polledAt)} ago" : "";
             var freshness = wasJustPolled && repository.Error is null ? ", the newest commit" : $"{age}. Newer commits are not included";
-            result.Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(revision)}{freshness}");
+            result.CommitDescriptions.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(revision)}{freshness}");
         }
 
         if (repository.Error is not null || repository.Polled is null)
@@ -115,7 +115,7 @@ internal static class OperatorQueries
         Problem CreateUnknownProblem(string reason) => new(Verdict.Unknown, $"{report.Cluster}: {reason}");
 
         var isRefused = report.Phase == ClusterPhase.Refused;
-        var syncProblem = Problem.DescribeUnapplied(report.Cluster, report.Blocker, isRefused, report.Activity);
+        var syncProblem = Problem.FromUnappliedChange(report.Cluster, report.Blocker, isRefused, report.Activity);
         if (report.Blocker?.Kind == ReconcileBlockers.PassFailed)
         {
             return [CreateUnknownProblem($"the operator cannot observe the cluster: {report.Blocker.Reason}")];

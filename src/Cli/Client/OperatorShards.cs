@@ -19,7 +19,7 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
         var statuses = new List<OperatorStatusDto>();
         foreach (var shard in await ListShardsAsync(cancellationToken))
         {
-            statuses.Add(await shard.ReadAsync(cancellationToken));
+            statuses.Add(await shard.ReadStatusAsync(cancellationToken));
         }
 
         return statuses.Count == 1 ? statuses[0] : MergeIntoFirstStatus(statuses);

@@ -11,7 +11,7 @@ internal static class RequestErrors
 {
     /// <param name="operation">A verb phrase that completes the message "Kubernetes refused to ...".</param>
     /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
-    public static async Task<T> ExplainRefusalAsync<T>(this Task<T> request, string operation)
+    public static async Task<T> WrapApiErrorAsync<T>(this Task<T> request, string operation)
     {
         try
         {
@@ -24,7 +24,7 @@ internal static class RequestErrors
     }
 
     /// <summary>Returns the response, or null if the API server answers with the given status, such as 404 for a missing object.</summary>
-    public static async Task<T?> IgnoreStatusAsync<T>(this Task<T> request, HttpStatusCode status)
+    public static async Task<T?> ReturnNullOnStatusAsync<T>(this Task<T> request, HttpStatusCode status)
         where T : class
     {
         try
@@ -38,7 +38,7 @@ internal static class RequestErrors
     }
 
     /// <summary>Returns the operator's status, or null if the operator cannot be queried. The caller must treat null as unknown.</summary>
-    public static async Task<OperatorStatusDto?> IgnoreFailureAsync(this Task<OperatorStatusDto> request)
+    public static async Task<OperatorStatusDto?> ReturnNullOnFailureAsync(this Task<OperatorStatusDto> request)
     {
         try
         {

@@ -17,7 +17,7 @@ internal static class Completion
     /// <summary>The timeout for fetching cluster names. It is short because the user is waiting at the prompt.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
 
-    public static async Task<IEnumerable<string>> ListAsync(RootCommand root, IReadOnlyList<string> words)
+    public static async Task<IEnumerable<string>> ListCompletionsAsync(RootCommand root, IReadOnlyList<string> words)
     {
         var prefix = words.Count == 0 ? "" : words[^1];
         var candidates = await ListCandidatesAsync(root, [.. words.SkipLast(1)], prefix);

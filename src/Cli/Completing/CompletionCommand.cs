@@ -58,6 +58,6 @@ internal static class CompletionCommand
         };
         var shell = command.AddArgument<string>("shell", "Shell to generate the script for: bash, zsh or fish");
         shell.AcceptOnlyFromAmong([.. scriptsByShell.Keys]);
-        return command.WithOutput(parsed => $"{scriptsByShell[parsed.GetRequiredValue(shell)]}\n");
+        return command.WithPrintAction(parsed => $"{scriptsByShell[parsed.GetRequiredValue(shell)]}\n");
     }
 }

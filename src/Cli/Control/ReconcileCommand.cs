@@ -9,8 +9,8 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Cli.Running;
 
 /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
-/// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
-internal sealed class ReconcileCommand(string? target, Verdict failedPass, Terminal terminal)
+/// <param name="failedPassVerdict">The verdict if the operator handles the request, but a reconcile pass fails.</param>
+internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict, Terminal terminal)
 {
     /// <summary>The name of the argument. Shell completion suggests repository and cluster names for any argument with this name.</summary>
     public const string Target = "target";
@@ -52,7 +52,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
                 var verdicts = new List<Verdict>();
                 foreach (var shard in shards)
                 {
-                    var reconcileCommand = new ReconcileCommand(targetName, failedPass: Verdict.Waiting, terminal);
+                    var reconcileCommand = new ReconcileCommand(targetName, failedPassVerdict: Verdict.Waiting, terminal);
                     verdicts.Add(await reconcileCommand.RunAsync(shard, cancellationToken));
                 }
 
@@ -63,11 +63,11 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
 
     public async Task<Verdict> RunAsync(OperatorClient client, CancellationToken cancellationToken)
     {
-        var configMap = client.GetConfigMap(await client.ReadAsync(cancellationToken));
-        ApiServerProbe.PrintAddress(client.Client, terminal);
+        var configMap = client.GetConfigMap(await client.ReadStatusAsync(cancellationToken));
+        ApiServerProbe.PrintAddress(client.KubernetesClient, terminal);
         var request = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
         await configMap.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
-        var (isHandled, status) = await client.WaitAsync(
+        var (isHandled, status) = await client.WaitForStatusAsync(
             latestStatus => latestStatus.Operator?.Request?.Value == request,
             ResponseTimeout,
             cancellationToken
@@ -89,7 +89,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             throw new CommandException($"Cannot reconcile: {error}");
         }
 
-        (_, status) = await client.WaitAsync(
+        (_, status) = await client.WaitForStatusAsync(
             latestStatus => !HasPendingClusters(latestStatus, outcome),
             ObservationTimeout,
             cancellationToken
@@ -106,9 +106,9 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         var problems = new List<Problem>();
         foreach (var repository in repositories)
         {
-            var skippedErrors = StatusFindings.ListSkippedErrors(status, repository, clusters);
+            var skippedErrors = StatusFindings.ListSkippedResourceErrors(status, repository, clusters);
             terminal.Print($"repository {repository.Name}: {DescribePollResult(repository, skippedErrors.Count)}");
-            var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(skippedErrors);
+            var errors = StatusFindings.FormatRepositoryFindings(status, repository, FindingSeverity.Error).Concat(skippedErrors);
             problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
         }
 
@@ -123,7 +123,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             problems.Add(new(Verdict.Waiting, $"{outcome.Error}"));
         }
 
-        var verdict = Problem.Report(terminal, problems);
+        var verdict = Problem.PrintAndCombineVerdicts(terminal, problems);
         return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
     }
 
@@ -135,7 +135,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         }
 
         var issues = Plural.Format((repository.Findings ?? []).Count, "validation issue");
-        var skippedSuffix = skippedCount == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedCount)}";
+        var skippedSuffix = skippedCount == 0 ? "" : $", {ClusterReport.DescribeSkippedResources(skippedCount)}";
         return $"at {repository.Revision}, {issues}{skippedSuffix}";
     }
 
@@ -147,7 +147,9 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             return new(Verdict.Waiting, message);
         }
 
-        return cluster.Blocked?.Rule == ReconcileBlockers.PassFailed.Id ? new(failedPass, $"{message}: {cluster.Blocked?.Reason}") : null;
+        return cluster.Blocked?.Rule == ReconcileBlockers.PassFailed.Id
+            ? new(failedPassVerdict, $"{message}: {cluster.Blocked?.Reason}")
+            : null;
     }
 
     private static List<ClusterReportDto> ListRequestedClusters(OperatorStatusDto status, ReconcileRequestDto request) =>

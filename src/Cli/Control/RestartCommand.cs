@@ -41,7 +41,7 @@ internal static class RestartCommand
         CancellationToken cancellationToken
     )
     {
-        var status = await client.ReadAsync(cancellationToken);
+        var status = await client.ReadStatusAsync(cancellationToken);
         var report =
             status.Clusters?.Find(candidate => candidate.Cluster == $"{cluster}")
             ?? throw new CommandException($"Operator {client.Name} does not manage {cluster}. Check the name with gitops-operator status");
@@ -64,7 +64,10 @@ internal static class RestartCommand
                 cancellationToken
             );
         terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
-        var verdict = await new ReconcileCommand($"{cluster}", failedPass: Verdict.Done, terminal).RunAsync(client, cancellationToken);
+        var verdict = await new ReconcileCommand($"{cluster}", failedPassVerdict: Verdict.Done, terminal).RunAsync(
+            client,
+            cancellationToken
+        );
 
         // Manifest errors and failed passes are printed but do not cancel the restart, so report success. After a failure, a CI job might
         // retry the command and restart the pods twice.

@@ -60,13 +60,13 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     private async Task<Verdict> SetSuspensionAsync(OperatorShards client, CancellationToken cancellationToken)
     {
         var shards = await client.ListShardsAsync(cancellationToken);
-        ApiServerProbe.PrintAddress(client.SharedClient.Client, terminal);
+        ApiServerProbe.PrintAddress(client.SharedClient.KubernetesClient, terminal);
 
         // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
         // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
         var shouldQueryFirst = IsResume || !client.SharedClient.IsFoundByLease;
         var previousStatuses = shouldQueryFirst
-            ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).IgnoreFailureAsync()))
+            ? await Task.WhenAll(shards.Select(shard => shard.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync()))
             : new OperatorStatusDto?[shards.Count];
         var outcomes = new List<Problem>();
         if (shards.Count > 1)
@@ -83,7 +83,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         var shardUpdates = shards.Zip(previousStatuses, (shard, status) => UpdateShardAsync(shard, status, cancellationToken));
         outcomes.AddRange(await Task.WhenAll(shardUpdates));
         terminal.Print(outcomes.Where(outcome => outcome.Verdict == Verdict.Done).Select(outcome => outcome.Text).Distinct());
-        return Problem.Report(terminal, outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done));
+        return Problem.PrintAndCombineVerdicts(terminal, outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done));
     }
 
     private async Task<Problem> UpdateShardAsync(
@@ -135,7 +135,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     {
         try
         {
-            var (isMet, _) = await shard.WaitAsync(IsAcknowledged, ResponseTimeout, cancellationToken);
+            var (isMet, _) = await shard.WaitForStatusAsync(IsAcknowledged, ResponseTimeout, cancellationToken);
             return isMet ? null : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
         }
         catch (CommandException exception)

@@ -21,7 +21,7 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
     public ImmutableArray<SourceFile> Files { get; init; } = [];
 
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
-    public static FolderManifests Interpret(
+    public static FolderManifests ReadFromFolder(
         LocalFolder folder,
         OperatorConfiguration configuration,
         IReadOnlyCollection<ClusterReportDto> reports
@@ -36,7 +36,7 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         var desiredState = trackedFiles.Validate(kinds, configuration, location).State;
         var source = new ManifestRevision(folder.Path, "the working folder") { Approvals = desiredState.Approvals, IsDraft = true };
         var manifests = desiredState.Manifests.Select(manifest => AttachSource(manifest, source, location)).ToImmutableArray();
-        var disabledKindWarnings = IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules);
+        var disabledKindWarnings = IgnoredManifests.ListDisabledKindWarnings(trackedFiles.Files, configuration.Modules);
         ImmutableArray<Finding> findings = [.. desiredState.Findings, .. pathWarnings, .. disabledKindWarnings];
         var revision = new RevisionInput(desiredState.Manifests, desiredState.Findings)
         {
@@ -72,7 +72,7 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
 
         var trackedFiles = manifests.Files.Where(file => location.IsTracked(file.EntryPath));
         var untrackedFiles = manifests.Files.Where(file => !location.IsTracked(file.EntryPath));
-        var warnings = IgnoredManifests.FindOutside([.. untrackedFiles], kinds, location);
+        var warnings = IgnoredManifests.ListOutsidePathWarnings([.. untrackedFiles], kinds, location);
         return new(manifests with { Files = [.. trackedFiles] }, [.. warnings]);
     }
 
@@ -83,7 +83,7 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         IReadOnlyCollection<ClusterReportDto> reports
     )
     {
-        var manifests = folder.Read(configuration, location: null).Interpret(new(kinds)).Manifests;
+        var manifests = folder.Read(configuration, location: null).ParseDesiredState(new(kinds)).Manifests;
         var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
         if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
@@ -91,7 +91,7 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
             // created from plain files.
             var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
                 .Read()
-                .Interpret(new(kinds))
+                .ParseDesiredState(new(kinds))
                 .Manifests;
             location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
         }

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Cli;
 internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, Loss? loss, Terminal terminal, IChartOutput? chart)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
-    public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
+    public async Task AddPlansToResultAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
         var hasPlannedClusters = false;
         var operators = await options.GroupByOperatorAsync(parsed, localFolder.ListClusters(), cancellationToken);
@@ -25,10 +25,10 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             bool IsManagedByOperator(ClusterKey cluster) => operators.Count == 1 || operatorClusters.Clusters.Contains(cluster);
 
             using var shards = operatorClusters.Operator;
-            var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
-            var status = await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
+            var configuration = await options.ReadConfigurationAsync(parsed, shards, cancellationToken);
+            var status = await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
             AdoptRenderModes(configuration, status);
-            var folder = FolderManifests.Interpret(localFolder, configuration, status?.Clusters ?? []);
+            var folder = FolderManifests.ReadFromFolder(localFolder, configuration, status?.Clusters ?? []);
             folder = ApplyChartOutput(folder);
             result.Warnings.AddRange(StaleCheckout.FindWarnings(localFolder.Path, folder.Files, folder.Location, status));
             result.Findings.AddRange(
@@ -55,13 +55,13 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             return folder;
         }
 
-        result.NotChecked.Add("Not checked: objects that the upgrade deletes. The plan assumes that they remain in Kubernetes.");
-        result.NotChecked.AddRange(
+        result.SkippedCheckNotes.Add("Not checked: objects that the upgrade deletes. The plan assumes that they remain in Kubernetes.");
+        result.SkippedCheckNotes.AddRange(
             chart.Unreadable.Select(location => $"Not checked: the unreadable object at {location}. The plan uses its live version.")
         );
         if (!folder.Manifests.Any(sourcedManifest => sourcedManifest.Manifest.AwaitsSpec))
         {
-            result.NotChecked.Add("Not checked: the chart's servers, because no manifest in the folder follows a chart.");
+            result.SkippedCheckNotes.Add("Not checked: the chart's servers, because no manifest in the folder follows a chart.");
         }
 
         var renderedManifests = new List<SourcedManifest>();
@@ -90,33 +90,33 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
     {
         if (folder.Location is null && configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0))
         {
-            result.NotChecked.Add("Not checked: maintenance windows. The folder is not in a clone of a configured repository.");
+            result.SkippedCheckNotes.Add("Not checked: maintenance windows. The folder is not in a clone of a configured repository.");
         }
 
         // Plan only the local folder, without the configured repositories.
         var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
         configuration.Repositories = [];
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, chart?.Objects);
-        var originsByCluster = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
+        var originsByCluster = session.DomainsByName.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
         var syncCheck = new FolderSyncCheck(scopes, originsByCluster);
-        var knownOrigins = session.Domains.Values.SelectMany(domain => domain.KnownOrigins);
-        var outcome = syncCheck.Evaluate(folder, status?.Clusters ?? [], knownOrigins);
+        var knownOrigins = session.DomainsByName.Values.SelectMany(domain => domain.KnownOrigins);
+        var outcome = syncCheck.PredictSyncOutcome(folder, status?.Clusters ?? [], knownOrigins);
         var orphanKeys = (status?.Reports ?? []).Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
         var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
         foreach (var unmanagedCluster in outcome.RemovedKeys.Union(replacedKeys))
         {
-            result.AddUnmanaged(unmanagedCluster);
+            result.AddUnmanagedCluster(unmanagedCluster);
         }
         var hasOtherClusters = originsByCluster.Keys.Except(folder.Manifests.Select(sourcedManifest => sourcedManifest.Cluster)).Any();
         if (status is null && folder.Location is not null && hasOtherClusters)
         {
-            result.NotChecked.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
+            result.SkippedCheckNotes.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
         }
 
-        folder = folder with { Manifests = outcome.SelectForPlans(folder.Manifests) };
+        folder = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
         result.Findings.AddRange(outcome.ConflictErrors);
-        result.NotChecked.AddRange(syncCheck.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
-        await new LiveResults(session, result, loss).AddAsync(folder.Manifests, status?.Reports ?? [], cancellationToken);
+        result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folder, configuration.Limits.ClustersChangedAtOnce));
+        await new LiveResults(session, result, loss).AddClusterResultsAsync(folder.Manifests, status?.Reports ?? [], cancellationToken);
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>

@@ -11,12 +11,12 @@ namespace GitOpsOperator.Cli;
 /// Predicts whether the operator would reject the manifests in a local folder after they are committed. Also lists the checks that cannot
 /// run locally.
 /// </summary>
-/// <param name="origins">The repository URL and file path that are recorded on each running cluster.</param>
-internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins)
+/// <param name="originsByCluster">The repository URL and file path that are recorded on each running cluster.</param>
+internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> originsByCluster)
 {
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
     /// <param name="knownOrigins">The origins of all existing clusters, including clusters that have no pods.</param>
-    public RevisionOutcome Evaluate(
+    public RevisionOutcome PredictSyncOutcome(
         FolderManifests folder,
         IEnumerable<ClusterReportDto> reports,
         IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> knownOrigins
@@ -32,19 +32,19 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         return RevisionEvaluation.Evaluate(folder.Revision with { Conflicts = conflicts, EntryPaths = localPathsByCluster });
     }
 
-    /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
-    public IEnumerable<string> ListNotChecked(FolderManifests folder, int limit)
+    /// <param name="maxChangedClusters">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
+    public IEnumerable<string> DescribeSkippedChecks(FolderManifests folder, int maxChangedClusters)
     {
-        var mayExceedLimit = folder.Manifests.Length > limit || !folder.RemovedClusters.IsEmpty;
-        if (limit > 0 && mayExceedLimit)
+        var mayExceedLimit = folder.Manifests.Length > maxChangedClusters || !folder.RemovedClusters.IsEmpty;
+        if (maxChangedClusters > 0 && mayExceedLimit)
         {
-            yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
+            yield return $"Not checked: the limit on the number of clusters that one commit may change ({maxChangedClusters}). "
                 + "Use plan --revision to check this limit.";
         }
 
         var uncheckedManifests = folder
             .Manifests.Where(sourcedManifest =>
-                origins.ContainsKey(sourcedManifest.Cluster) && !IsOwnedByLocalRepository(folder.Location, sourcedManifest)
+                originsByCluster.ContainsKey(sourcedManifest.Cluster) && !IsOwnedByLocalRepository(folder.Location, sourcedManifest)
             )
             .ToList();
         if (uncheckedManifests.Count == 0)
@@ -98,7 +98,9 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
 
         var localScopes = new RepositoryScopes(location.Repositories.Select(repository => repository.Scope));
         var localPaths = folder.Manifests.Select(sourcedManifest => sourcedManifest.Manifest.Entry.Path);
-        return localScopes.Find(origin) is null ? null : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
+        return localScopes.FindOwningScope(origin) is null
+            ? null
+            : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
     }
 
     private static bool IsDefinedInGit(ClusterReportDto cluster) =>
@@ -109,5 +111,5 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         && location.FindRepository(sourcedManifest.Manifest.Entry.Path)?.Name == FindOwnerRepositoryName(sourcedManifest.Cluster);
 
     private string? FindOwnerRepositoryName(ClusterKey cluster) =>
-        origins.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
+        originsByCluster.TryGetValue(cluster, out var origin) ? scopes.FindOwningScope(origin, cluster)?.Name : null;
 }

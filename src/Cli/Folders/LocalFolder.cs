@@ -13,8 +13,8 @@ namespace GitOpsOperator.Cli;
 /// <summary>
 /// A folder or file that the user passed on the command line. The command renders it in the same way as the operator renders a repository.
 /// </summary>
-/// <param name="mode">The value of <c>--render</c>. Null to use the repository's setting.</param>
-internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> modules, RenderMode? mode = null)
+/// <param name="renderModeOverride">The value of <c>--render</c>. Null to use the repository's setting.</param>
+internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> modules, RenderMode? renderModeOverride = null)
 {
     private readonly ImmutableArray<ManifestKind> _kinds = Modules.ListReadableKinds(modules);
     private readonly WorkingCopy? _checkout = WorkingCopy.Find(path);
@@ -22,7 +22,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     public string Path => path;
 
     /// <summary>The URLs and destinations from the command line, which extend the configured values.</summary>
-    public RepositoryIdentity Identity { get; init; } = RepositoryIdentity.Unknown;
+    public RepositoryIdentity CommandLineIdentity { get; init; } = RepositoryIdentity.Unknown;
 
     private WorkingFolder Folder => field ??= new(path, _checkout?.Root, new(_kinds, TimeProvider.System));
 
@@ -32,7 +32,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>Returns the clusters that the path defines, regardless of which operator manages them.</summary>
     public ImmutableArray<ClusterKey> ListClusters() =>
-        [.. Read().Interpret(new(Modules.ListKinds(modules))).Manifests.Select(manifest => manifest.Key)];
+        [.. Read().ParseDesiredState(new(Modules.ListKinds(modules))).Manifests.Select(manifest => manifest.Key)];
 
     /// <summary>
     /// Reads the path with the settings from the operator's configuration. The path may be a Kustomize base for an overlay in the
@@ -73,16 +73,16 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
     /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public CheckoutComparison ReadVersions(string baseRef)
+    public CheckoutComparison CompareWithBase(string baseRef)
     {
         var checkout = _checkout ?? throw new IOException($"{path} is not in a Git checkout. Specify a folder of your clone");
-        var identity = Identity with { Urls = Identity.Urls.AddRange(checkout.ReadRemotes()) };
+        var identity = CommandLineIdentity with { Urls = CommandLineIdentity.Urls.AddRange(checkout.ReadRemoteUrls()) };
         using var scratch = new ScratchFolder();
         var versions = new CheckoutVersions(
             checkout.Root,
             checkout.GetRelativePath(path),
             new(_kinds, TimeProvider.System),
-            mode ?? RenderMode.Kustomize,
+            renderModeOverride ?? RenderMode.Kustomize,
             identity
         ).Read(baseRef, scratch.Path);
         return new(ParseVersion(versions.Before), ParseVersion(versions.After), versions.ChangedPaths);
@@ -93,7 +93,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         var filter = new ManifestFilter(_kinds);
         var renderedFolder = version.Rendered is RevisionFiles.PathMissing ? new(Files: [], Findings: []) : ToManifests(version.Rendered);
         var manifestFiles = renderedFolder.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
-        var desiredState = (renderedFolder with { Files = manifestFiles }).Interpret(new(Modules.ListKinds(modules)));
+        var desiredState = (renderedFolder with { Files = manifestFiles }).ParseDesiredState(new(Modules.ListKinds(modules)));
         return new(desiredState, IndexFilesByPath(version))
         {
             Rendered = manifestFiles,
@@ -118,10 +118,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     {
         if (File.Exists(path))
         {
-            return ReadFile(mode ?? defaultMode);
+            return ReadFile(renderModeOverride ?? defaultMode);
         }
 
-        var remotes = _checkout?.ReadRemotes().ToList() ?? [];
+        var remotes = _checkout?.ReadRemoteUrls().ToList() ?? [];
         if (remotes.Count > 0 && repository is not null)
         {
             remotes.AddRange(repository.FormerUrls);
@@ -129,7 +129,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
         var identity = new RepositoryIdentity([.. remotes], Ref: null) { ArgoDestinations = repository?.ListArgoDestinations() ?? [] };
         return Directory.Exists(path)
-            ? ToManifests(Render(mode ?? defaultMode, identity, trackedPath: null))
+            ? ToManifests(Render(renderModeOverride ?? defaultMode, identity, trackedPath: null))
             : throw new FileNotFoundException($"{path}: no such file or directory");
     }
 
@@ -158,7 +158,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     private TrackedFolder? ReadTrackedFolder(RepositoryConfiguration repository)
     {
         var localPath = _checkout!.GetRelativePath(path);
-        var renderMode = mode ?? repository.Render;
+        var renderMode = renderModeOverride ?? repository.Render;
         var containsTrackedFolder = TreePath.IsWithin(repository.Path, localPath);
         if (!containsTrackedFolder && renderMode == RenderMode.Plain)
         {
@@ -215,8 +215,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         using var scratch = new ScratchFolder();
         identity = identity with
         {
-            Urls = identity.Urls.AddRange(Identity.Urls),
-            ArgoDestinations = [.. identity.ArgoDestinations, .. Identity.ArgoDestinations],
+            Urls = identity.Urls.AddRange(CommandLineIdentity.Urls),
+            ArgoDestinations = [.. identity.ArgoDestinations, .. CommandLineIdentity.ArgoDestinations],
         };
         return Folder.Read(scratch.Path, renderMode, identity, trackedPath);
     }

@@ -10,14 +10,14 @@ namespace GitOpsOperator.Cli;
 /// <param name="Findings">Errors and warnings for entries that are not manifest files, such as symbolic links.</param>
 internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
-    public DesiredState Interpret(ManifestReader reader)
+    public DesiredState ParseDesiredState(ManifestReader reader)
     {
         var state = reader.Read(Files);
         return state with { Findings = Findings.AddRange(state.Findings) };
     }
 
     /// <summary>
-    /// Works like <see cref="Interpret(ManifestReader)"/>, but also checks each file against the restrictions of its configured repository.
+    /// Works like <see cref="ParseDesiredState(ManifestReader)"/>, but also checks each file against the restrictions of its configured repository.
     /// </summary>
     /// <param name="location">
     /// The folder's location in the repository. If the location is unknown (null), the method uses the configured repository whose
@@ -49,7 +49,7 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
         foreach (var repository in configuration.Repositories)
         {
             var reader = new ManifestReader(kinds, policy: configuration.GetPolicy(repository));
-            guesses.Add(new(Interpret(reader), [repository.Name], IsGuessed: true));
+            guesses.Add(new(ParseDesiredState(reader), [repository.Name], IsGuessed: true));
         }
 
         return guesses.MinBy(CountErrors)!;
@@ -95,12 +95,12 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
     {
         if (repository is null)
         {
-            return Interpret(new(kinds));
+            return ParseDesiredState(new(kinds));
         }
 
         var limits = repository.Limits;
         var readLimits = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
-        return ReplaceLargeFilesWithErrors(limits).Interpret(new(kinds, readLimits, configuration.GetPolicy(repository)));
+        return ReplaceLargeFilesWithErrors(limits).ParseDesiredState(new(kinds, readLimits, configuration.GetPolicy(repository)));
     }
 
     private LocalManifests ReplaceLargeFilesWithErrors(RepositoryLimits limits)
@@ -108,7 +108,7 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
         var errors = new List<Finding>();
         foreach (var file in Files)
         {
-            if (limits.ExplainTooLarge(file.Content.Length) is { } message)
+            if (limits.FindFileSizeError(file.Content.Length) is { } message)
             {
                 var fileStart = new SourceLocation(file.Path, Line: 1, Column: 1);
                 errors.Add(new(FindingSeverity.Error, fileStart, Field: "", message, RepositoryLimits.FileTooLargeRule));

@@ -5,7 +5,7 @@ internal sealed class ScratchFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("gitops-operator-").FullName;
 
-    public string Mirror => System.IO.Path.Combine(Path, "mirror");
+    public string MirrorPath => System.IO.Path.Combine(Path, "mirror");
 
     public void Dispose() => Directory.Delete(Path, recursive: true);
 }

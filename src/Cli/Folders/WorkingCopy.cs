@@ -23,7 +23,7 @@ internal sealed class WorkingCopy(string root)
     }
 
     public bool MatchesUrl(string url) =>
-        ReadRemotes().Append(root).Any(remote => RepositoryUrl.GetIdentity(remote) == RepositoryUrl.GetIdentity(url));
+        ReadRemoteUrls().Append(root).Any(remote => RepositoryUrl.GetIdentity(remote) == RepositoryUrl.GetIdentity(url));
 
     /// <summary>Returns the path of a folder or file relative to the checkout's root. The path of the root itself is empty.</summary>
     public string GetRelativePath(string path)
@@ -34,10 +34,10 @@ internal sealed class WorkingCopy(string root)
 
     public string Root => root;
 
-    /// <inheritdoc cref="CheckoutHistory.Contains"/>
-    public bool Contains(string commit) => CheckoutHistory.Contains(root, commit);
+    /// <inheritdoc cref="CheckoutHistory.HeadContainsCommit"/>
+    public bool Contains(string commit) => CheckoutHistory.HeadContainsCommit(root, commit);
 
-    public IEnumerable<string> ReadRemotes()
+    public IEnumerable<string> ReadRemoteUrls()
     {
         if (!File.Exists(ConfigurationPath))
         {

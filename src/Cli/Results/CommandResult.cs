@@ -27,13 +27,13 @@ internal sealed class CommandResult
     public List<Problem> Problems { get; } = [];
 
     /// <summary>The commits that the results are based on, with one line for each repository.</summary>
-    public List<string> Commits { get; } = [];
+    public List<string> CommitDescriptions { get; } = [];
 
     /// <summary>Warnings that affect all results, such as an outdated checkout. They do not change the exit code.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>The checks that only the operator can perform, each with the reason. They do not change the exit code.</summary>
-    public List<string> NotChecked { get; } = [];
+    public List<string> SkippedCheckNotes { get; } = [];
 
     /// <summary>The effect of the planned changes on alerts. It does not change the exit code.</summary>
     public AlertPreview Alerts { get; set; } = AlertPreview.Empty;
@@ -68,7 +68,7 @@ internal sealed class CommandResult
         Add(plan.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewVerdict);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
-    public void AddUnmanaged(ClusterKey cluster)
+    public void AddUnmanagedCluster(ClusterKey cluster)
     {
         const string Outcome = "removed from Git: the cluster keeps running but is no longer managed";
         var markdown = $"### {MarkdownText.Escape(cluster.ToString())}\n\n{Outcome}";
@@ -84,7 +84,7 @@ internal sealed class CommandResult
         Review = review;
         Alerts = review.Alerts;
         Findings.AddRange(review.Findings);
-        NotChecked.AddRange(review.NotChecked.Select(check => $"Not checked: {check}."));
+        SkippedCheckNotes.AddRange(review.SkippedChecks.Select(check => $"Not checked: {check}."));
         Problems.AddRange(review.Skipped.Select(Problem.FromSkipped));
         if (review.Blocker is { Cause: var blocker })
         {
@@ -99,7 +99,7 @@ internal sealed class CommandResult
                     Problems.Add(new(Verdict.Unknown, $"cannot plan {cluster.Cluster}: {error}"));
                     break;
                 case { Change: ManifestChangeKind.Removed }:
-                    AddUnmanaged(cluster.Cluster);
+                    AddUnmanagedCluster(cluster.Cluster);
                     break;
                 case { Plan: { } plan }:
                     Add(plan, cluster.Verdict.ToCommandVerdict());

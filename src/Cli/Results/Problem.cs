@@ -14,7 +14,7 @@ internal sealed record Problem(Verdict Verdict, string Text)
 
     /// <summary>Describes a cluster that does not match Git, and decides whether the cluster needs a new commit or only time.</summary>
     /// <param name="activity">The remaining work, which is shown if the cluster has no blocker.</param>
-    public static Problem DescribeUnapplied(ClusterKey cluster, Blocker? blocker, bool isRefused, string activity)
+    public static Problem FromUnappliedChange(ClusterKey cluster, Blocker? blocker, bool isRefused, string activity)
     {
         var detail = blocker is null ? $": {activity}" : $" [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}";
         var needsCommit = isRefused || Verdicts.NeedsCommit(blocker);
@@ -38,7 +38,7 @@ internal sealed record Problem(Verdict Verdict, string Text)
         }
     }
 
-    public static Verdict Report(Terminal terminal, params IReadOnlyCollection<Problem> problems)
+    public static Verdict PrintAndCombineVerdicts(Terminal terminal, params IReadOnlyCollection<Problem> problems)
     {
         terminal.Warn(problems.Distinct().Select(problem => problem.Text));
         return Verdicts.Combine(problems.Select(problem => problem.Verdict));

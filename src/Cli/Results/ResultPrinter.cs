@@ -17,18 +17,18 @@ internal static class ResultPrinter
         if (format == "markdown" && result.Review is { } review)
         {
             // The review already lists its own problems.
-            var asOf = review.WithoutLiveState is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
+            var asOf = review.MissingLiveStateReason is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
             terminal.PrintText(ReviewMarkdown.Write(review with { AsOf = asOf }, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
             return result.Verdict;
         }
 
-        terminal.Warn(result.Commits.Distinct());
-        Problem.Report(terminal, result.Problems);
+        terminal.Warn(result.CommitDescriptions.Distinct());
+        Problem.PrintAndCombineVerdicts(terminal, result.Problems);
         terminal.Warn(result.Findings.Distinct().Select(finding => finding.ToString()));
         if (format is "json" or "json-list")
         {
-            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
+            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.SkippedCheckNotes).Distinct());
             terminal.PrintJson(format == "json" ? FormatJson(result) : FormatClusterListJson(result));
             return result.Verdict;
         }
@@ -53,7 +53,7 @@ internal static class ResultPrinter
             paragraphs.Add(FormatAlerts(result.Alerts, isMarkdown));
         }
 
-        paragraphs.AddRange(result.NotChecked.Distinct());
+        paragraphs.AddRange(result.SkippedCheckNotes.Distinct());
         paragraphs.Add(DescribeConclusion(result));
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
     }
@@ -62,7 +62,9 @@ internal static class ResultPrinter
         $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]";
 
     private static string FormatAlerts(AlertPreview alerts, bool isMarkdown) =>
-        isMarkdown ? PreviewMarkdown.Write(alerts, MaxReviewLength, ReviewLinks.None.File).TrimStart('\n') : PreviewText.Write(alerts);
+        isMarkdown
+            ? PreviewMarkdown.Write(alerts, MaxReviewLength, ReviewLinks.None.GetFileUrl).TrimStart('\n')
+            : PreviewText.Write(alerts);
 
     private static string FormatJson(CommandResult result)
     {
@@ -74,9 +76,9 @@ internal static class ResultPrinter
                 .. verdictFields,
                 ("warnings", ResultJson.ToArray(result.Warnings.Distinct())),
                 ("clusters", new JsonArray([.. result.Clusters.Select(cluster => JsonNode.Parse(cluster.Json))])),
-                ("commits", ResultJson.ToArray(result.Commits.Distinct())),
+                ("commits", ResultJson.ToArray(result.CommitDescriptions.Distinct())),
                 ("notCompared", ResultJson.ToArray(result.ListProblems(Verdict.Unknown))),
-                ("notChecked", ResultJson.ToArray(result.NotChecked.Distinct())),
+                ("notChecked", ResultJson.ToArray(result.SkippedCheckNotes.Distinct())),
                 ("waiting", ResultJson.ToArray(result.ListProblems(Verdict.Waiting))),
                 ("leftOut", ResultJson.ToArray(result.ListProblems(Verdict.Blocked))),
                 .. alertFields,

@@ -37,7 +37,7 @@ internal sealed class ValidationSummary(
             + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(WarningCount, "warning")}{invalidSuffix}";
     }
 
-    public IEnumerable<string> ListNotChecked() =>
+    public IEnumerable<string> DescribeSkippedChecks() =>
         WarningGroups
             .Split(findings)
             .Where(RenderRules.IsOmission)

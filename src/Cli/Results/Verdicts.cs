@@ -49,14 +49,14 @@ internal static class Verdicts
     public static Verdict FromFinalReport(ClusterReport report) =>
         report switch
         {
-            _ when FindRejection(report) is not null => Verdict.Blocked,
+            _ when FindRejectionReason(report) is not null => Verdict.Blocked,
             { Phase: ClusterPhase.Progressing } => Verdict.Waiting,
             { Phase: ClusterPhase.Converged, Skipped.IsEmpty: true } => Verdict.Done,
             _ => Verdict.Blocked,
         };
 
     /// <summary>Returns the reason why the newest manifest was rejected or deferred. The cluster may still use an older one.</summary>
-    public static string? FindRejection(ClusterReport report) =>
+    public static string? FindRejectionReason(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
 
     /// <summary>Returns true if waiting cannot clear a blocker, because the blocker requires a new commit.</summary>

@@ -21,28 +21,28 @@ internal static class ColumnWidths
     /// for as long as possible, because users copy names from it.
     /// </summary>
     /// <param name="naturalWidths">The length of the longest cell in each column.</param>
-    /// <param name="optional">The indexes of the columns that may be hidden, least important first.</param>
-    public static int[] Fit(int[] naturalWidths, int limit, IEnumerable<int> optional)
+    /// <param name="optionalColumns">The indexes of the columns that may be hidden, least important first.</param>
+    public static int[] Fit(int[] naturalWidths, int maxTableWidth, IEnumerable<int> optionalColumns)
     {
         int[] widths = [.. naturalWidths];
-        foreach (var column in optional)
+        foreach (var column in optionalColumns)
         {
             var preferredWidths = widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth));
-            if (MeasureTableWidth(preferredWidths) > limit)
+            if (MeasureTableWidth(preferredWidths) > maxTableWidth)
             {
                 widths[column] = 0;
             }
         }
 
-        ShrinkWidestColumns(widths, limit, firstColumn: 1, minColumnWidth: MinWidth);
-        ShrinkWidestColumns(widths, limit, firstColumn: 0, minColumnWidth: 1);
+        ShrinkWidestColumns(widths, maxTableWidth, firstColumn: 1, minColumnWidth: MinWidth);
+        ShrinkWidestColumns(widths, maxTableWidth, firstColumn: 0, minColumnWidth: 1);
         return widths;
     }
 
     /// <param name="firstColumn">The index of the first column that may be truncated.</param>
-    private static void ShrinkWidestColumns(int[] widths, int limit, int firstColumn, int minColumnWidth)
+    private static void ShrinkWidestColumns(int[] widths, int maxTableWidth, int firstColumn, int minColumnWidth)
     {
-        for (var excess = MeasureTableWidth(widths) - limit; excess > 0; excess--)
+        for (var excess = MeasureTableWidth(widths) - maxTableWidth; excess > 0; excess--)
         {
             var largestWidth = widths.Skip(firstColumn).DefaultIfEmpty().Max();
             if (largestWidth <= minColumnWidth)

@@ -21,9 +21,9 @@ internal static class EventsCommand
             """,
             OperatorCommand.DescribeExit(ExitCode.Success, "the events were printed")
         );
-        var output = command.AddOutput();
+        var output = command.AddOutputOption();
         var timeout = command.AddQueryTimeout();
-        command.AddColor();
+        command.AddColorOption();
         var cluster = new ClusterArgument(command, "Defaults to all clusters");
         var options = new OperatorConnectionOptions(command);
         return command.WithAction(
@@ -33,7 +33,7 @@ internal static class EventsCommand
                 var status = await shards.ReadStatusAsync(cancellationToken);
                 var events = cluster
                     .Read(parsed)
-                    .Select(status)
+                    .SelectReports(status)
                     .SelectMany(ListEvents)
                     .OrderBy(clusterEvent => DriftTime.Parse(clusterEvent.Time))
                     .ToList();

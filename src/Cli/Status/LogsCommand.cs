@@ -31,7 +31,7 @@ internal static class LogsCommand
         var follow = command.AddOption<bool>("--follow", "Stream new log lines", "-f");
         var previous = command.AddOption<bool>("--previous", "Print the logs of the previous container instance", "-p");
         var tail = command.AddOption<int?>("--tail", "Number of recent lines to print per pod. Defaults to all lines");
-        tail.Require(lines => lines >= 0, _ => "the number of lines must be 0 or greater");
+        tail.RequireValidValue(lines => lines >= 0, _ => "the number of lines must be 0 or greater");
         var container = command.AddOption<string?>("--container", "Container name. Defaults to the main container", "-c");
         var options = new OperatorConnectionOptions(command);
         return command.WithAction(
@@ -40,13 +40,13 @@ internal static class LogsCommand
                 using var shards = options.CreateClient(parsed);
                 var pods = parsed.GetValue(cluster) is { } name
                     ? await ListClusterPodsAsync(
-                        shards.SharedClient.Client,
+                        shards.SharedClient.KubernetesClient,
                         ParseTargets(name, parsed.GetValue(@namespace)),
                         cancellationToken
                     )
                     : await ListOperatorPodsAsync(shards, cancellationToken);
                 var logs = new PodLogs(
-                    shards.SharedClient.Client,
+                    shards.SharedClient.KubernetesClient,
                     terminal,
                     parsed.GetValue(follow),
                     parsed.GetValue(previous),
@@ -67,8 +67,8 @@ internal static class LogsCommand
         {
             var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
             var @namespace = LeaseCalls.GetPodNamespace(lease);
-            var listing = shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
-            var namespacePods = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
+            var listing = shard.KubernetesClient.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
+            var namespacePods = await listing.WrapApiErrorAsync($"list the pods for operator {shard.Name}");
             var leader =
                 namespacePods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
                 ?? throw new CommandException(
@@ -120,7 +120,7 @@ internal static class LogsCommand
             var selector = $"{ObjectLabels.Instance}={cluster.Name}";
             var response = await client
                 .CoreV1.ListNamespacedPodAsync(cluster.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
-                .ExplainRefusalAsync($"list the pods for {cluster}");
+                .WrapApiErrorAsync($"list the pods for {cluster}");
             var clusterPods = response
                 .Items.Where(pod => ObjectOwners.BelongsToDomain(pod, cluster.Domain))
                 .OrderBy(pod => pod.Name(), StringComparer.Ordinal)

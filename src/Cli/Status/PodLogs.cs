@@ -36,7 +36,7 @@ internal sealed record PodLogs(IKubernetes Client, Terminal Terminal, bool Follo
             tailLines: Tail,
             cancellationToken: cancellationToken
         );
-        await using var stream = await request.ExplainRefusalAsync($"read logs from pod {pod.Namespace()}/{pod.Name()}");
+        await using var stream = await request.WrapApiErrorAsync($"read logs from pod {pod.Namespace()}/{pod.Name()}");
         using var reader = new StreamReader(stream);
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {

@@ -30,11 +30,11 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
             OperatorCommand.DescribeExit(ExitCode.Success, "the status was printed"),
             OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not finished reading all repositories")
         );
-        var output = command.AddOutput("yaml");
+        var output = command.AddOutputOption("yaml");
         var watch = command.AddOption<bool>("--watch", "Keep watching and print a line for each change", "-w");
         var warnings = command.AddOption<bool>("--warnings", "Print each warning in full instead of a count");
         var timeout = command.AddQueryTimeout();
-        command.AddColor();
+        command.AddColorOption();
         var cluster = new ClusterArgument(command, "If omitted, all clusters are listed in a table");
         var options = new OperatorConnectionOptions(command);
         return command.WithAction(
@@ -61,13 +61,13 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
                     await statusCommand.WatchAsync(shards, status, cancellationToken);
                 }
 
-                var problems = selection.Cluster is null ? FindUnreadRepositories(status) : [];
-                return Problem.Report(terminal, problems);
+                var problems = selection.Cluster is null ? ListUnreadRepositoryProblems(status) : [];
+                return Problem.PrintAndCombineVerdicts(terminal, problems);
             }
         );
     }
 
-    internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status)
+    internal static List<Problem> ListUnreadRepositoryProblems(OperatorStatusDto status)
     {
         var problems = new List<Problem>();
         var unreadRepositories = (status.Repositories ?? []).Where(repository => repository.Polled is null);
@@ -82,7 +82,7 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
 
     private void PrintStatus(OperatorStatusDto status, string format, bool showWarnings)
     {
-        status.Clusters = [.. selection.Select(status)];
+        status.Clusters = [.. selection.SelectReports(status)];
         var cluster = selection.Cluster is null ? null : status.Clusters.Single();
         if (format == "json")
         {
@@ -136,7 +136,7 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
 
     private void PrintReportIfChanged(ClusterReport report, ClusterReport? lastReport, OperatorStatusDto status)
     {
-        var change = ReportChange.Find(lastReport, report).Text;
+        var change = ReportChange.FindMostImportant(lastReport, report).Text;
         if (lastReport?.PhaseText != report.PhaseText || change is not null)
         {
             var phase = ColoredText.FormatPhase(report, terminal.Colors);

@@ -9,13 +9,17 @@ internal static class StatusFindings
 
     public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
 
-    public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
+    public static IEnumerable<string> FormatRepositoryFindings(
+        OperatorStatusDto status,
+        RepositoryStatusDto repository,
+        FindingSeverity severity
+    ) =>
         repository
             .ListFindings()
             .Where(repositoryFinding => repositoryFinding.Finding.Severity == severity)
             .Select(repositoryFinding => FormatPrefix(status, repository) + repositoryFinding.Text);
 
-    public static List<string> ListSkippedErrors(
+    public static List<string> ListSkippedResourceErrors(
         OperatorStatusDto status,
         RepositoryStatusDto repository,
         IEnumerable<ClusterReportDto> clusters

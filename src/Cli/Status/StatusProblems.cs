@@ -11,7 +11,7 @@ internal static class StatusProblems
     /// <summary>The maximum number of cluster names to print if several clusters have the same blocker.</summary>
     private const int MaxNames = 3;
 
-    public static List<string> List(OperatorStatusDto status, TerminalColors colors)
+    public static List<string> FormatLines(OperatorStatusDto status, TerminalColors colors)
     {
         string?[] lines =
         [
@@ -79,8 +79,8 @@ internal static class StatusProblems
         var errors = new List<string>();
         foreach (var repository in status.Repositories ?? [])
         {
-            errors.AddRange(StatusFindings.List(status, repository, FindingSeverity.Error));
-            errors.AddRange(StatusFindings.ListSkippedErrors(status, repository, status.Clusters ?? []));
+            errors.AddRange(StatusFindings.FormatRepositoryFindings(status, repository, FindingSeverity.Error));
+            errors.AddRange(StatusFindings.ListSkippedResourceErrors(status, repository, status.Clusters ?? []));
         }
 
         return [.. errors.Select(MarkdownText.ToPrintable)];

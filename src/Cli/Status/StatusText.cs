@@ -24,7 +24,7 @@ internal static class StatusText
     public static string Format(OperatorStatusDto status, TerminalColors colors, int? width = null, bool showWarnings = false)
     {
         var warnings = (status.Repositories ?? [])
-            .SelectMany(repository => StatusFindings.List(status, repository, FindingSeverity.Warning))
+            .SelectMany(repository => StatusFindings.FormatRepositoryFindings(status, repository, FindingSeverity.Warning))
             .ToList();
         if (warnings.Count > 0 && !showWarnings)
         {
@@ -34,7 +34,7 @@ internal static class StatusText
         var rollouts = (status.Repositories ?? []).Select(DescribeRollout).OfType<string>();
         string[] sections =
         [
-            string.Join('\n', StatusProblems.List(status, colors)),
+            string.Join('\n', StatusProblems.FormatLines(status, colors)),
             status.Clusters is { Count: > 0 } ? FormatTable(status, colors, width).TrimEnd('\n') : "No clusters.",
             string.Join('\n', rollouts.Concat(ListBackupFailures(status)).Select(ToPrintable)),
             string.Join('\n', warnings.Select(ToPrintable)),
@@ -218,7 +218,7 @@ internal static class StatusText
             .Where(cluster => cluster.Report is not null)
             .OrderBy(cluster => cluster.Report, ReportOrder.BySeverity)
             .Select(cluster => CreateClusterRow(cluster.Report, cluster.RepositoryName, showsRepository, status.Timestamp));
-        return TextTable.Format([header, .. rows], colors, width, optional: ["DESIRED", "REPOSITORY", "SINCE"]);
+        return TextTable.Format([header, .. rows], colors, width, optionalHeaders: ["DESIRED", "REPOSITORY", "SINCE"]);
     }
 
     private static TextCell[] CreateClusterRow(ClusterReport report, string repositoryName, bool showsRepository, DateTimeOffset now)

@@ -12,15 +12,15 @@ internal static class TextTable
 
     /// <param name="rows">The rows of the table, starting with the header row.</param>
     /// <param name="width">The maximum length of a line, or null to print every cell in full.</param>
-    /// <param name="optional">The headers of the columns to hide if the table is too wide, least important first.</param>
-    public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors, int? width = null, string[]? optional = null)
+    /// <param name="optionalHeaders">The headers of the columns to hide if the table is too wide, least important first.</param>
+    public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors, int? width = null, string[]? optionalHeaders = null)
     {
         var printableRows = rows.Select(ToPrintableRow).ToList();
         var headerRow = printableRows[0];
         var columnWidths = Enumerable.Range(0, headerRow.Length).Select(column => MeasureColumn(printableRows, column)).ToArray();
         if (width is { } limit)
         {
-            var optionalColumns = (optional ?? []).Select(header => FindColumnIndex(headerRow, header)).Where(index => index >= 0);
+            var optionalColumns = (optionalHeaders ?? []).Select(header => FindColumnIndex(headerRow, header)).Where(index => index >= 0);
             columnWidths = ColumnWidths.Fit(columnWidths, limit, optionalColumns);
         }
 

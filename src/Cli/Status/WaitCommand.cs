@@ -38,12 +38,12 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
             "--revision",
             "Also wait until the operator has synced this commit or a descendant. Specify at least 7 characters of the hash"
         );
-        revision.Require(
+        revision.RequireValidValue(
             commit => commit is { Length: >= 7 and <= 64 } && commit.All(char.IsAsciiHexDigit),
             commit => $"invalid commit hash '{commit}'. Use at least 7 hex digits from git rev-parse HEAD"
         );
         var timeout = command.AddTimeout(TimeSpan.FromMinutes(10), "How long to wait");
-        command.AddColor();
+        command.AddColorOption();
         var clusters = command.AddArgument<string[]>(ClusterArgument.Name, $"{ClusterArgument.Syntax}. You can specify several clusters");
         clusters.Arity = ArgumentArity.OneOrMore;
         var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
@@ -145,7 +145,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         }
 
         var timeLeft = timeout - TimeProvider.System.GetElapsedTime(startedAt);
-        await client.WaitAsync(ShowProgressAndCheckIfFinal, timeLeft, cancellationToken, revision);
+        await client.WaitForStatusAsync(ShowProgressAndCheckIfFinal, timeLeft, cancellationToken, revision);
         return _lastResponse!.Value.Progress;
     }
 
@@ -156,7 +156,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
     private async Task<OperatorStatusDto> ReadConclusiveStatusAsync(CancellationToken cancellationToken)
     {
         var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
-        var (_, status) = await client.WaitAsync(
+        var (_, status) = await client.WaitForStatusAsync(
             RecordProgressAndCheckIfConclusive,
             limit,
             cancellationToken,

@@ -116,7 +116,7 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         var text = $"{report.Cluster}: {report.PhaseText}: {detail}";
         if (report is { Phase: ClusterPhase.Converged, Skipped.IsEmpty: false })
         {
-            var skippedText = $"{report.Cluster}: {ClusterReport.DescribeSkipped(report.Skipped.Length)}, {report.Summary}";
+            var skippedText = $"{report.Cluster}: {ClusterReport.DescribeSkippedResources(report.Skipped.Length)}, {report.Summary}";
             return new(IsFinal: true, Verdict.Blocked, skippedText, "Correct each listed resource at the location shown")
             {
                 SkippedErrors = [.. report.Skipped.Select(resource => resource.Message)],
@@ -130,7 +130,7 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         }
 
         // If the newest manifest was rejected, waiting cannot help, even if the cluster is still applying an older manifest.
-        var rejection = Verdicts.FindRejection(report);
+        var rejection = Verdicts.FindRejectionReason(report);
         var isRejected = rejection is not null;
         var isUnfinished = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked;
         var canFinishWithoutCommit = isUnfinished && !Verdicts.NeedsCommit(report.Blocker);

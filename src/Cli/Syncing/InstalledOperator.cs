@@ -22,7 +22,7 @@ namespace GitOpsOperator.Cli;
 internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguration configuration)
 {
     /// <summary>The fix if <c>sync</c> cannot determine whether an installed operator manages the same clusters.</summary>
-    public const string SeparateHint =
+    public const string NoInstalledOperatorHint =
         "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
         + "default, and set leaderElection.enabled to false";
 
@@ -52,7 +52,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     /// <summary>Looks for the operator's Lease and returns the active emergency stop, or null if there is no stop.</summary>
     /// <exception cref="CommandException">The account cannot read the Lease or a ConfigMap, so a stop cannot be ruled out.</exception>
-    public async Task<Problem?> FindStopAsync(CancellationToken cancellationToken)
+    public async Task<Problem?> LoadLeaseAndFindEmergencyStopAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -86,7 +86,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         catch (HttpOperationException exception)
         {
             var failure = new KubernetesCallException($"check whether operator {Name} is running or stopped", exception);
-            throw new CommandException($"{failure.Message}. Grant this permission. {SeparateHint}");
+            throw new CommandException($"{failure.Message}. Grant this permission. {NoInstalledOperatorHint}");
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
                 LeaseKey = (Namespace, _syncLeaseKey.Name),
             }
         );
-        _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync() : null;
+        _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync() : null;
         var waitsForLease = UsesElection && Namespace == _syncLeaseKey.Namespace;
         if (_status is null && _isLeaseHeld && !waitsForLease)
         {
@@ -116,7 +116,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
                 : "Unset GITOPS_OPERATOR_TOKEN, because a token can hide clusters";
             throw new CommandException(
                 $"Cannot sync, because operator {Name} holds its Lease and the command cannot query which clusters it manages. {fix}. "
-                    + $"Alternatively, shut the operator down. {SeparateHint}"
+                    + $"Alternatively, shut the operator down. {NoInstalledOperatorHint}"
             );
         }
     }
@@ -126,7 +126,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     /// because a fork or a local clone defines the same clusters.
     /// </summary>
     /// <exception cref="CommandException">The operator manages one of the clusters, or might manage one.</exception>
-    public async Task EnsureUnrelatedAsync(IEnumerable<RepositoryFollower> repositories, CancellationToken cancellationToken)
+    public async Task ThrowIfClustersOverlapAsync(IEnumerable<RepositoryFollower> repositories, CancellationToken cancellationToken)
     {
         const string Fix = "To make that operator apply a commit now, run gitops-operator reconcile. To use sync, shut the operator down";
         if (_status is not { } status)
@@ -145,7 +145,9 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         if (status.Repositories?.Find(operatorRepository => operatorRepository.Polled is null) is { } unreadRepository)
         {
-            throw CreateRefusal($"has not read repository {unreadRepository.Name}, which might define the same clusters. {SeparateHint}");
+            throw CreateRefusal(
+                $"has not read repository {unreadRepository.Name}, which might define the same clusters. {NoInstalledOperatorHint}"
+            );
         }
 
         foreach (var repository in repositories)
@@ -184,7 +186,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         {
             var leasesInAllNamespaces = await leaseApi
                 .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_syncLeaseKey.Name}", cancellationToken: cancellationToken)
-                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+                .ReturnNullOnStatusAsync(HttpStatusCode.Forbidden);
             if (leasesInAllNamespaces is not null)
             {
                 return SelectOperatorLease(leasesInAllNamespaces.Items);
@@ -193,7 +195,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         return await leaseApi
             .ReadNamespacedLeaseAsync(_syncLeaseKey.Name, Namespace, cancellationToken: cancellationToken)
-            .IgnoreStatusAsync(HttpStatusCode.NotFound);
+            .ReturnNullOnStatusAsync(HttpStatusCode.NotFound);
     }
 
     private V1Lease? SelectOperatorLease(IEnumerable<V1Lease> leases)

@@ -39,22 +39,22 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
         var installation = new InstalledOperator(client, configuration);
-        if (await installation.FindStopAsync(cancellationToken) is { } stop)
+        if (await installation.LoadLeaseAndFindEmergencyStopAsync(cancellationToken) is { } stop)
         {
-            return Problem.Report(terminal, stop);
+            return Problem.PrintAndCombineVerdicts(terminal, stop);
         }
 
         await installation.LoadStatusAsync(cancellationToken);
         using var loggers = OperatorLogging.Create((LogLevel)configuration.Logging.Level);
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
         await services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
-        await installation.EnsureUnrelatedAsync(services.GetByRepository<RepositoryFollower>().Values, cancellationToken);
+        await installation.ThrowIfClustersOverlapAsync(services.GetByRepository<RepositoryFollower>().Values, cancellationToken);
         await using var leadership = await AcquireLeaseAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
 
         // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
         await using var supervisor = services.GetRequiredService<ClusterSupervisor>();
         var run = services.Create<SyncRun>();
-        await run.ReconcileAsync(timeout, leadership.Lost, cancellationToken);
+        await run.ReconcileAsync(timeout, leadership.LeaseLost, cancellationToken);
         return run.PrintResult(terminal);
     }
 
@@ -74,7 +74,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
             throw new CommandException(
                 "Cannot acquire the Lease, because an operator with the same ID is active or this account cannot update the Lease. The "
                     + "log above shows the cause. Let that operator reconcile the clusters, or shut it down. "
-                    + InstalledOperator.SeparateHint
+                    + InstalledOperator.NoInstalledOperatorHint
             );
         }
     }

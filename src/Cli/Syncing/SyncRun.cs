@@ -18,7 +18,7 @@ internal sealed class SyncRun(
     IReadOnlyDictionary<string, RepositoryFollower> repositories,
     IReadOnlyDictionary<string, RepositoryRollout> rolloutsByRepository,
     IReadOnlyDictionary<string, StatusBranchWriter> writers,
-    ClusterSupervisor clusters,
+    ClusterSupervisor supervisor,
     OperatorState state
 )
 {
@@ -31,7 +31,7 @@ internal sealed class SyncRun(
         repositories.Values.SelectMany(repository => state.Clusters.TakeSnapshot(repository.Name));
 
     /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
-    private bool IsIdle => !HasUnfinishedClusters && clusters.IsIdle;
+    private bool IsIdle => !HasUnfinishedClusters && supervisor.IsIdle;
 
     private bool HasUnfinishedClusters =>
         ClusterSnapshots.Any(cluster => cluster.IsPending || cluster.Report?.Phase == ClusterPhase.Progressing);
@@ -94,10 +94,10 @@ internal sealed class SyncRun(
 
         if (verdicts.Count == 0 && problems.Count == 0)
         {
-            return Problem.Report(terminal, Problem.NothingDefined);
+            return Problem.PrintAndCombineVerdicts(terminal, Problem.NothingDefined);
         }
 
-        verdicts.Add(Problem.Report(terminal, problems));
+        verdicts.Add(Problem.PrintAndCombineVerdicts(terminal, problems));
         return Verdicts.Combine(verdicts);
     }
 

@@ -52,7 +52,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         _assembly = new(_amtool, Referenced, services.Time, Selectable);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
         Observer = new(services.Kubernetes, View, new AlertmanagerCodec(), replicas, services.Time);
-        Output = new(View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn);
+        Output = new(View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskInMessage);
     }
 
     public override string Domain => AlertmanagerKind.Instance.Domain;
@@ -61,20 +61,20 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     protected override ProcessOutput Output { get; }
 
-    protected override IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) =>
+    protected override IKubernetesObject<V1ObjectMeta>? FindLastAppliedObject(ClusterKey cluster) =>
         View.StatefulSets.Find(cluster.Namespace, GetNames(cluster).GetShardName(0));
 
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        RouteText.Write(LiveRoutes.ReadProposed(live), desired.Manifest);
+        RouteText.Write(LiveRoutes.ReadProposedRootRoute(live), desired.Manifest);
 
     public async Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
         var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
-        return _routes.Read(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
+        return _routes.ReadRouterState(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
     }
 
     public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
-        _routes.ReceivesAsync((AlertmanagerManifest)manifest, destination, cancellationToken);
+        _routes.IsSelectedByServiceAsync((AlertmanagerManifest)manifest, destination, cancellationToken);
 
     public override ValueTask DisposeAsync()
     {
@@ -89,7 +89,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ServerNames GetNames(ClusterKey cluster) => new AlertmanagerNames(cluster);
 
     protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
-        RestoreDocument(cluster, storedManifest);
+        RestoreAlertmanagerManifest(cluster, storedManifest);
 
     protected override PolicyViolations ValidateStoredManifest(
         ManifestPolicy policy,
@@ -97,14 +97,14 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerLive live
     ) => new(policy, AlertmanagerKind.Instance.Name, accepted.Manifest);
 
-    internal static AlertmanagerManifest RestoreDocument(ClusterKey cluster, StoredManifest followed) =>
+    internal static AlertmanagerManifest RestoreAlertmanagerManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         new(
             cluster,
-            followed.Location,
-            followed.BlobId,
-            followed.SortedLabels,
-            followed.SortedAnnotations,
-            followed.ParsedSpec,
+            storedManifest.Location,
+            storedManifest.BlobId,
+            storedManifest.SortedLabels,
+            storedManifest.SortedAnnotations,
+            storedManifest.ParsedSpec,
             Configs: []
         )
         {

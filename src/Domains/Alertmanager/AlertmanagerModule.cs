@@ -12,7 +12,7 @@ public sealed class AlertmanagerModule : IDomainModule
 {
     private readonly AlertmanagerOptions _options = new();
 
-    public AlertmanagerModule() => Options = new("alertmanager", _options) { AssumedEnabled = ["enabled"] };
+    public AlertmanagerModule() => Options = new("alertmanager", _options) { OptionsAssumedEnabled = ["enabled"] };
 
     public ImmutableArray<ManifestKind> Kinds => [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All];
 

@@ -18,16 +18,16 @@ public sealed partial class EtcdDomain
         var nextMemberIndex = nextMemberName is null ? null : new EtcdNames(manifest.Key).ParseMemberIndex(nextMemberName);
         return new(manifest.Key, owner, source.Repository, manifestVersion, GenerateIncarnation())
         {
-            WrittenFor = manifest.WrittenFor,
+            ThirdPartyOperatorName = manifest.WrittenFor,
             RepositoryMode = source.Mode,
-            Reviewed = source.Reviewed,
+            Reviewed = source.ReviewedPlan,
             Tombstone = manifest.Tombstone,
             Approvals = manifest.Approvals,
             RestartBefore = manifest.RestartBefore,
             RepositoryApprovals = source.Approvals,
             KnownUid = source.RecordedStatus?.Uid,
             KnownNextIndex = nextMemberIndex,
-            StatusUnread = source.StatusReadError,
+            StatusReadError = source.StatusReadError,
             Import = CreateImportRequest(manifest, source),
         };
     }
@@ -42,16 +42,16 @@ public sealed partial class EtcdDomain
         return new(externalCluster, url => manifest.Policy.AllowsImport(url, isMerged: !source.IsProposal));
     }
 
-    protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, EtcdDesired? before)
+    protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, EtcdDesired? previousDesired)
     {
-        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, source).WithHistory(before);
+        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, source).WithEarlierVersionsFrom(previousDesired);
         var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults };
-        if (source.IsProposal && before is not null)
+        if (source.IsProposal && previousDesired is not null)
         {
             // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
             desired = desired with
             {
-                Import = before.Import,
+                Import = previousDesired.Import,
             };
         }
 
@@ -64,7 +64,7 @@ public sealed partial class EtcdDomain
         return acceptedVersion is not null && acceptedVersion.Spec == desired.Spec ? desired with { Source = acceptedVersion } : desired;
     }
 
-    protected override EtcdDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
+    protected override EtcdDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
     {
         if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
         {
@@ -94,10 +94,10 @@ public sealed partial class EtcdDomain
         new EtcdPolicy(policy, accepted, live).FindViolation(step);
 
     protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
-        new EtcdPolicy(policy, accepted, live).EvaluateAccepted();
+        new EtcdPolicy(policy, accepted, live).EvaluateAcceptedSpec();
 
     protected override EtcdLive WithPolicyViolations(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
-        new EtcdPolicy(policy, accepted, live).MarkRefused(EtcdHashes.Rendered);
+        new EtcdPolicy(policy, accepted, live).MarkRefusedObjects(EtcdHashes.Rendered);
 
     private static string GenerateIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 }

@@ -22,7 +22,7 @@ public sealed partial class EtcdDomain
             mayStartImport: desired.Tombstone is null
         );
         EnsureSecretAccess(desired, hasTls: live.Members.Any(member => member.Pod is { ServesTls: true }));
-        return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscarded(desired, live), cancellationToken);
+        return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscardedMembers(desired, live), cancellationToken);
     }
 
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ public sealed partial class EtcdDomain
             return member;
         }
 
-        var isRestartRequested = Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt);
+        var isRestartRequested = Services.Restarts.IsRestartDue(live.Cluster, desired.RestartBefore, pod.CreatedAt);
         var isRestartDue = isRestartRequested || NeedsRestartToUndoEdit(desired, live, member);
         return member with { Pod = pod with { IsRestartDue = isRestartDue } };
     }
@@ -65,7 +65,7 @@ public sealed partial class EtcdDomain
     /// </summary>
     private void EnsureSecretAccess(EtcdDesired desired, bool hasTls)
     {
-        if (hasTls && Services.SecretsDenied is { } reason)
+        if (hasTls && Services.SecretsDeniedReason is { } reason)
         {
             throw new SecretsDeniedException(desired.Cluster, "its certificates are", reason);
         }
@@ -81,7 +81,7 @@ public sealed partial class EtcdDomain
 
         return live with
         {
-            NamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
+            IsNamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
         };
     }
 
@@ -128,6 +128,6 @@ public sealed partial class EtcdDomain
         live with
         {
             Drifts = await _driftDetection.DetectAsync(desired, live, cancellationToken),
-            KeptElsewhere = _observer.FindSnapshotInOtherCluster(live, Services.Owner, desired.Spec.Restore),
+            SnapshotInOtherCluster = _observer.FindSnapshotInOtherCluster(live, Services.Owner, desired.Spec.Restore),
         };
 }

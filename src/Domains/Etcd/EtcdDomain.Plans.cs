@@ -22,12 +22,12 @@ public sealed partial class EtcdDomain
             return plan;
         }
 
-        var quotaWarning = EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec);
+        var quotaWarning = EtcdSizingAdvice.FindOversizedQuotaWarning(desired.Spec);
         return quotaWarning is null ? plan : plan with { Warnings = plan.Warnings.Add(quotaWarning) };
     }
 
     protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
-        FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.Check(desired, live, plan, EtcdHashes.Rendered);
+        FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.AddFaultAnalysis(desired, live, plan, EtcdHashes.Rendered);
 
     protected override async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
@@ -38,7 +38,7 @@ public sealed partial class EtcdDomain
     {
         if (loss == Loss.Member)
         {
-            return LossForecast.ForecastLosses(desired, live, locations: null, EtcdHashes.Rendered.WithCache());
+            return LossForecast.ForecastLosses(desired, live, locationByIndex: null, EtcdHashes.Rendered.WithCache());
         }
 
         var locationByIndex = new Dictionary<int, string>();
@@ -59,10 +59,10 @@ public sealed partial class EtcdDomain
         return LossForecast.ForecastLosses(desired, live, locationByIndex, EtcdHashes.Rendered.WithCache());
     }
 
-    private async Task<string> ReadZoneAsync(string node, CancellationToken cancellationToken) =>
-        await _nodes.ReadZoneAsync(node, cancellationToken)
+    private async Task<string> ReadZoneAsync(string nodeName, CancellationToken cancellationToken) =>
+        await _nodes.ReadZoneAsync(nodeName, cancellationToken)
         ?? throw new CommandException(
-            $"Cannot determine the zone of node {node}. Make sure that the node has the label {NodeStates.ZoneLabel} and that this "
+            $"Cannot determine the zone of node {nodeName}. Make sure that the node has the label {NodeStates.ZoneLabel} and that this "
                 + "account has permission to get nodes"
         );
 }

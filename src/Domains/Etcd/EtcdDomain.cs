@@ -36,8 +36,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             services,
             new KubernetesView(
                 services.Cache,
-                secrets: options.Tls && services.SecretsDenied is null,
-                claims: EtcdNames.MayBeClaim,
+                secrets: options.Tls && services.SecretsDeniedReason is null,
+                claims: EtcdNames.MayBeEtcdClaim,
                 networkPolicies: options.NetworkPolicies
             ),
             new EtcdEndpoints(
@@ -65,8 +65,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 endpoints,
                 new()
                 {
-                    Grace = services.Grace,
-                    Settle = services.Settle,
+                    Grace = services.GracePeriod,
+                    Settle = services.SettleTime,
                     Writer = writer,
                 },
                 services.Time
@@ -112,14 +112,14 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             Services.Loggers.CreateLogger<PruneProtector>()
         ).RunAsync(Services.Leadership, cancellationToken);
 
-    public override bool IsChange(ClusterManifest manifest) =>
+    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         _observer.FindRecord(manifest.Key, Services.Owner) is { Accepted: not null } record
         && !record.IsAlreadyApplied((EtcdClusterManifest)manifest);
 
     protected override string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
-        EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
+        EtcdExplanation.Write(desired, live, DescribeUnresponsiveMembers(live));
 
-    protected override EtcdLive AssumeStable(EtcdLive live) => live with { Settled = true };
+    protected override EtcdLive AssumeStable(EtcdLive live) => live with { IsSettled = true };
 
     public override ValueTask DisposeAsync()
     {
@@ -136,7 +136,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         CancellationToken cancellationToken
     )
     {
-        var acceptedState = LoadAccepted(cluster, new ManifestRevision(Repository: "", Commit: ""));
+        var acceptedState = LoadAcceptedDesired(cluster, new ManifestRevision(Repository: "", Commit: ""));
         if (acceptedState?.Spec.Tls is null)
         {
             return [];
@@ -210,11 +210,11 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         );
 
     protected override PodReplacement? FindReplacement(EtcdDesired desired, EtcdLive live, EtcdStep step) =>
-        new EtcdReplacements(desired, live).Find(step);
+        new EtcdReplacements(desired, live).FindPodReplacement(step);
 
     protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(EtcdLive live, EtcdStep step) => EtcdUrgency.Classify(live, step);
 
-    protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>
+    protected override IEnumerable<string> ListUnresponsiveMembers(EtcdLive live) =>
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running })
             .Select(member => new EtcdNames(live.Cluster).GetMemberName(member.Index));

@@ -15,8 +15,8 @@ public sealed class EtcdModule : IDomainModule
     public EtcdModule() =>
         Options = new("etcd", _options)
         {
-            AssumedEnabled = ["tls", "networkPolicies"],
-            AdditionalRoles = () => _options.Tls ? ["deploy/etcd-tls/rbac.yaml"] : [],
+            OptionsAssumedEnabled = ["tls", "networkPolicies"],
+            ListAdditionalRoles = () => _options.Tls ? ["deploy/etcd-tls/rbac.yaml"] : [],
         };
 
     public DomainOptions Options { get; }

@@ -100,7 +100,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         }
 
         var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
-        return _liveRules.Read(desired.Manifest, live);
+        return _liveRules.ReadSourceState(desired.Manifest, live);
     }
 
     public override ValueTask DisposeAsync()
@@ -120,12 +120,12 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);
 
     protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
-        RestoreDocument(cluster, storedManifest);
+        RestorePrometheusManifest(cluster, storedManifest);
 
     protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
         new(policy, accepted.Kind, accepted.Manifest.Prometheus);
 
-    internal static PrometheusManifest RestoreDocument(ClusterKey cluster, StoredManifest storedManifest)
+    internal static PrometheusManifest RestorePrometheusManifest(ClusterKey cluster, StoredManifest storedManifest)
     {
         var location = storedManifest.Location;
         var labels = storedManifest.SortedLabels;
@@ -169,7 +169,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         new(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
-        new PrometheusObjects(context.Desired, context.Live, Output) { OnStoring = _codec.CacheStored };
+        new PrometheusObjects(context.Desired, context.Live, Output) { OnStoring = _codec.CacheStoredFiles };
 
     protected override ServerStateDrift CreateDriftDetection(PrometheusComparison context) => new PrometheusDrift(context);
 

@@ -11,7 +11,8 @@ public sealed class PrometheusModule : IDomainModule
 {
     private readonly PrometheusOptions _options = new();
 
-    public PrometheusModule() => Options = new("prometheus", _options) { Errors = _options.ListErrors, AssumedEnabled = ["enabled"] };
+    public PrometheusModule() =>
+        Options = new("prometheus", _options) { ListErrors = _options.ListErrors, OptionsAssumedEnabled = ["enabled"] };
 
     public ImmutableArray<ManifestKind> Kinds => MonitoringKind.All;
 

@@ -53,7 +53,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     public override string Domain => ValkeyNames.Application;
 
-    public override bool IsChange(ClusterManifest manifest) =>
+    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         _observer.ReadObjects(manifest.Key).Record is { } record && record.Spec != ((ValkeyManifest)manifest).Spec;
 
     public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
@@ -62,7 +62,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     )
     {
         var source = new ManifestRevision(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
-        if (LoadAccepted(cluster, source) is not { Spec.Tls: { } tls } accepted)
+        if (LoadAcceptedDesired(cluster, source) is not { Spec.Tls: { } tls } accepted)
         {
             return [];
         }
@@ -85,7 +85,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return ValkeyReport.ListCertificates(live);
     }
 
-    protected override ValkeyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ValkeyDesired? before) =>
+    protected override ValkeyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ValkeyDesired? previousDesired) =>
         new((ValkeyManifest)manifest, source, Services.Owner)
         {
             OperatorNamespace = Services.Namespace,
@@ -94,9 +94,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         };
 
     protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
-        _backups.AddImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
+        _backups.AddRestoreImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
 
-    protected override ValkeyDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
+    protected override ValkeyDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
     {
         if (_observer.ReadObjects(cluster).Record is not { IsDeleted: false } record)
         {
@@ -109,19 +109,19 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             Policy = source.Policy,
             Suspend = record.IsSuspended,
         };
-        return BuildDesired(manifest, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
+        return BuildDesired(manifest, source with { Commit = record.Commit }, previousDesired: null) with { IsFromRecord = true };
     }
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
-        var live = BackupRunner.RequireImage(desired, await ObserveAsync(desired, DryRunWait, cancellationToken));
+        var live = BackupRunner.RejectIfRestoreImageIsMissing(desired, await ObserveAsync(desired, DryRunWait, cancellationToken));
         return live with { Backup = _backups.Observe(live) };
     }
 
     private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, TimeSpan dryRunWait, CancellationToken cancellationToken)
     {
         var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
-        if (live.Obstacle is not null || desired.Deletes(live.Record))
+        if (live.Obstacle is not null || desired.RequestsDeletionOf(live.Record))
         {
             return live with
             {
@@ -157,7 +157,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             return null;
         }
 
-        if (await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken) is { } missingPrerequisite)
+        if (
+            await new ManifestPrerequisites(Services, View).FindMissingPrerequisiteAsync(desired, live, cancellationToken) is
+            { } missingPrerequisite
+        )
         {
             return missingPrerequisite;
         }
@@ -187,7 +190,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         || live.RecordVersion != _observer.ReadObjects(live.Cluster).RecordVersion;
 
     protected override ValkeyLive AssumeStable(ValkeyLive live) =>
-        ValkeyTimers.Estimate(live, Services.Time.GetUtcNow().UtcDateTime - Services.Grace);
+        ValkeyTimers.EstimateTimedFacts(live, Services.Time.GetUtcNow().UtcDateTime - Services.GracePeriod);
 
     protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
     {
@@ -208,7 +211,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         )
         {
             decision = new Decision<ValkeyStep>.Blocked(
-                ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(live).Sentence})", violation)
+                ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(live).Sentence})", violation)
             );
         }
 
@@ -221,12 +224,12 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         Func<ValkeyStep, bool> mayRun
     )
     {
-        if (ValkeyPlanner.Repair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step))
+        if (ValkeyPlanner.DecideRepair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step))
         {
             return (repair, "repair");
         }
 
-        return BackupRules.Decide(desired, live, planned: null) is { } step && mayRun(step)
+        return BackupRules.Decide(desired, live, plannerDecision: null) is { } step && mayRun(step)
             ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
             : null;
     }
@@ -275,7 +278,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
         finally
         {
-            _histories[live.Cluster] = GetStepHistory(live.Cluster).Add(live, step, execution.Failure, Services.Time);
+            _histories[live.Cluster] = GetStepHistory(live.Cluster).WithStepResult(live, step, execution.Failure, Services.Time);
         }
     }
 
@@ -293,11 +296,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var report = decision is Decision<ValkeyStep>.Act(BackupStep)
             ? ValkeyReport.Create(desired, live, DecideChange(desired, live).Decision, note: null)
             : ValkeyReport.Create(desired, live, decision, note);
-        return BackupRules.AddStatus(report, desired, live);
+        return BackupRules.AddBackupStatus(report, desired, live);
     }
 
     protected override ExpectedObjects ListExpectedObjects(ValkeyDesired desired, ValkeyLive live) =>
-        live is { Obstacle: null, Record: { } record } && !desired.Deletes(record)
+        live is { Obstacle: null, Record: { } record } && !desired.RequestsDeletionOf(record)
             ? new ValkeyExpectedObjects(desired, live, record).List()
             : new(live.Cluster, []);
 
@@ -316,7 +319,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ];
     }
 
-    protected override IEnumerable<string> ListUnresponsive(ValkeyLive live) =>
+    protected override IEnumerable<string> ListUnresponsiveMembers(ValkeyLive live) =>
         from member in live.Members
         where member is { Pod.IsRunning: true, Server: null }
         select live.Names.GetMember(member.Index);

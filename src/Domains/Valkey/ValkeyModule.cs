@@ -11,7 +11,7 @@ public sealed class ValkeyModule : IDomainModule
 {
     private readonly ValkeyOptions _options = new();
 
-    public ValkeyModule() => Options = new(ValkeyNames.Application, _options) { AssumedEnabled = ["enabled"] };
+    public ValkeyModule() => Options = new(ValkeyNames.Application, _options) { OptionsAssumedEnabled = ["enabled"] };
 
     public ImmutableArray<ManifestKind> Kinds { get; } = [new ValkeyKind()];
 
@@ -26,7 +26,7 @@ public sealed class ValkeyModule : IDomainModule
             ValkeyNames.Application,
             "carts",
             () => ManifestTemplate.ReadResource(typeof(ValkeyModule), "example.yaml"),
-            () => EditorSchema.Write(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
+            () => EditorSchema.RenderJsonSchema(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
         );
 
     public IEnumerable<Command> CreateCommands(ProgramAccess program) => [SaveCommand.Create()];

@@ -14,7 +14,7 @@ internal static class ValkeyReport
     {
         var phase = DecisionReport.GetPhase(decision, desired.Manifest.IsSuspended);
         var currentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note);
-        var isDeleted = desired.Deletes(live.Record);
+        var isDeleted = desired.RequestsDeletionOf(live.Record);
         var readyCondition = ReportReadiness(live);
 
         // Another blocker, such as a rejected write, must not hide the approval that ends an outage.
@@ -49,7 +49,7 @@ internal static class ValkeyReport
             [
                 readyCondition,
                 new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
-                .. Condition.ReportOutage(readyCondition, shouldServe),
+                .. Condition.CreateOutageConditions(readyCondition, shouldServe),
                 .. ReportSharedNode(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),
@@ -179,7 +179,7 @@ internal static class ValkeyReport
             return CreateUnknownReadiness("ManualPrimary", "The client Service selects another member than the recorded primary");
         }
 
-        var hasOrphanedProcess = live.IsSettled && live.Replicas.Any(live.FollowsOrphan);
+        var hasOrphanedProcess = live.IsSettled && live.Replicas.Any(live.FollowsOrphanedPrimary);
         var hasDisputedPrimary = live.HasPrimary && Disputes.IsDisputed(live);
         if (!hasOrphanedProcess && !hasDisputedPrimary)
         {

@@ -9,36 +9,40 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record CacheContent
 {
     /// <summary>Caches the full objects that have this operator's owner label.</summary>
-    public static readonly CacheContent Owned = new() { OwnedObjects = true };
+    public static readonly CacheContent Owned = new() { IncludesOwnedObjects = true };
 
     /// <summary>
     /// Caches the name and owner of every object, to detect name conflicts with objects that the operator does not own. If one of the
     /// operator's objects has lost its owner label, that object is fetched in full.
     /// </summary>
-    public static readonly CacheContent Names = new() { AllNames = true };
+    public static readonly CacheContent Names = new() { IncludesAllNames = true };
 
-    public static readonly CacheContent OwnedAndNames = new() { OwnedObjects = true, AllNames = true };
+    public static readonly CacheContent OwnedAndNames = new() { IncludesOwnedObjects = true, IncludesAllNames = true };
 
-    public bool OwnedObjects { get; private init; }
+    public bool IncludesOwnedObjects { get; private init; }
 
-    public bool AllNames { get; private init; }
+    public bool IncludesAllNames { get; private init; }
 
     /// <summary>
     /// A predicate that selects additional objects to fetch in full. These objects do not need the operator's owner label.
     /// </summary>
-    public Predicate<V1ObjectMeta>? Desired { get; private init; }
+    public Predicate<V1ObjectMeta>? ShouldFetchInFull { get; private init; }
 
     /// <summary>
     /// Caches the same objects as <see cref="OwnedAndNames"/>. Other objects that match the predicate are fetched in full, one at a time.
     /// </summary>
-    public static CacheContent FromPredicate(Predicate<V1ObjectMeta> desired) => OwnedAndNames with { Desired = desired };
+    public static CacheContent FromPredicate(Predicate<V1ObjectMeta> shouldFetchInFull) =>
+        OwnedAndNames with
+        {
+            ShouldFetchInFull = shouldFetchInFull,
+        };
 
     internal CacheContent Combine(CacheContent other) =>
         new()
         {
-            OwnedObjects = OwnedObjects || other.OwnedObjects,
-            AllNames = AllNames || other.AllNames,
-            Desired = CombineWithOr(Desired, other.Desired),
+            IncludesOwnedObjects = IncludesOwnedObjects || other.IncludesOwnedObjects,
+            IncludesAllNames = IncludesAllNames || other.IncludesAllNames,
+            ShouldFetchInFull = CombineWithOr(ShouldFetchInFull, other.ShouldFetchInFull),
         };
 
     private static Predicate<V1ObjectMeta>? CombineWithOr(Predicate<V1ObjectMeta>? first, Predicate<V1ObjectMeta>? second)

@@ -4,10 +4,10 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAge, TimeProvider time)
 {
     /// <summary>The cache age of the kind that is most out of date, or null if no kind is being watched.</summary>
-    public ViewAge? Oldest => kinds.Select(kind => kind.Age).OfType<ViewAge>().MaxBy(age => age.Age);
+    public ViewAge? OldestAge => kinds.Select(kind => kind.Age).OfType<ViewAge>().MaxBy(age => age.Age);
 
     /// <summary>The kind whose cache exceeds the maximum age, or null if all caches are fresh.</summary>
-    public ViewAge? Stale => Oldest is { } oldest && oldest.Age >= maxAge ? oldest : null;
+    public ViewAge? Stale => OldestAge is { } oldest && oldest.Age >= maxAge ? oldest : null;
 
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh()
@@ -32,7 +32,7 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
         catch (TimeoutException)
         {
             var kindNames = string.Join(", ", kinds.Select(kind => kind.Kind));
-            var cacheAge = Oldest ?? new ViewAge(kindNames, maxAge, "the initial list request has not completed");
+            var cacheAge = OldestAge ?? new ViewAge(kindNames, maxAge, "the initial list request has not completed");
             throw new StaleViewException(cacheAge);
         }
 

@@ -39,7 +39,7 @@ public sealed class KubernetesCache
 
     /// <summary>Registers a kind to cache. The kind is watched for as long as the cache runs.</summary>
     /// <param name="onChanged">Called on any thread for each added, changed or deleted object.</param>
-    public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> onChanged)
+    public CachedKind<T> RegisterWatch<T>(ApiResource resource, CacheContent content, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         var registeredContent = _contentByKind.GetValueOrDefault(resource.Kind);
@@ -51,19 +51,19 @@ public sealed class KubernetesCache
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         var content = _contentByKind[collection.Resource.Kind];
-        if (content.AllNames)
+        if (content.IncludesAllNames)
         {
             return new JoinedSource<T>(_reflectors, collection, Owner, content, publish);
         }
 
-        return new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish);
+        return new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.PruneStatusManagedFields, publish);
     }
 
     /// <summary>
     /// Watches the objects that have the given label. The watch continues for as long as the cache runs. An object is cached in full if
     /// this operator owns the object or if the object's owner label was removed.
     /// </summary>
-    public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> onChanged)
+    public CachedKind<T> RegisterWatchByLabel<T>(ApiResource resource, string label, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         CollectionSource<T> OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish)
@@ -77,7 +77,7 @@ public sealed class KubernetesCache
 
     /// <summary>Registers a kind whose objects are cached regardless of their owner. The kind is watched only while it is in use.</summary>
     /// <param name="prune">Returns the part of an object to keep in the cache.</param>
-    public CachedKind<T> RequestOnDemand<T>(ApiResource resource, Func<T, T> prune, Action<T> onChanged, bool metadataOnly = false)
+    public CachedKind<T> RegisterOnDemandWatch<T>(ApiResource resource, Func<T, T> prune, Action<T> onChanged, bool metadataOnly = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         RegisterKind(
             resource,
@@ -89,7 +89,8 @@ public sealed class KubernetesCache
     public CachedKinds GroupKinds(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
 
     /// <summary>Watches one ConfigMap, regardless of its owner.</summary>
-    public WatchedConfigMap Watch(string @namespace, string name, Action onChanged) => new(_reflectors, @namespace, name, onChanged);
+    public WatchedConfigMap WatchConfigMap(string @namespace, string name, Action onChanged) =>
+        new(_reflectors, @namespace, name, onChanged);
 
     /// <summary>
     /// Runs the watches until canceled. If one watch throws an unexpected exception, all watches stop and the exception is rethrown.

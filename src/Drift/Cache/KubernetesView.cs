@@ -35,18 +35,22 @@ public sealed class KubernetesView
     )
     {
         _owner = cache.Owner;
-        StatefulSets = cache.Request<V1StatefulSet>(ApiResources.StatefulSets, CacheContent.OwnedAndNames, OnChanged);
-        Pods = cache.RequestLabelled<V1Pod>(ApiResources.Pods, ObjectLabels.Member, OnChanged);
+        StatefulSets = cache.RegisterWatch<V1StatefulSet>(ApiResources.StatefulSets, CacheContent.OwnedAndNames, OnChanged);
+        Pods = cache.RegisterWatchByLabel<V1Pod>(ApiResources.Pods, ObjectLabels.Member, OnChanged);
         var claimContent = claims is null ? CacheContent.Names : CacheContent.FromPredicate(claims);
-        Claims = cache.Request<V1PersistentVolumeClaim>(ApiResources.Claims, claimContent, OnChanged);
-        ConfigMaps = cache.Request<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, OnChanged);
-        Services = cache.Request<V1Service>(ApiResources.Services, CacheContent.OwnedAndNames, OnChanged);
-        DisruptionBudgets = cache.Request<V1PodDisruptionBudget>(ApiResources.DisruptionBudgets, CacheContent.OwnedAndNames, OnChanged);
-        Secrets = secrets ? cache.Request<V1Secret>(ApiResources.Secrets, CacheContent.Owned, OnChanged) : null;
+        Claims = cache.RegisterWatch<V1PersistentVolumeClaim>(ApiResources.Claims, claimContent, OnChanged);
+        ConfigMaps = cache.RegisterWatch<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, OnChanged);
+        Services = cache.RegisterWatch<V1Service>(ApiResources.Services, CacheContent.OwnedAndNames, OnChanged);
+        DisruptionBudgets = cache.RegisterWatch<V1PodDisruptionBudget>(
+            ApiResources.DisruptionBudgets,
+            CacheContent.OwnedAndNames,
+            OnChanged
+        );
+        Secrets = secrets ? cache.RegisterWatch<V1Secret>(ApiResources.Secrets, CacheContent.Owned, OnChanged) : null;
         NetworkPolicies = networkPolicies
-            ? cache.Request<V1NetworkPolicy>(ApiResources.NetworkPolicies, CacheContent.OwnedAndNames, OnChanged)
+            ? cache.RegisterWatch<V1NetworkPolicy>(ApiResources.NetworkPolicies, CacheContent.OwnedAndNames, OnChanged)
             : null;
-        DaemonSets = daemonSets ? cache.Request<V1DaemonSet>(ApiResources.DaemonSets, CacheContent.OwnedAndNames, OnChanged) : null;
+        DaemonSets = daemonSets ? cache.RegisterWatch<V1DaemonSet>(ApiResources.DaemonSets, CacheContent.OwnedAndNames, OnChanged) : null;
         ICachedKind?[] kinds = [StatefulSets, Pods, Claims, ConfigMaps, Services, DisruptionBudgets, Secrets, NetworkPolicies, DaemonSets];
         _kinds = cache.GroupKinds([.. kinds.OfType<ICachedKind>()]);
     }
@@ -105,13 +109,13 @@ public sealed class KubernetesView
 
     /// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the cluster's objects.</param>
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
-    public void EnsureReadable(string @namespace, string cluster, string application)
+    public void EnsureReadable(string @namespace, string clusterName, string application)
     {
         foreach (var ((kind, key), cachedObject) in _unreadableObjects)
         {
             var belongsToCluster =
                 key.Namespace == @namespace
-                && FindClusterName(cachedObject) == cluster
+                && FindClusterName(cachedObject) == clusterName
                 && cachedObject.GetLabel(ObjectLabels.Application) == application;
             if (belongsToCluster)
             {
@@ -123,13 +127,13 @@ public sealed class KubernetesView
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);
 
-    public ChangeSignal GetChangeSignal(string @namespace, string cluster) =>
-        _signalsByCluster.GetOrAdd(new(@namespace, cluster), _ => new());
+    public ChangeSignal GetChangeSignal(string @namespace, string clusterName) =>
+        _signalsByCluster.GetOrAdd(new(@namespace, clusterName), _ => new());
 
     internal int SignalCount => _signalsByCluster.Count;
 
     /// <summary>The StatefulSets and DaemonSets that this operator owns.</summary>
-    public IEnumerable<IKubernetesObject<V1ObjectMeta>> Sets =>
+    public IEnumerable<IKubernetesObject<V1ObjectMeta>> OwnedWorkloads =>
         StatefulSets
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
             .Concat(DaemonSets?.Objects.Values ?? [])
@@ -159,8 +163,8 @@ public sealed class KubernetesView
         // Do not create a signal here, because unrelated objects can have the same labels. A cluster's signal is created only when a task
         // waits for changes to that cluster.
         if (
-            FindClusterName(cachedObject) is { } cluster
-            && _signalsByCluster.TryGetValue(new(cachedObject.Metadata.NamespaceProperty, cluster), out var signal)
+            FindClusterName(cachedObject) is { } clusterName
+            && _signalsByCluster.TryGetValue(new(cachedObject.Metadata.NamespaceProperty, clusterName), out var signal)
         )
         {
             signal.Notify();

@@ -13,7 +13,7 @@ public sealed partial class MissingKinds(ILogger logger)
     private readonly ConcurrentDictionary<ApiResource, bool> _missingResources = [];
 
     /// <param name="pause">The delay before the kind is requested again.</param>
-    internal void Report(ApiResource resource, TimeSpan pause)
+    internal void ReportMissing(ApiResource resource, TimeSpan pause)
     {
         if (_missingResources.TryAdd(resource, true))
         {

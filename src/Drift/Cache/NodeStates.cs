@@ -31,7 +31,7 @@ public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
         try
         {
             var node = await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken);
-            return Read(node);
+            return EvaluateReadiness(node);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -66,7 +66,7 @@ public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
         }
     }
 
-    internal static NodeState Read(V1Node node)
+    internal static NodeState EvaluateReadiness(V1Node node)
     {
         var readyCondition = node.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
         return ToNodeState(node, readyCondition) with { Uid = node.Metadata.Uid };

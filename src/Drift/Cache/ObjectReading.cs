@@ -20,16 +20,16 @@ public static class ObjectReading
     public static string? FindError(IKubernetesObject<V1ObjectMeta> item) => item.GetAnnotation(ErrorAnnotation);
 
     /// <exception cref="JsonException">The JSON is not an object with metadata.</exception>
-    internal static T Read<T>(JsonElement item)
+    internal static T Read<T>(JsonElement json)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         try
         {
-            return RequireMetadata(KubernetesJson.Deserialize<T>(item.GetRawText()));
+            return RequireMetadata(KubernetesJson.Deserialize<T>(json.GetRawText()));
         }
-        catch (Exception error) when (IsDeserializationError(error) && HasMetadata(item))
+        catch (Exception error) when (IsDeserializationError(error) && HasMetadata(json))
         {
-            var metadataJson = item.GetProperty("metadata").GetRawText();
+            var metadataJson = json.GetProperty("metadata").GetRawText();
             var metadataOnlyObject = RequireMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadataJson}}}"""));
             metadataOnlyObject.Metadata.Annotations ??= new Dictionary<string, string>();
             metadataOnlyObject.Metadata.Annotations[ErrorAnnotation] = error.Message;

@@ -10,14 +10,14 @@ public static class ObjectVersion
         ParseVersion(version) is { } versionNumber && versionNumber > ParseVersion(other);
 
     /// <summary>Returns true if the first resource version is equal to or newer than the second.</summary>
-    public static bool IsAtLeast(string? version, string? desired)
+    public static bool IsAtLeast(string? version, string? minimumVersion)
     {
-        if (ParseVersion(version) is { } versionNumber && ParseVersion(desired) is { } minimumNumber)
+        if (ParseVersion(version) is { } versionNumber && ParseVersion(minimumVersion) is { } minimumNumber)
         {
             return versionNumber >= minimumNumber;
         }
 
-        return version is not null && version == desired;
+        return version is not null && version == minimumVersion;
     }
 
     private static ulong? ParseVersion(string? version) =>

@@ -28,9 +28,9 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
     /// The StatefulSet controller's last error. The text has no trailing period. Null if no error exists or Events cannot be read. Repeated
     /// queries are rate limited, so the result can be up to ten minutes old.
     /// </returns>
-    public async Task<string?> ReadAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
+    public async Task<string?> ReadLastErrorAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {
-        if (_errorsByUid.FindActive(objectUid) is { } cachedError)
+        if (_errorsByUid.FindActiveBackoff(objectUid) is { } cachedError)
         {
             return cachedError.Reason;
         }
@@ -41,7 +41,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
             _errorsByUid.KeepOnly(_ => false);
         }
 
-        if (error != _errorsByUid.FindLast(objectUid)?.Reason)
+        if (error != _errorsByUid.FindLastFailure(objectUid)?.Reason)
         {
             _errorsByUid.Reset(objectUid);
         }

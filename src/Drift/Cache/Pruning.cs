@@ -15,24 +15,24 @@ public static class Pruning
     /// Keeps the full object, but removes the <c>managedFields</c> entries for the status subresource. The remaining entries show which
     /// manager set each field.
     /// </summary>
-    public static T KeepFullObject<T>(T item)
+    public static T PruneStatusManagedFields<T>(T liveObject)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        item.Metadata.ManagedFields = item.Metadata.ManagedFields?.Where(entry => entry.Subresource != "status").ToList();
-        SharedParts.ShareParts(item);
+        liveObject.Metadata.ManagedFields = liveObject.Metadata.ManagedFields?.Where(entry => entry.Subresource != "status").ToList();
+        SharedParts.InternParts(liveObject);
 
-        return item;
+        return liveObject;
     }
 
-    public static T PruneUnlessOwned<T>(T item, OwnerId owner)
+    public static T PruneUnlessOwned<T>(T liveObject, OwnerId owner)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
-        Ownership.IsOwned(item.Metadata, owner) ? KeepFullObject(item) : KeepNameAndOwner(item);
+        Ownership.IsOwned(liveObject.Metadata, owner) ? PruneStatusManagedFields(liveObject) : KeepNameAndOwner(liveObject);
 
     /// <summary>Keeps only an object's name and owner, which are enough to detect a name conflict.</summary>
-    public static T KeepNameAndOwner<T>(T item)
+    public static T KeepNameAndOwner<T>(T liveObject)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
-        var metadata = item.Metadata;
+        var metadata = liveObject.Metadata;
         var stub = new T
         {
             Metadata = new()
@@ -54,7 +54,7 @@ public static class Pruning
             stub.Metadata.ManagedFields = operatorEntries?.Take(1).ToList();
         }
 
-        SharedParts.ShareMetadata(stub.Metadata);
+        SharedParts.InternMetadata(stub.Metadata);
         return stub;
     }
 

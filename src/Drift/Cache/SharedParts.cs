@@ -22,10 +22,10 @@ internal static class SharedParts
 
     private static int _cleanupThreshold = MinCleanupThreshold;
 
-    public static void ShareParts(IKubernetesObject<V1ObjectMeta> item)
+    public static void InternParts(IKubernetesObject<V1ObjectMeta> cachedObject)
     {
-        ShareMetadata(item.Metadata);
-        switch (item)
+        InternMetadata(cachedObject.Metadata);
+        switch (cachedObject)
         {
             case V1Pod { Spec: { } podSpec }:
                 InternPodSpec(podSpec);
@@ -33,7 +33,7 @@ internal static class SharedParts
             case V1StatefulSet { Spec: { Template.Spec: { } podSpec } statefulSetSpec }:
                 statefulSetSpec.Selector = Intern(statefulSetSpec.Selector);
                 statefulSetSpec.VolumeClaimTemplates = Intern(statefulSetSpec.VolumeClaimTemplates);
-                ShareMetadata(statefulSetSpec.Template.Metadata);
+                InternMetadata(statefulSetSpec.Template.Metadata);
                 InternPodSpec(podSpec);
                 break;
             case V1PersistentVolumeClaim { Spec: { } claimSpec }:
@@ -42,7 +42,7 @@ internal static class SharedParts
         }
     }
 
-    public static void ShareMetadata(V1ObjectMeta? metadata)
+    public static void InternMetadata(V1ObjectMeta? metadata)
     {
         if (metadata is null)
         {

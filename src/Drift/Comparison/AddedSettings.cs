@@ -26,12 +26,13 @@ public static partial class AddedSettings
         && !FieldValues.IsDefault(path, value);
 
     /// <summary>The value is omitted, because it may be a credential.</summary>
-    internal static DriftFact CreateFact(IKubernetesObject<V1ObjectMeta> item, FieldPath path, FieldActor actor)
+    internal static DriftFact CreateFact(IKubernetesObject<V1ObjectMeta> kubernetesObject, FieldPath path, FieldActor actor)
     {
         // The JSON encoder escapes single quotes, so a field name cannot end the shell's quoting.
         var patch = BuildRemovalPatch(path.Segments.AsSpan())!.ToJsonString();
-        var target = $"{item.Kind}/{item.Name()}";
-        var action = $"kept, because Git does not declare it. To remove it, run: kubectl -n {item.Namespace()} patch {target} -p '{patch}'";
+        var target = $"{kubernetesObject.Kind}/{kubernetesObject.Name()}";
+        var action =
+            $"kept, because Git does not declare it. To remove it, run: kubectl -n {kubernetesObject.Namespace()} patch {target} -p '{patch}'";
         return new(target, path.ToString(), DriftClass.Drift, Git: null, Live: "set", actor, Reverts: false, action) { IsAddition = true };
     }
 

@@ -50,7 +50,7 @@ public sealed class AdmissionChanges
     /// <param name="patchedPaths">
     /// The paths that a patch wrote, or null if the whole object was written. Other paths keep their entries from the annotation.
     /// </param>
-    public static AdmissionChanges Find<T>(T written, T stored, IReadOnlySet<string>? patchedPaths = null)
+    public static AdmissionChanges FindInWriteResponse<T>(T written, T stored, IReadOnlySet<string>? patchedPaths = null)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         bool WasWritten(string path) => patchedPaths is null || patchedPaths.Contains(path);
@@ -80,7 +80,7 @@ public sealed class AdmissionChanges
     /// Returns the object to apply, in which immutable fields keep the values that admission gave them. A webhook may change such a field
     /// only on creation. The API server would then reject every update that has the value from Git.
     /// </summary>
-    public static T KeepImmutable<T>(T desired, T live)
+    public static T KeepImmutableFields<T>(T desired, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var admissionChanges = Read(live);
@@ -96,7 +96,7 @@ public sealed class AdmissionChanges
             .Where(difference => ObjectDrift.IsImmutable(desired.Kind, difference.Path));
         foreach (var difference in immutableDifferences)
         {
-            var wasSet = LastApplied.TrySet(mergedJson, difference.Path, difference.Live);
+            var wasSet = LastApplied.TrySetAtPath(mergedJson, difference.Path, difference.Live);
             if (!wasSet)
             {
                 return desired;
@@ -155,7 +155,7 @@ public sealed class AdmissionChanges
         }
 
         var itemPath = listPath.WithItem(itemKey, liveItem);
-        var gitItem = ListKeys.Find(listPath.Field, gitItems, liveItem);
+        var gitItem = ListKeys.FindMatchingItem(listPath.Field, gitItems, liveItem);
         if (gitItem is null)
         {
             return [new FieldDifference(itemPath, Git: null, Live: JsonValue.Create(InjectedItemPlaceholder))];

@@ -165,7 +165,7 @@ public sealed class FieldOwners
             return new(parentPath, Git: null, Live: null);
         }
 
-        var gitItem = gitParent is JsonArray gitItems ? ListKeys.Find(parentPath.Field, gitItems, liveItem) : null;
+        var gitItem = gitParent is JsonArray gitItems ? ListKeys.FindMatchingItem(parentPath.Field, gitItems, liveItem) : null;
         var itemKey = ListKeys.FindKey(parentPath.Field, liveItem) ?? "?";
         return new(parentPath.WithItem(itemKey, liveItem), gitItem, liveItem);
     }

@@ -15,10 +15,10 @@ public static class LastApplied
     /// Returns the object as this operator last applied it, except that each drifted field has the value from <c>rendered</c>. A field that
     /// admission changed also has that value, because the operator wrote that value.
     /// </summary>
-    public static T Revert<T>(T rendered, T live)
+    public static T BuildRevertedObject<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var applyEntry = RestoredObject.ListManagers(rendered, live).FirstOrDefault(RestoredObject.IsOwnApply);
+        var applyEntry = RestoredObject.ListManagers(rendered, live).FirstOrDefault(RestoredObject.IsOperatorApplyEntry);
         var gitJson = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
         var lastApplied = ExtractAppliedObject(applyEntry, liveJson);
@@ -35,7 +35,7 @@ public static class LastApplied
                 continue;
             }
 
-            var wasSet = TrySet(lastApplied, difference.Path, difference.Git);
+            var wasSet = TrySetAtPath(lastApplied, difference.Path, difference.Git);
             if (!wasSet)
             {
                 return rendered;
@@ -120,7 +120,7 @@ public static class LastApplied
 
     /// <param name="value">The new value, or null to remove the field or item.</param>
     /// <returns>False if the path leads through a list item that the object does not have.</returns>
-    internal static bool TrySet(JsonObject root, FieldPath path, JsonNode? value)
+    internal static bool TrySetAtPath(JsonObject root, FieldPath path, JsonNode? value)
     {
         JsonNode node = root;
         var fieldName = "";
@@ -132,7 +132,7 @@ public static class LastApplied
                 node[fieldName] ??= nextSegment.Item is null ? new JsonObject() : new JsonArray();
                 node = node[fieldName]!;
             }
-            else if (ListKeys.Find(fieldName, node.AsArray(), segment.Item) is { } existingItem)
+            else if (ListKeys.FindMatchingItem(fieldName, node.AsArray(), segment.Item) is { } existingItem)
             {
                 node = existingItem;
             }
@@ -151,7 +151,7 @@ public static class LastApplied
         if (child.Item is { } item)
         {
             var items = parent.AsArray();
-            items.Remove(ListKeys.Find(parentField, items, item));
+            items.Remove(ListKeys.FindMatchingItem(parentField, items, item));
             if (value is not null)
             {
                 items.Add(value.DeepClone());

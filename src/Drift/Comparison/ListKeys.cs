@@ -52,11 +52,11 @@ public static class ListKeys
     /// <summary>
     /// Finds the item in <c>list</c> that has the same key as the given item. A port that has no match by name is matched by number.
     /// </summary>
-    public static JsonNode? Find(string field, JsonArray list, JsonNode desired)
+    public static JsonNode? FindMatchingItem(string field, JsonArray list, JsonNode desiredItem)
     {
         foreach (var key in KeysByField.GetValueOrDefault(field) ?? [])
         {
-            var desiredKey = GetKeyValue(desired, key);
+            var desiredKey = GetKeyValue(desiredItem, key);
             var matchingItem = desiredKey is null ? null : list.FirstOrDefault(item => GetKeyValue(item, key) == desiredKey);
             if (matchingItem is not null)
             {

@@ -24,7 +24,7 @@ public static class ManualEditMerger
         foreach (var edit in manualEdits)
         {
             var editedPath = edit.Live is null ? FindRemovedPrefix(edit.Path, liveJson) : edit.Path;
-            var wasSet = LastApplied.TrySet(mergedJson, editedPath, edit.Live);
+            var wasSet = LastApplied.TrySetAtPath(mergedJson, editedPath, edit.Live);
             if (!wasSet)
             {
                 return rendered;
@@ -44,7 +44,7 @@ public static class ManualEditMerger
         var fieldName = "";
         foreach (var (index, segment) in path.Segments.Index())
         {
-            node = segment.Item is { } item ? ListKeys.Find(fieldName, node!.AsArray(), item) : node![segment.Name];
+            node = segment.Item is { } item ? ListKeys.FindMatchingItem(fieldName, node!.AsArray(), item) : node![segment.Name];
             if (node is null)
             {
                 return new(path.Segments[..(index + 1)]);

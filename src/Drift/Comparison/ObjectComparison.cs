@@ -140,7 +140,7 @@ public sealed class ObjectComparison
     private void CompareItem(FieldPath path, JsonNode gitItem, JsonArray liveItems)
     {
         var key = ListKeys.FindKey(path.Field, gitItem)!;
-        if (ListKeys.Find(path.Field, liveItems, gitItem) is { } liveItem)
+        if (ListKeys.FindMatchingItem(path.Field, liveItems, gitItem) is { } liveItem)
         {
             CompareNode(path.WithItem(key, liveItem), gitItem, liveItem);
         }

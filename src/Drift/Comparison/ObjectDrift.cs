@@ -61,7 +61,7 @@ public static class ObjectDrift
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
 
-    public static DriftFact DescribeMissing(string target, string action) =>
+    public static DriftFact CreateMissingObjectFact(string target, string action) =>
         new(target, Path: "", DriftClass.Drift, Git: "present", Live: null, Actor: null, Reverts: false, action);
 
     /// <summary>
@@ -70,12 +70,12 @@ public static class ObjectDrift
     /// </summary>
     public static bool IsHashOwned(IKubernetesObject<V1ObjectMeta> live) => RestoredObject.IsFromOperator(live, HashPath);
 
-    /// <param name="sameDesired">
+    /// <param name="isManifestUnchanged">
     /// True if the manifest is the same as when the operator last applied the object. In that case, differences that an operator upgrade
     /// caused are deferred until the next change in Git. They remain deferred even if the operator reverts drift in the object (see
     /// <see cref="LastApplied"/>).
     /// </param>
-    public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool sameDesired = false)
+    public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool isManifestUnchanged = false)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
@@ -89,7 +89,7 @@ public static class ObjectDrift
         var gitJson = ToJson(rendered);
         var liveJson = ToJson(live);
         var differences = ListDifferences(rendered, live, gitJson, liveJson).ToList();
-        if (sameDesired)
+        if (isManifestUnchanged)
         {
             differences = differences.ConvertAll(classified => classified with { Fact = MarkIfOlderRendering(classified.Fact) });
         }

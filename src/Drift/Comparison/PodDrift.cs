@@ -28,7 +28,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
     private bool HasChangedSince(DateTimeOffset time)
     {
-        var operatorApplyEntries = (revision.Workload.Metadata.ManagedFields ?? []).Where(RestoredObject.IsOwnApply);
+        var operatorApplyEntries = (revision.Workload.Metadata.ManagedFields ?? []).Where(RestoredObject.IsOperatorApplyEntry);
         return _pod.CreationTimestamp() >= time.UtcDateTime
             || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
             || operatorApplyEntries.Any(entry => entry.Time >= time.UtcDateTime);
@@ -36,7 +36,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
 
     /// <param name="startedAt">Edits from before this time are only reported.</param>
     /// <param name="mayRestart">False if a restart would delete data.</param>
-    public IEnumerable<DriftFact> Compare(DateTimeOffset startedAt, bool mayRestart = true)
+    public IEnumerable<DriftFact> FindDrift(DateTimeOffset startedAt, bool mayRestart = true)
     {
         var workloadKind = revision.Workload is V1StatefulSet ? V1StatefulSet.KubeKind : V1DaemonSet.KubeKind;
         var shouldRestartForEdits = mayRestart && HasChangedSince(startedAt);
@@ -133,7 +133,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
             return [];
         }
 
-        var expectedItem = ListKeys.Find(listPath.Field, expectedItems, actualItem);
+        var expectedItem = ListKeys.FindMatchingItem(listPath.Field, expectedItems, actualItem);
         return FindAdditions(listPath.WithItem(itemKey, actualItem), expectedItem, actualItem);
     }
 

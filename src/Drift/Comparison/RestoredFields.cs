@@ -38,7 +38,7 @@ internal sealed class RestoredFields
     }
 
     /// <param name="fieldSet">The backup tool's fields, in the format of <c>managedFields</c>.</param>
-    public FieldSetsByOrigin Split(JsonElement fieldSet) =>
+    public FieldSetsByOrigin SplitByOrigin(JsonElement fieldSet) =>
         new(
             SelectFieldsWithOrigin(Origin.Operator, FieldPath.Root, fieldSet, _git, _live),
             SelectFieldsWithOrigin(Origin.User, FieldPath.Root, fieldSet, _git, _live)

@@ -45,8 +45,8 @@ public static class RestoredObject
             return entries;
         }
 
-        var (operatorFields, userFields) = new RestoredFields(rendered, live).Split((JsonElement)backupToolEntry.FieldsV1);
-        var operatorEntry = entries.FirstOrDefault(IsOwnApply);
+        var (operatorFields, userFields) = new RestoredFields(rendered, live).SplitByOrigin((JsonElement)backupToolEntry.FieldsV1);
+        var operatorEntry = entries.FirstOrDefault(IsOperatorApplyEntry);
         if (operatorEntry?.FieldsV1 is JsonElement appliedFields)
         {
             AddFields(operatorFields, appliedFields);
@@ -83,7 +83,7 @@ public static class RestoredObject
             FieldsV1 = JsonSerializer.SerializeToElement(fields),
         };
 
-    internal static bool IsOwnApply(V1ManagedFieldsEntry entry) =>
+    internal static bool IsOperatorApplyEntry(V1ManagedFieldsEntry entry) =>
         entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" };
 
     /// <summary>
@@ -101,7 +101,7 @@ public static class RestoredObject
         var otherLabelWriter = entries.FirstOrDefault(entry =>
             entry.Manager != ObjectLabels.FieldManager && FieldOwners.Owns(entry, OwnerLabelPath)
         );
-        var operatorEntry = entries.FirstOrDefault(IsOwnApply);
+        var operatorEntry = entries.FirstOrDefault(IsOperatorApplyEntry);
         if (operatorEntry is null)
         {
             return otherLabelWriter;

@@ -42,7 +42,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             _resolvedAtByKey.Remove(key);
         }
 
-        _attempts.Observe([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(entry => entry.Fact)]);
+        _attempts.UpdateBackoffs([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(entry => entry.Fact)]);
         var openEntries = facts.Select(CreateEntryWithRevertSchedule).ToImmutableArray();
         _entries = new([.. openEntries, .. unverifiedEntries, .. RetainRecentlyResolvedEntries(currentKeys, now)]);
         return [.. openEntries.Select(entry => entry.Fact)];

@@ -22,7 +22,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     private readonly HashSet<string> _retriedTargets = new(StringComparer.Ordinal);
 
     /// <summary>Starts or clears each object's revert backoff, based on the differences in a new observation.</summary>
-    public void Observe(IReadOnlyCollection<DriftFact> facts)
+    public void UpdateBackoffs(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
         var driftedTargets = facts.Select(fact => fact.Target).ToHashSet(StringComparer.Ordinal);
@@ -32,7 +32,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         // the object has no drift and was not reverted recently.
         var revertedTargets = _revertTimesByField.Keys.Select(key => key.Target).ToHashSet(StringComparer.Ordinal);
         _conflicts.KeepOnly(target => driftedTargets.Contains(target) || revertedTargets.Contains(target));
-        _retriedTargets.RemoveWhere(target => _conflicts.FindLast(target) is null);
+        _retriedTargets.RemoveWhere(target => _conflicts.FindLastFailure(target) is null);
 
         foreach (var targetFacts in facts.Where(fact => fact.Reverts).GroupBy(fact => fact.Target))
         {
@@ -44,12 +44,12 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <summary>Returns the reason and retry time of a postponed revert, or null if the object may be reverted now.</summary>
     public PostponedRevert? FindPostponement(DriftFact fact)
     {
-        if (_conflicts.FindActive(fact.Target) is { } conflict)
+        if (_conflicts.FindActiveBackoff(fact.Target) is { } conflict)
         {
             return new(DescribeConflict(fact), $"retrying after {conflict.Delay.TotalMinutes:0} min");
         }
 
-        return _failures.FindActive(fact.Target) is { } failure
+        return _failures.FindActiveBackoff(fact.Target) is { } failure
             ? new($"could not be reverted: {failure.Reason}", $"retrying after {failure.Delay.TotalSeconds:0} s")
             : null;
     }
@@ -58,7 +58,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     public void RecordRevert(string target, IEnumerable<(string Target, string Path)> fields)
     {
         _failures.Reset(target);
-        if (_conflicts.FindLast(target) is not null)
+        if (_conflicts.FindLastFailure(target) is not null)
         {
             _retriedTargets.Add(target);
         }
@@ -81,7 +81,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <param name="maxRevertCount">The highest number of recent reverts among the fields that currently differ.</param>
     private void StartBackoffIfConflicting(string target, int maxRevertCount)
     {
-        var isNew = _conflicts.FindLast(target) is null && maxRevertCount >= options.ConflictLimit;
+        var isNew = _conflicts.FindLastFailure(target) is null && maxRevertCount >= options.ConflictLimit;
         var isRecurring = _retriedTargets.Contains(target) && maxRevertCount > 0;
         if (isNew || isRecurring)
         {

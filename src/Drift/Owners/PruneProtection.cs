@@ -21,7 +21,7 @@ public static class PruneProtection
     public static Dictionary<string, string> AddTo(IEnumerable<KeyValuePair<string, string>> annotations)
     {
         var protectedAnnotations = new Dictionary<string, string>(annotations);
-        foreach (var (key, value) in FindMissing(protectedAnnotations))
+        foreach (var (key, value) in FindMissingAnnotations(protectedAnnotations))
         {
             protectedAnnotations[key] = value;
         }
@@ -41,7 +41,7 @@ public static class PruneProtection
     /// Returns the annotations that must be added or extended. Options that the object already has, such as <c>Prune=confirm</c> from the
     /// manifest, are kept.
     /// </summary>
-    public static Dictionary<string, string> FindMissing(IDictionary<string, string>? annotations)
+    public static Dictionary<string, string> FindMissingAnnotations(IDictionary<string, string>? annotations)
     {
         var missingAnnotations = new Dictionary<string, string>();
         foreach (var (key, requiredOptions) in RequiredOptionsByAnnotation)

@@ -8,9 +8,9 @@ public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> La
     public string this[string label] => Labels.GetValueOrDefault(label, "");
 
     /// <summary>Parses the part of a line that follows the metric name. Returns null if it is malformed or has no finite value.</summary>
-    internal static MetricSeries? Parse(string text)
+    internal static MetricSeries? Parse(string labelsAndValue)
     {
-        var match = LabelsAndValueRegex().Match(text);
+        var match = LabelsAndValueRegex().Match(labelsAndValue);
         var isNumber = double.TryParse(match.Groups["number"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
         if (!isNumber || !double.IsFinite(value))
         {

@@ -42,9 +42,9 @@ public sealed class RemoteServerOptions(string prefix, string description)
 
     /// <returns>Null if the URL is not set.</returns>
     /// <exception cref="CommandException">A flag is invalid.</exception>
-    public RemoteServer? Connect(ParseResult parsed)
+    public RemoteServer? Connect(ParseResult parseResult)
     {
-        var urlText = parsed.GetValue(_url);
+        var urlText = parseResult.GetValue(_url);
         if (urlText is null)
         {
             return null;
@@ -54,15 +54,15 @@ public sealed class RemoteServerOptions(string prefix, string description)
 
         // A redirect would forward the custom headers to another host.
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, AutomaticDecompression = DecompressionMethods.GZip };
-        ReadAuthorities(parsed)?.ApplyTo(handler.SslOptions);
+        ReadAuthorities(parseResult)?.ApplyTo(handler.SslOptions);
         var http = new HttpClient(handler)
         {
             BaseAddress = url,
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = ServerSession.MaxBytes,
         };
-        var customHeaders = parsed.GetValue(_headers) ?? [];
-        var authorizationHeader = ReadAuthorizationHeader(parsed, url);
+        var customHeaders = parseResult.GetValue(_headers) ?? [];
+        var authorizationHeader = ReadAuthorizationHeader(parseResult, url);
         foreach (var header in customHeaders.Append(authorizationHeader).OfType<string>())
         {
             if (!TryAddHeader(http, header))
@@ -75,11 +75,11 @@ public sealed class RemoteServerOptions(string prefix, string description)
     }
 
     /// <summary>Returns the content of the file that a flag names, or null if the flag is not set.</summary>
-    public static string? ReadFile(ParseResult parsed, Option<string?> option)
+    public static string? ReadFile(ParseResult parseResult, Option<string?> option)
     {
         try
         {
-            return parsed.GetValue(option) is { } path ? File.ReadAllText(path).TrimEnd('\r', '\n') : null;
+            return parseResult.GetValue(option) is { } path ? File.ReadAllText(path).TrimEnd('\r', '\n') : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -112,11 +112,11 @@ public sealed class RemoteServerOptions(string prefix, string description)
         return false;
     }
 
-    private string? ReadAuthorizationHeader(ParseResult parsed, Uri url)
+    private string? ReadAuthorizationHeader(ParseResult parseResult, Uri url)
     {
-        var token = ReadFile(parsed, _tokenFile);
-        var username = parsed.GetValue(_username);
-        var password = ReadFile(parsed, _passwordFile);
+        var token = ReadFile(parseResult, _tokenFile);
+        var username = parseResult.GetValue(_username);
+        var password = ReadFile(parseResult, _passwordFile);
         if (token is null && username is null && password is null)
         {
             return url.UserInfo.Length > 0 ? FormatBasicAuthHeader(Uri.UnescapeDataString(url.UserInfo)) : null;
@@ -138,9 +138,9 @@ public sealed class RemoteServerOptions(string prefix, string description)
     private static string FormatBasicAuthHeader(string credentials) =>
         $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";
 
-    private TrustedAuthorities? ReadAuthorities(ParseResult parsed)
+    private TrustedAuthorities? ReadAuthorities(ParseResult parseResult)
     {
-        if (ReadFile(parsed, _caFile) is not { } pem)
+        if (ReadFile(parseResult, _caFile) is not { } pem)
         {
             return null;
         }

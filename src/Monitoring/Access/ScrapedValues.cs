@@ -29,7 +29,7 @@ public sealed class ScrapedValues
     /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>
     /// <exception cref="IOException">The requested metrics have too many series.</exception>
     public static async Task<ScrapedValues> ReadAsync(
-        Stream text,
+        Stream stream,
         IReadOnlyCollection<string> requestedNames,
         long maxBytes,
         CancellationToken cancellationToken
@@ -42,7 +42,7 @@ public sealed class ScrapedValues
         var totalBytes = 0L;
         while (totalBytes < maxBytes)
         {
-            var bytesRead = await text.ReadAsync(buffer.AsMemory(bufferedBytes), cancellationToken);
+            var bytesRead = await stream.ReadAsync(buffer.AsMemory(bufferedBytes), cancellationToken);
             if (bytesRead == 0)
             {
                 if (!isInOversizedLine)

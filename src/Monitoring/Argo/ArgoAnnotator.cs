@@ -14,7 +14,7 @@ namespace GitOpsOperator.Monitoring.Argo;
 /// <summary>
 /// Patches <see cref="PruneProtection"/> into the objects that did not get it on creation. These are the objects of an earlier release, and
 /// all PVCs, whose templates are immutable. The patches run outside the reconcile loop, so they also reach a blocked cluster, and a
-/// rejected patch does not delay a repair. Pods are left to <see cref="OwnedObjects.ProtectPodAsync"/>.
+/// rejected patch does not delay a repair. Pods are left to <see cref="OwnedObjects.ProtectPodFromPruningAsync"/>.
 /// </summary>
 /// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the clusters' objects.</param>
 public sealed partial class ArgoAnnotator(DomainServices services, KubernetesView view, string application)
@@ -105,7 +105,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
 
     private bool NeedsPatch(IMetadata<V1ObjectMeta> resource) =>
         resource.Metadata.DeletionTimestamp is null
-        && PruneProtection.FindMissing(resource.Metadata.Annotations).Count > 0
+        && PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations).Count > 0
         && !_failureTimesByUid.ContainsKey(resource.Metadata.Uid);
 
     private bool MayWrite(ClusterKey cluster) =>
@@ -122,7 +122,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         bool IsTimeout(Exception exception) => exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
 
         // The resource version ensures that the patch changes only the object whose owner was checked.
-        var annotations = PruneProtection.FindMissing(resource.Metadata.Annotations);
+        var annotations = PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations);
         var metadata = new { resourceVersion = resource.Metadata.ResourceVersion, annotations };
         try
         {

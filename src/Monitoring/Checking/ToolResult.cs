@@ -29,7 +29,7 @@ public abstract partial record ToolResult
             : new Invalid(error);
     }
 
-    public ToolResult Combine(ToolResult other)
+    public ToolResult ChooseWorseResult(ToolResult other)
     {
         var isOtherWorse = this is NotChecked && other is Invalid;
         return this is Valid || isOtherWorse ? other : this;

@@ -21,7 +21,7 @@ public abstract class ServerStateDrift(ServerComparison context)
             return [DriftFact.CreateNotChecked(DriftFact.AllTargets, path: "", reason)];
         }
 
-        return [.. ListPendingGitChanges(), .. objectFacts, .. context.Pods.RunningShards.SelectMany(ListReplicaDrifts)];
+        return [.. ListPendingGitChanges(), .. objectFacts, .. context.Pods.ShardsWithWorkload.SelectMany(ListReplicaDrifts)];
     }
 
     private IEnumerable<DriftFact> ListReplicaDrifts(ShardLive shard) =>
@@ -33,7 +33,7 @@ public abstract class ServerStateDrift(ServerComparison context)
             : CompareProcess(shard, replica);
 
     /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
-    protected abstract (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica);
+    protected abstract (string? Published, string Loaded) GetConfigurationIds(ShardLive shard, ReplicaLive replica);
 
     /// <summary>
     /// Reports a replica that does not run the published configuration. The check is skipped during a configuration rollout, because the
@@ -47,7 +47,7 @@ public abstract class ServerStateDrift(ServerComparison context)
             return [CreateNotCheckedFact(shard, replica, reason)];
         }
 
-        if (context.Processes.RunsPublished(shard, replica))
+        if (context.Processes.RunsPublishedFiles(shard, replica))
         {
             return [];
         }
@@ -57,7 +57,7 @@ public abstract class ServerStateDrift(ServerComparison context)
             return [CreateNotCheckedFact(shard, replica, "a rejected configuration is being rolled back")];
         }
 
-        var (publishedId, loadedId) = DescribeUnloaded(shard, replica);
+        var (publishedId, loadedId) = GetConfigurationIds(shard, replica);
         var path = $"{context.GetPodName(shard, replica)}.configuration";
         return [CreateProcessFact(path, publishedId, loadedId, "reloaded with the published configuration")];
     }
@@ -71,7 +71,7 @@ public abstract class ServerStateDrift(ServerComparison context)
     private IEnumerable<DriftFact> ListPendingGitChanges()
     {
         var confirmedDigest = context.Live.Confirmed!.Digest;
-        var desiredDigest = context.FilePlan.Desired!.Digest;
+        var desiredDigest = context.FilePlan.DesiredFiles!.Digest;
         if (confirmedDigest != desiredDigest)
         {
             return [CreateIntentFact("configuration", desiredDigest, confirmedDigest)];

@@ -16,7 +16,7 @@ internal sealed class CheckTracker(HealthCheck check)
 
     /// <param name="sample">A sample from <see cref="GroupCounters"/>, whose delivery counters are increases.</param>
     /// <param name="loadedAt">The time at which the server was first observed with its current configuration.</param>
-    public HealthResult Update(CheckSample sample, TimeSpan now, TimeSpan loadedAt, TimeSpan settleTime)
+    public HealthResult RecordSample(CheckSample sample, TimeSpan now, TimeSpan loadedAt, TimeSpan settleTime)
     {
         if (!sample.IsObserved)
         {
@@ -109,7 +109,7 @@ internal sealed class CheckTracker(HealthCheck check)
         {
             if (_trackersByDestination.TryGetValue(counters.Id, out var tracker))
             {
-                tracker.Update(counters, now, hasReloaded || counters.SpansReload);
+                tracker.RecordIncrease(counters, now, hasReloaded || counters.SpansReload);
             }
             else
             {

@@ -47,7 +47,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         _isSuccessAmbiguous = totals.IsShared;
     }
 
-    public void Update(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
+    public void RecordIncrease(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
     {
         var hasOnlyFailures = increase.Failures > 0 && increase.Failures >= increase.Attempts;
         if (increase.Lost > 0 || hasOnlyFailures)

@@ -11,14 +11,14 @@ internal sealed class GroupCounters
     private HashSet<string>? _initialPodUids;
 
     /// <summary>Returns the checks with the increases since the previous call. The first call returns the totals.</summary>
-    /// <param name="pods">The UIDs of all pods in the group.</param>
+    /// <param name="podUids">The UIDs of all pods in the group.</param>
     /// <param name="samplesByPodUid">The samples of the pods that have responded, by UID. At least one is required.</param>
-    public ImmutableArray<CheckSample> RecordSamples(IReadOnlyList<string> pods, Dictionary<string, HealthSample> samplesByPodUid)
+    public ImmutableArray<CheckSample> RecordSamples(IReadOnlyList<string> podUids, Dictionary<string, HealthSample> samplesByPodUid)
     {
         Dictionary<string, HealthSample> latestSamplesByPodUid = [];
         List<CheckIncrease> increases = [];
         var hasReloaded = false;
-        foreach (var podUid in pods)
+        foreach (var podUid in podUids)
         {
             var previousSample = _lastSamplesByPodUid.GetValueOrDefault(podUid);
             var currentSample = samplesByPodUid.GetValueOrDefault(podUid) ?? previousSample;
@@ -40,10 +40,10 @@ internal sealed class GroupCounters
         }
 
         _lastSamplesByPodUid = latestSamplesByPodUid;
-        _initialPodUids ??= [.. pods];
+        _initialPodUids ??= [.. podUids];
 
         var increasesByCheck = increases.ToLookup(increase => increase.Check, increase => increase.Counters);
-        var isPartial = samplesByPodUid.Count < pods.Count;
+        var isPartial = samplesByPodUid.Count < podUids.Count;
         var summedSamples = ImmutableArray.CreateBuilder<CheckSample>();
         foreach (var sample in samplesByPodUid.Values.First().Checks)
         {

@@ -136,7 +136,10 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
                 sample => sample.Check,
                 sample => _trackersByCheck.GetValueOrDefault(sample.Check) ?? new(sample.Check)
             );
-            _results = [.. checkSamples.Select(sample => _trackersByCheck[sample.Check].Update(sample, now, _loadedAt, probe.SettleTime))];
+            _results =
+            [
+                .. checkSamples.Select(sample => _trackersByCheck[sample.Check].RecordSample(sample, now, _loadedAt, probe.SettleTime)),
+            ];
         }
     }
 

@@ -26,7 +26,7 @@ public static class HealthCanary
 
     private static Decision<ServerStep>? DecideRolloutHold(ServerComparison context)
     {
-        if (context.Pods.Outdated.FirstOrDefault().Shard is not { } shard)
+        if (context.Pods.OutdatedReplicas.FirstOrDefault().Shard is not { } shard)
         {
             return null;
         }
@@ -56,18 +56,18 @@ public static class HealthCanary
 
     private static Decision<ServerStep> DecideBlockOrWait(ServerComparison context, List<CanaryComparison> comparisons)
     {
-        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is { Name: var name, Result: var worseResult })
+        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is { PodName: var name, Result: var worseResult })
         {
             return new Blocked(
                 ServerBlockers.CanaryWorse,
                 $"the restarted replica {name} has a problem that the other replicas do not have: "
                     + $"{HealthText.FormatProblems(worseResult.Blocking)}. The operator has paused the rollout",
-                $"Revert the change or commit a fix. {HealthApproval.Describe(context.Desired.Source, worseResult.Check)}"
+                $"Revert the change or commit a fix. {HealthApproval.DescribeRemediation(context.Desired.Source, worseResult.Check)}"
             );
         }
 
         var pendingCanary = comparisons.First(comparison => comparison.Result.IsPending);
-        return new Progress($"the health checks of {pendingCanary.Name} before restarting more replicas");
+        return new Progress($"the health checks of {pendingCanary.PodName} before restarting more replicas");
     }
 
     private static IEnumerable<CanaryComparison> CompareCanaries(
@@ -127,7 +127,7 @@ public static class HealthCanary
     private static CanaryComparison AddStoppedWork(CanaryComparison comparison, ServersDesired desired)
     {
         var canaryResult = comparison.Result;
-        var hasLessWork = !desired.OnEachNode && comparison.Before.Exists(baseline => baseline.KindsOfWork > canaryResult.KindsOfWork);
+        var hasLessWork = !desired.OnEachNode && comparison.Baselines.Exists(baseline => baseline.KindsOfWork > canaryResult.KindsOfWork);
         var lossDescription = (canaryResult with { HasVerdict = true }).FindUnreportedLoss(hasLessWork);
         if (lossDescription is null)
         {
@@ -143,9 +143,9 @@ public static class HealthCanary
         var knownKeys = baselines.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
 
         bool HasWorkedBefore(HealthProblem problem) => baselines.Exists(baseline => problem.HasWorked(baseline.Working.Contains));
-        var newProblems = result.Problems.Where(problem => !problem.IsKnown(knownKeys.Contains));
+        var newProblems = result.Problems.Where(problem => !problem.MatchesKeyOrParentKey(knownKeys.Contains));
         return result.Check.IsAdvisory ? newProblems.Where(HasWorkedBefore) : newProblems;
     }
 
-    private sealed record CanaryComparison(string Name, HealthResult Result, List<HealthResult> Before);
+    private sealed record CanaryComparison(string PodName, HealthResult Result, List<HealthResult> Baselines);
 }

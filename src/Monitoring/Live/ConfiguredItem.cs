@@ -25,8 +25,8 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
     /// because a configuration with thousands of jobs exceeds the limits of <see cref="ConfigParser"/>.
     /// </summary>
     /// <param name="listKey">The key of the list, such as <c>scrape_configs</c>.</param>
-    /// <param name="key">The key of each item's name, such as <c>job_name</c>.</param>
-    public static IEnumerable<string> ReadNames(string yaml, string listKey, string key)
+    /// <param name="nameKey">The key of each item's name, such as <c>job_name</c>.</param>
+    public static IEnumerable<string> ReadNames(string yaml, string listKey, string nameKey)
     {
         var isInList = false;
         foreach (Match match in FieldRegex().Matches(yaml))
@@ -37,9 +37,9 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
             {
                 isInList = field.ValueSpan.StartsWith($"{listKey}:", StringComparison.Ordinal);
             }
-            else if (isInList && field.ValueSpan.StartsWith($"{key}:", StringComparison.Ordinal))
+            else if (isInList && field.ValueSpan.StartsWith($"{nameKey}:", StringComparison.Ordinal))
             {
-                yield return ParseValue(field.Value, key);
+                yield return ParseValue(field.Value, nameKey);
             }
         }
     }

@@ -25,9 +25,9 @@ public static class FailingPods
     /// <summary>The limit for mounting volumes. Kubernetes waits six minutes before it detaches a volume from a lost node.</summary>
     private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(10);
 
-    public static bool IsFailing(V1Pod pod, string container, DateTime now)
+    public static bool IsFailing(V1Pod pod, string containerName, DateTime now)
     {
-        var serverStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
+        var serverStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == containerName);
         if (serverStatus is { Ready: true } || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeUnresponsive(pod))
         {
             return false;

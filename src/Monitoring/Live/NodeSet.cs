@@ -28,22 +28,24 @@ public static class NodeSet
             },
         };
 
-    /// <param name="live">
+    /// <param name="daemonSet">
     /// The DaemonSet in Kubernetes. Some nodes, such as unresponsive nodes, keep their pod but would not get a new pod. The DaemonSet's
     /// status counts those nodes separately. If the DaemonSet has another owner, only its metadata may be available.
     /// </param>
-    public static V1StatefulSet AsStatefulSet(V1DaemonSet live)
+    public static V1StatefulSet AsStatefulSet(V1DaemonSet daemonSet)
     {
-        var nodeCount = live.Status?.ObservedGeneration is > 0 ? live.Status.DesiredNumberScheduled + live.Status.NumberMisscheduled : 1;
-        var spec = live.Spec is null
+        var nodeCount = daemonSet.Status?.ObservedGeneration is > 0
+            ? daemonSet.Status.DesiredNumberScheduled + daemonSet.Status.NumberMisscheduled
+            : 1;
+        var spec = daemonSet.Spec is null
             ? null
             : new V1StatefulSetSpec
             {
                 Replicas = nodeCount,
-                Selector = live.Spec.Selector,
-                Template = live.Spec.Template,
+                Selector = daemonSet.Spec.Selector,
+                Template = daemonSet.Spec.Template,
             };
-        return new() { Metadata = live.Metadata, Spec = spec };
+        return new() { Metadata = daemonSet.Metadata, Spec = spec };
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ public sealed class ProcessOutput(KubernetesView view, string configurationKey, 
     public string Mask(string message, ServersLive live, int shard)
     {
         var secret = view.Secrets?.Find(live.Cluster.Namespace, live.Names.GetSecretName(shard));
-        var configurations = live.ListKnownTexts(shard);
+        var configurations = live.ListKnownConfigurationTexts(shard);
         if (secret?.Data is { } files && files.TryGetValue(configurationKey, out var mountedFile))
         {
             configurations = configurations.Prepend(Encoding.UTF8.GetString(mountedFile));

@@ -51,13 +51,13 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// Returns true if the shard is being removed. The replicas of such a shard terminate after other shards have taken over the shard's
     /// scrape targets.
     /// </summary>
-    public virtual bool IsLeaving(ShardLive shard) => shard.Index >= Shards;
+    public virtual bool IsBeingRemoved(ShardLive shard) => shard.Index >= Shards;
 
     /// <summary>
     /// Returns the desired replica count of a shard. For a shard that is being removed, returns the current count, because the planner
     /// decides when to scale that shard down.
     /// </summary>
-    public int GetReplicaCount(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
+    public int GetReplicaCount(ShardLive shard) => IsBeingRemoved(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
 
     /// <summary>
     /// True if pods restart when an operator upgrade changes their template, even though the manifest has not changed. Users set this
@@ -81,8 +81,8 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public string RoutePrefix => (Spec["routePrefix"].NonEmptyText ?? "/").Trim('/');
 
     /// <summary>Returns true if prometheus-operator created an object that this operator does not own.</summary>
-    public bool IsUpstream(IKubernetesObject<V1ObjectMeta>? item) =>
-        item is not null && !Ownership.IsOwned(item.Metadata, Owner) && Names.Upstream.IsCreator(item.Metadata);
+    public bool IsUpstream(IKubernetesObject<V1ObjectMeta>? resource) =>
+        resource is not null && !Ownership.IsOwned(resource.Metadata, Owner) && Names.Upstream.HasCreatedOrAdopted(resource.Metadata);
 }
 
 /// <param name="Chart">The name and version of the chart that rendered the object, if its labels state them.</param>

@@ -85,8 +85,11 @@ public abstract record ServersLive
     /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
     public PodCheck? PodCheck { get; init; }
 
-    public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
-        MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt));
+    public ImmutableArray<ShardLive> MarkDueRestarts(ServersDesired desired, RestartRequests requests) =>
+        MarkForRestart(
+            fact => !fact.AwaitsRevert,
+            replica => requests.IsRestartDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt)
+        );
 
     internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> causesRestart, Func<ReplicaLive, bool> isRestartRequested)
     {
@@ -126,7 +129,7 @@ public abstract record ServersLive
     public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 
     /// <summary>Returns the text of every rendered or last known good configuration that a shard's servers may have read.</summary>
-    public abstract IEnumerable<string> ListKnownTexts(int shard);
+    public abstract IEnumerable<string> ListKnownConfigurationTexts(int shard);
 
     /// <summary>Returns the names of the workloads that prometheus-operator created.</summary>
     public IEnumerable<string> ListUpstreamSets() =>

@@ -18,7 +18,7 @@ public static class SetReader
     private const string VersionLabel = "app.kubernetes.io/version";
 
     /// <param name="isUpstream">Whether prometheus-operator created the StatefulSet.</param>
-    public static ShardSetLive Read(V1StatefulSet set, string container, bool isUpstream)
+    public static ShardSetLive ReadShardSet(V1StatefulSet set, string containerName, bool isUpstream)
     {
         var template = set.Spec.Template;
         return new(
@@ -35,7 +35,7 @@ public static class SetReader
             ServiceName = set.Spec.ServiceName,
             PodManagement = set.Spec.PodManagementPolicy,
             Claim = ClaimTemplate.FromClaim(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
-            Arguments = [.. template.Spec?.Containers.FirstOrDefault(candidate => candidate.Name == container)?.Args ?? []],
+            Arguments = [.. template.Spec?.Containers.FirstOrDefault(candidate => candidate.Name == containerName)?.Args ?? []],
         };
     }
 

@@ -95,5 +95,5 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     /// Returns true if the replica's pod lacks the PVC that the pod template requires. Kubernetes cannot add a volume to an existing pod,
     /// so the StatefulSet controller stops at this pod and creates no pods with higher ordinals.
     /// </summary>
-    public bool IsBlockedBy(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
+    public bool RequiresClaimMissingFrom(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
 }

@@ -16,7 +16,7 @@ public sealed class UpstreamSets(IKubernetes client)
         new("prometheus-operator", "monitoring.coreos.com", version, kind, plural, MarkerAnnotation: "prometheus-operator-input-hash");
 
     /// <summary>Returns the reason why prometheus-operator's workloads cannot be taken over yet, or null if they can.</summary>
-    public static Blocker? FindBlocker(ServersLive live) =>
+    public static Blocker? FindTakeoverBlocker(ServersLive live) =>
         live.Names.Upstream.FindAdoptionBlocker(
             live.OtherOperator,
             live.Cluster.Namespace,
@@ -25,7 +25,7 @@ public sealed class UpstreamSets(IKubernetes client)
         );
 
     /// <summary>Reads a workload and its pods from the API server. Returns null if prometheus-operator no longer owns it.</summary>
-    public Task<OperatedSet?> ReadAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
+    public Task<OperatedSet?> ReadOperatedSetAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
     {
         var namespaceName = names.Cluster.Namespace;
         return names.Upstream.ReadStatefulSetAsync(

@@ -17,7 +17,7 @@ internal static partial class HelmOutput
     }
 
     /// <summary>Returns whether the text has both a server and the label that the chart puts on its objects.</summary>
-    public static bool IsStack(string text) => ServerKindRegex().IsMatch(text) && ChartLabelRegex().IsMatch(text);
+    public static bool IsKubePrometheusStack(string text) => ServerKindRegex().IsMatch(text) && ChartLabelRegex().IsMatch(text);
 
     /// <summary>
     /// Returns the names of the charts from the release's own chart down to kube-prometheus-stack, according to Helm's source comments.

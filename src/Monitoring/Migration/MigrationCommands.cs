@@ -9,13 +9,13 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// </summary>
 internal sealed partial class MigrationCommands(StackRelease release, ConversionRequest request, string operatorNamespace)
 {
-    public IEnumerable<string> Describe(IEnumerable<string> manifestPaths, string stackValues, string operatorValuesPath)
+    public IEnumerable<string> ListCommandLines(IEnumerable<string> manifestPaths, string stackValuesPath, string operatorValuesPath)
     {
         yield return "  # Commit the manifests.";
         yield return $"  {FormatCommit(manifestPaths)}";
         var removal = release.RemovesOperator ? " and remove prometheus-operator" : "";
         yield return $"  # Pause the chart's servers{removal}. The pods keep running.";
-        yield return $"  {FormatStackUpgrade(stackValues)}";
+        yield return $"  {FormatStackUpgrade(stackValuesPath)}";
         yield return "  # Install or upgrade GitOps Operator, which takes over the pods. deploy/chart is in the project's checkout.";
         yield return "  # If you installed a released chart, replace deploy/chart with that chart's .tgz file.";
         yield return $"  {FormatOperatorInstall(operatorValuesPath)}";

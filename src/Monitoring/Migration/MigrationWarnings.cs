@@ -15,13 +15,13 @@ internal static class MigrationWarnings
         ("annotations", "Add the annotations to spec.podMetadata if the pods need them"),
     ];
 
-    public static IEnumerable<string> Find(StackRelease release, string stackValues) =>
+    public static IEnumerable<string> Find(StackRelease release, string stackValuesPath) =>
         [
             .. FindOperatorWarnings(release),
-            .. FindChartWarnings(release, stackValues),
+            .. FindChartWarnings(release, stackValuesPath),
             .. FindStorageWarnings(release),
             .. FindCiliumPolicyWarnings(release),
-            .. FindThanosImageWarnings(release, stackValues),
+            .. FindThanosImageWarnings(release, stackValuesPath),
             .. FindCredentialWarnings(release),
         ];
 
@@ -72,13 +72,13 @@ internal static class MigrationWarnings
                 + $"servers, run convert without a file and with --release {release.Name}";
         }
 
-        foreach (var (flag, effect) in UnsupportedFlags.Where(entry => release.FindFlag(entry.Flag) is { Length: > 0 }))
+        foreach (var (flag, effect) in UnsupportedFlags.Where(entry => release.FindOperatorFlag(entry.Flag) is { Length: > 0 }))
         {
-            yield return $"prometheus-operator's flag --{flag}={release.FindFlag(flag)} has no equivalent. {effect}";
+            yield return $"prometheus-operator's flag --{flag}={release.FindOperatorFlag(flag)} has no equivalent. {effect}";
         }
     }
 
-    private static IEnumerable<string> FindChartWarnings(StackRelease release, string stackValues)
+    private static IEnumerable<string> FindChartWarnings(StackRelease release, string stackValuesPath)
     {
         if (!release.FollowsChart)
         {
@@ -88,12 +88,12 @@ internal static class MigrationWarnings
         if (release.Servers[0].GetLabel("helm.toolkit.fluxcd.io/name") is { } helmReleaseName)
         {
             yield return $"Flux manages this release and would revert helm upgrade. "
-                + $"Add {stackValues} to the HelmRelease {helmReleaseName} instead";
+                + $"Add {stackValuesPath} to the HelmRelease {helmReleaseName} instead";
         }
         else if (release.ChartPath is null)
         {
             yield return $"cannot read Helm's record of the release {release.Name}. If Argo CD or another tool renders the chart, add "
-                + $"{stackValues} to the values in that tool instead of running helm upgrade. If the chart is a dependency of another "
+                + $"{stackValuesPath} to the values in that tool instead of running helm upgrade. If the chart is a dependency of another "
                 + "chart, nest the values under its name";
         }
 
@@ -115,10 +115,10 @@ internal static class MigrationWarnings
             .Where(policy => policy.Name.EndsWith("-prometheus", StringComparison.Ordinal))
             .Select(policy => $"{policy} may block the takeover. Allow the operator's pods to reach Prometheus on port 9090");
 
-    private static IEnumerable<string> FindThanosImageWarnings(StackRelease release, string stackValues) =>
+    private static IEnumerable<string> FindThanosImageWarnings(StackRelease release, string stackValuesPath) =>
         release
             .Servers.Where(server => release.FollowsChart && release.FindDefaultThanosImage(server) is not null)
-            .Select(server => $"{stackValues} pins the Thanos image of {server}. Update that value when you upgrade the chart");
+            .Select(server => $"{stackValuesPath} pins the Thanos image of {server}. Update that value when you upgrade the chart");
 
     private static IEnumerable<string> FindCredentialWarnings(StackRelease release)
     {

@@ -33,16 +33,16 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         release = release with { FollowsChart = parseResult.GetValue(_options.FollowChart) };
         var manifestFolder = parseResult.GetRequiredValue(_options.Manifests);
         var repository = parseResult.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, manifestFolder) : null;
-        var manifests = new List<ConvertedServer>();
+        var convertedServers = new List<ConvertedServer>();
         foreach (var server in release.Servers)
         {
             var path = Path.Combine(manifestFolder, ServerManifest.GetFileName(server));
-            manifests.Add(await ConvertServerAsync(request, release, server, path, cancellationToken));
+            convertedServers.Add(await ConvertServerAsync(request, release, server, path, cancellationToken));
         }
 
         var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
         var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
-        var migration = new ConvertedRelease(release, manifests, manifestFolder, repository, operatorNamespace, valuesFolder);
+        var migration = new ConvertedRelease(release, convertedServers, manifestFolder, repository, operatorNamespace, valuesFolder);
         var files = migration.RenderFiles();
         await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
         request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
@@ -74,7 +74,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
     private static StackRelease? ReadReleaseFromFile(SourceFile file, ReleaseName? releaseName)
     {
         var helmOutput = HelmOutput.Decode(file);
-        if (releaseName is null && !HelmOutput.IsStack(helmOutput))
+        if (releaseName is null && !HelmOutput.IsKubePrometheusStack(helmOutput))
         {
             return null;
         }
@@ -146,7 +146,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
     private sealed class ConvertedRelease(
         StackRelease release,
-        List<ConvertedServer> manifests,
+        List<ConvertedServer> convertedServers,
         string manifestFolder,
         TargetRepository? repository,
         string operatorNamespace,
@@ -158,7 +158,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
         public bool HasErrors => Findings.Any(finding => finding.Severity == FindingSeverity.Error);
 
-        private IEnumerable<Finding> Findings => manifests.SelectMany(server => server.State.Findings);
+        private IEnumerable<Finding> Findings => convertedServers.SelectMany(server => server.State.Findings);
 
         private OperatorValues OperatorValues => field ??= new(release);
 
@@ -166,7 +166,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
         public OutputFile[] RenderFiles() =>
             [
-                .. manifests.Select(server => server.File),
+                .. convertedServers.Select(server => server.File),
                 new(_stackValuesPath, StackValues.RenderYaml(release, operatorNamespace)),
                 new(_operatorValuesPath, OperatorValues.RenderYaml(repository, SelfMonitoring)),
             ];
@@ -175,7 +175,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         {
             string[] warnings =
             [
-                .. manifests.Select(server => server.Warning).OfType<string>(),
+                .. convertedServers.Select(server => server.Warning).OfType<string>(),
                 .. MigrationWarnings.Find(release, _stackValuesPath),
                 .. SelfMonitoring.ListWarnings(OperatorValues.Namespaces),
                 .. MigrationWarnings.FindRepositoryWarnings(OperatorValues, repository, manifestFolder),
@@ -191,9 +191,9 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
             var specSource = release.FollowsChart ? "chart's values" : "manifests";
             var heading = HasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:";
             var commands = new MigrationCommands(release, request, operatorNamespace);
-            var manifestPaths = manifests.Select(server => server.File.Path);
+            var manifestPaths = convertedServers.Select(server => server.File.Path);
             request.Terminal.Print("", heading);
-            request.Terminal.Print(commands.Describe(manifestPaths, _stackValuesPath, _operatorValuesPath));
+            request.Terminal.Print(commands.ListCommandLines(manifestPaths, _stackValuesPath, _operatorValuesPath));
         }
     }
 }

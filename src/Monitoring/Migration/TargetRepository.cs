@@ -10,19 +10,19 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
     private const string LinkedCheckoutPrefix = "gitdir: ";
 
     /// <exception cref="CommandException">The URL contains credentials, or the folder is not on a branch of a Git checkout.</exception>
-    public static TargetRepository Locate(string url, string manifests)
+    public static TargetRepository Locate(string url, string manifestFolder)
     {
         if (Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", UserInfo.Length: > 0 })
         {
             throw new CommandException("--repository: the URL contains credentials. Remove them, and set tokenFile (see docs/install.md)");
         }
 
-        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(manifests));
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(manifestFolder));
         var root = FindCheckoutRoot(folder);
         if (root is null)
         {
             throw new CommandException(
-                $"{manifests} is not in a Git checkout. Run the command in a clone of the repository, or set --manifests"
+                $"{manifestFolder} is not in a Git checkout. Run the command in a clone of the repository, or set --manifests"
             );
         }
 

@@ -23,11 +23,12 @@ public sealed class OwnObjects(KubernetesView view, ServersDesired desired)
     /// <summary>The Secret that stores the last known good state, or null if it does not exist.</summary>
     public V1Secret? ConfirmedSecret => Secrets.GetValueOrDefault(desired.Names.ConfirmedSecret);
 
-    public bool IsOwned(IKubernetesObject<V1ObjectMeta> item) =>
-        item.Metadata.NamespaceProperty == desired.Cluster.Namespace
-        && Ownership.IsOwned(item.Metadata, desired.Owner)
-        && item.GetLabel(ObjectLabels.Cluster) == desired.Cluster.Name;
+    public bool IsOwned(IKubernetesObject<V1ObjectMeta> resource) =>
+        resource.Metadata.NamespaceProperty == desired.Cluster.Namespace
+        && Ownership.IsOwned(resource.Metadata, desired.Owner)
+        && resource.GetLabel(ObjectLabels.Cluster) == desired.Cluster.Name;
 
     private Dictionary<string, T> IndexOwnedObjects<T>(CachedKind<T> kind)
-        where T : class, IKubernetesObject<V1ObjectMeta> => kind.Objects.Values.Where(IsOwned).ToDictionary(item => item.Metadata.Name);
+        where T : class, IKubernetesObject<V1ObjectMeta> =>
+        kind.Objects.Values.Where(IsOwned).ToDictionary(resource => resource.Metadata.Name);
 }

@@ -15,7 +15,7 @@ public sealed class ServerObserver<TLive>(
     IKubernetes client,
     KubernetesView view,
     StateCodec<TLive> codec,
-    ReplicaReader replicas,
+    ReplicaReader replicaReader,
     TimeProvider time
 )
     where TLive : ServersLive
@@ -26,7 +26,7 @@ public sealed class ServerObserver<TLive>(
     private readonly PodRefusals _podRefusals = new(client, time);
     private readonly OtherBudgets _otherBudgets = new(client, view);
 
-    public ReplicaReader Replicas => replicas;
+    public ReplicaReader Replicas => replicaReader;
 
     public async Task<TLive> ObserveAsync(ServersDesired desired, CancellationToken cancellationToken)
     {
@@ -92,8 +92,10 @@ public sealed class ServerObserver<TLive>(
         var sets = new List<FoundSet>();
         foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(indexedSet => indexedSet.Key))
         {
-            var isUpstream = desired.Names.Upstream.IsCreator(set.Metadata);
-            var upstream = isUpstream ? await _upstreamSets.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken) : null;
+            var isUpstream = desired.Names.Upstream.HasCreatedOrAdopted(set.Metadata);
+            var upstream = isUpstream
+                ? await _upstreamSets.ReadOperatedSetAsync(desired.Names, kind, set.Metadata.Name, cancellationToken)
+                : null;
             var isForeign = upstream is null && !objects.IsOwned(set);
             if (isUpstream && isForeign)
             {
@@ -197,11 +199,11 @@ public sealed class ServerObserver<TLive>(
         }
 
         var filesWrittenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
-        var liveReplicas = await replicas.ReadAsync(desired, foundShard.Pods, filesWrittenAt, InferStatus, cancellationToken);
+        var liveReplicas = await replicaReader.ReadAsync(desired, foundShard.Pods, filesWrittenAt, InferStatus, cancellationToken);
         var set = foundShard.Set is null ? null : ReadWorkload(foundShard.Set, live);
         if (set is not null && liveReplicas.Length < set.Replicas)
         {
-            set = set with { PodRefusal = await _podRefusals.ReadAsync(namespaceName, set.Uid, cancellationToken) };
+            set = set with { PodRefusal = await _podRefusals.ReadLastErrorAsync(namespaceName, set.Uid, cancellationToken) };
         }
 
         return shard with
@@ -215,7 +217,7 @@ public sealed class ServerObserver<TLive>(
 
     private ShardSetLive ReadWorkload(FoundSet workload, TLive live)
     {
-        var set = SetReader.Read(workload.Set, replicas.Container.Name, isUpstream: workload.Upstream is not null);
+        var set = SetReader.ReadShardSet(workload.Set, replicaReader.Container.Name, isUpstream: workload.Upstream is not null);
         return set with { Layout = codec.ReadLayout(workload.Set.Spec.Template.Spec, live) };
     }
 

@@ -12,9 +12,9 @@ internal static class DisruptionRules
     /// replica's node can be drained. The operator also creates no budget if a third-party budget already selects the pods, because a
     /// second budget would block all evictions.
     /// </summary>
-    public static Act? ReconcileBudget(ServerComparison context) =>
+    public static Act? DecideDisruptionBudget(ServerComparison context) =>
         context
-            .Pods.RunningShards.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
+            .Pods.ShardsWithWorkload.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
             .Select(shard => DecideShardBudget(context, shard))
             .FirstOrDefault(act => act is not null);
 

@@ -20,7 +20,7 @@ public sealed record DomainRules<TContext>
     public ImmutableArray<Rule<TContext, ServerStep>> BeforePods { get; init; } = [];
 
     /// <summary>The rule that restarts outdated replicas. A domain can add its own checks to the shared rule.</summary>
-    public Func<TContext, Decision<ServerStep>?> RestartOutdated { get; init; } = ReplicaRules.RestartOutdated;
+    public Func<TContext, Decision<ServerStep>?> DecideOutdatedRestart { get; init; } = ReplicaRules.DecideOutdatedRestart;
 
     /// <summary>The rules that are evaluated after all replicas are serving.</summary>
     public ImmutableArray<Rule<TContext, ServerStep>> AfterReplicas { get; init; } = [];

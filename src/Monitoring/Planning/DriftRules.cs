@@ -11,14 +11,14 @@ internal static class DriftRules
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
     /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
-    public static Act? RevertFiles(ServerComparison context) => DecideRevertOfFirstMatch(context, IsFileDrift);
+    public static Act? DecideFileRevert(ServerComparison context) => DecideRevertOfFirstMatch(context, IsFileDrift);
 
-    public static Act? RevertDrift(ServerComparison context) => DecideRevertOfFirstMatch(context, fact => !IsFileDrift(fact));
+    public static Act? DecideObjectRevert(ServerComparison context) => DecideRevertOfFirstMatch(context, fact => !IsFileDrift(fact));
 
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
         && context.Pods.IsRolledOut
-        && context.FilePlan.Desired is { } files
+        && context.FilePlan.DesiredFiles is { } files
         && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
@@ -35,7 +35,7 @@ internal static class DriftRules
             _ => false,
         };
 
-    public static Blocked BlockInReportMode(ServerComparison context, ServerStep step) =>
+    public static Blocked DecideReportModeBlock(ServerComparison context, ServerStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
             $"the repository is in report mode, so the operator does not run this step: {step.Describe(context.Live).Sentence}",
@@ -53,7 +53,7 @@ internal static class DriftRules
     /// <summary>
     /// Blocks the removal of replicas or shards while a retention policy that Git does not declare could delete their PVCs.
     /// </summary>
-    public static Blocked? BlockVolumeLoss(ServerComparison context)
+    public static Blocked? DecideVolumeLossBlock(ServerComparison context)
     {
         var addedPolicy = context
             .Live.Drifts.Where(fact => fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy))
@@ -72,6 +72,6 @@ internal static class DriftRules
 
     private static bool IsScaleDownPending(ServerComparison context, string driftTarget) =>
         context
-            .Pods.RunningShards.Where(shard => driftTarget == $"StatefulSet/{context.Names.GetShardName(shard.Index)}")
-            .Any(shard => context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard));
+            .Pods.ShardsWithWorkload.Where(shard => driftTarget == $"StatefulSet/{context.Names.GetShardName(shard.Index)}")
+            .Any(shard => context.Desired.IsBeingRemoved(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard));
 }

@@ -15,9 +15,9 @@ internal static class FileRules
     /// Publishes the desired configuration for the first pods to start with. This rule applies only if no last known good configuration
     /// exists yet.
     /// </summary>
-    public static Act? PublishInitialFiles(ServerComparison context)
+    public static Act? DecideInitialPublish(ServerComparison context)
     {
-        var files = context.FilePlan.Desired;
+        var files = context.FilePlan.DesiredFiles;
         if (files is null || context.Live.Confirmed is not null || context.Live.PublishedDigest == files.Digest)
         {
             return null;
@@ -31,30 +31,30 @@ internal static class FileRules
     /// Restores the last known good configuration if a server rejected the configuration in Git and no fallback configuration is available.
     /// The restored files overwrite any other configuration that is published.
     /// </summary>
-    public static Act? RollBack(ServerComparison context)
+    public static Act? DecideRollback(ServerComparison context)
     {
         var filePlan = context.FilePlan;
-        var confirmedFiles = filePlan.ToRollBackTo;
+        var confirmedFiles = filePlan.RollbackFiles;
         var rejection = context.Live.Rejected;
         if (confirmedFiles is null || rejection is null || context.Files.IsPublished(confirmedFiles))
         {
             return null;
         }
 
-        var usesFallback = filePlan.IsRejected && filePlan.ToPublish is { } fallback && fallback.Digest != confirmedFiles.Digest;
+        var usesFallback = filePlan.IsRejected && filePlan.FilesToPublish is { } fallback && fallback.Digest != confirmedFiles.Digest;
         if (usesFallback)
         {
             return null;
         }
 
         var areRejectedFilesPublished = context.Live.PublishedDigest == rejection.Digest;
-        var hasObsoleteRejectedFiles = areRejectedFilesPublished && filePlan.Preferred?.Digest != rejection.Digest;
+        var hasObsoleteRejectedFiles = areRejectedFilesPublished && filePlan.PreferredFiles?.Digest != rejection.Digest;
         return filePlan.IsRejected || hasObsoleteRejectedFiles
             ? CreatePublishAction(context, confirmedFiles, PublishReason.RollBack)
             : null;
     }
 
-    public static Act? RecordRejection(ServerComparison context)
+    public static Act? DecideRejectionRecord(ServerComparison context)
     {
         if (context.Live.Confirmed is not { } confirmedFiles)
         {
@@ -72,7 +72,7 @@ internal static class FileRules
         return new(new ServerStep.Reject(rejectionToStore));
     }
 
-    public static Blocked? BlockWithoutRollback(ServerComparison context)
+    public static Blocked? DecideBlockWithoutRollback(ServerComparison context)
     {
         if (!context.FilePlan.HasNoEarlierFiles)
         {
@@ -93,8 +93,8 @@ internal static class FileRules
         );
     }
 
-    public static Act? PublishFiles(ServerComparison context) =>
-        context.FilePlan.ToPublish is { } files && !context.Files.IsPublished(files)
+    public static Act? DecideFilePublish(ServerComparison context) =>
+        context.FilePlan.FilesToPublish is { } files && !context.Files.IsPublished(files)
             ? CreatePublishAction(context, files, PublishReason.Change)
             : null;
 
@@ -102,9 +102,9 @@ internal static class FileRules
     /// Reloads a server that does not run the published configuration. Pods that are due for a restart are also reloaded, because the
     /// restart may be delayed. If scrape targets move between shards, the new shard must scrape them before the old shard drops them.
     /// </summary>
-    public static Act? ReloadReplica(ServerComparison context)
+    public static Act? DecideReplicaReload(ServerComparison context)
     {
-        foreach (var (shard, replica) in context.FilePlan.ToReload)
+        foreach (var (shard, replica) in context.FilePlan.ReplicasToReload)
         {
             if (!context.FilePlan.WouldDropTargets(shard, replica))
             {
@@ -119,9 +119,9 @@ internal static class FileRules
     /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration. The
     /// rule does not wait for unavailable replicas, unavailable shards or a pending pod rollout, because such a wait can last for weeks.
     /// </summary>
-    public static Act? ConfirmLoadedFiles(ServerComparison context)
+    public static Act? DecideLoadedFilesConfirmation(ServerComparison context)
     {
-        var files = context.FilePlan.ToLoad;
+        var files = context.FilePlan.FilesToLoad;
         if (files is null || context.Live.Confirmed?.Digest == files.Digest)
         {
             return null;
@@ -130,7 +130,7 @@ internal static class FileRules
         // A shard that is retained only for queries runs no scrape jobs. A successful reload of that shard therefore does not prove that
         // the jobs are valid.
         var servingShards = context
-            .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ProcessComparison.IsServing))
+            .Live.Shards.Where(shard => !context.Desired.IsBeingRemoved(shard) && shard.Replicas.Any(ProcessComparison.IsServing))
             .ToList();
         var isDesiredShardServing = servingShards.Exists(shard => shard.Index < context.Desired.Shards);
         return isDesiredShardServing && servingShards.TrueForAll(shard => HasLoadedPublishedFiles(context, shard))
@@ -138,12 +138,12 @@ internal static class FileRules
             : null;
     }
 
-    public static Act? ConfirmRollout(ServerComparison context) =>
-        context.Files.IsPublished(context.FilePlan.Desired!) && !context.FilePlan.IsRejected && !context.IsConfirmed
-            ? new(new ServerStep.Confirm(context.FilePlan.Desired!))
+    public static Act? DecideRolloutConfirmation(ServerComparison context) =>
+        context.Files.IsPublished(context.FilePlan.DesiredFiles!) && !context.FilePlan.IsRejected && !context.IsConfirmed
+            ? new(new ServerStep.Confirm(context.FilePlan.DesiredFiles!))
             : null;
 
-    public static Refused? ReportRejection(ServerComparison context) =>
+    public static Refused? DecideRejectedConfigurationRefusal(ServerComparison context) =>
         context.FilePlan.IsRejected
             ? new(
                 context.Messages.ConfigurationRejected,
@@ -159,7 +159,7 @@ internal static class FileRules
     /// </summary>
     public static Rejection? FindRejection(ServerComparison context) =>
         context
-            .FilePlan.Candidates.Append(context.FilePlan.ToPublish)
+            .FilePlan.Candidates.Append(context.FilePlan.FilesToPublish)
             .OfType<ServerFiles>()
             .Where(files => context.Files.IsPublished(files) && !context.FilePlan.WasRejected(files))
             .Select(files => FindRejectionOfFiles(context, files))
@@ -169,7 +169,7 @@ internal static class FileRules
     {
         foreach (var (shard, replica) in ListReplicasExpectedToLoad(context))
         {
-            if (!context.Processes.RunsPublished(shard, replica) && FindLoadError(context, replica, files) is { } error)
+            if (!context.Processes.RunsPublishedFiles(shard, replica) && FindLoadError(context, replica, files) is { } error)
             {
                 var previousRejection = context.Live.Rejected;
                 var isRepeated = previousRejection is not null && previousRejection.Digest == files.Digest;
@@ -189,10 +189,10 @@ internal static class FileRules
     {
         // During an upgrade, the files are generated for the new version, so a shard on the old version may be unable to load them.
         var upgradedShardIndexes = context
-            .Pods.Active.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
+            .Pods.DesiredShardsWithWorkload.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
             .Select(shard => shard.Index)
             .ToHashSet();
-        foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+        foreach (var (shard, replica) in context.Pods.UpToDateReplicas)
         {
             if (upgradedShardIndexes.Count == 0 || upgradedShardIndexes.Contains(shard.Index))
             {
@@ -223,7 +223,7 @@ internal static class FileRules
 
     private static bool HasLoadedPublishedFiles(ServerComparison context, ShardLive shard)
     {
-        bool RunsPublished(ReplicaLive replica) => context.Processes.RunsPublished(shard, replica);
+        bool RunsPublished(ReplicaLive replica) => context.Processes.RunsPublishedFiles(shard, replica);
         bool NeedsRestartToLoad(ReplicaLive replica) =>
             replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica);
         var servingReplicas = shard.Replicas.Where(replica => ProcessComparison.IsServing(replica) && !replica.IsNodeUnresponsive);

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class LossRules
 {
-    public static Decision<ServerStep>? RequireApproval(ServerComparison context)
+    public static Decision<ServerStep>? DecideLossApproval(ServerComparison context)
     {
         var losses = context.Losses;
         var approval = context.Live.Approval;
@@ -22,7 +22,7 @@ internal static class LossRules
             return null;
         }
 
-        var digest = context.ComputeApproval(losses);
+        var digest = context.ComputeApprovalDigest(losses);
         if (!context.Desired.Source.Approvals.Contains(digest))
         {
             return new Blocked(context.Takeover.AddAdvice(context.CreateApprovalBlocker(losses, digest)));
@@ -32,7 +32,7 @@ internal static class LossRules
         return new Act(new ServerStep.TakeApproval(activeApproval, digest));
     }
 
-    public static Act? MarkApprovalUsed(ServerComparison context)
+    public static Act? DecideApprovalCompletion(ServerComparison context)
     {
         var approval = context.Live.Approval;
         if (!approval.IsActive || !context.Losses.IsEmpty)

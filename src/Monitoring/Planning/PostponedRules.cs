@@ -9,7 +9,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 internal static class PostponedRules
 {
     /// <summary>Returns a step that may run instead, a blocker to report with the postponement, or null.</summary>
-    public static Decision<ServerStep>? Decide(
+    public static Decision<ServerStep>? DecideSubstituteStep(
         ServerComparison context,
         ServerStep postponedStep,
         Func<ServerStep, bool> mayRun,
@@ -43,17 +43,17 @@ internal static class PostponedRules
     )
     {
         var repair = DecideLostSetRecreation(context) ?? DecideUpgradeCompletion(context, postponedStep, decideOutdatedRestart);
-        return repair ?? RepairRules.BlockVersionChange(context);
+        return repair ?? RepairRules.DecideVersionChangeBlock(context);
     }
 
     private static Decision<ServerStep>? DecideLostSetRecreation(ServerComparison context)
     {
-        if (!context.Live.Shards.Any(context.IsLost))
+        if (!context.Live.Shards.Any(context.HasLostWorkload))
         {
             return null;
         }
 
-        return SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context);
+        return SetRules.DecideRolloutStart(context) ?? SetRules.DecideMissingShardCreation(context);
     }
 
     /// <summary>
@@ -68,12 +68,12 @@ internal static class PostponedRules
     {
         bool IsUpgraded(ShardLive shard) => !shard.Set!.IsUpstream && shard.Set.Version == context.Pods.DesiredVersion;
 
-        if (postponedStep.Purpose != StepPurpose.NewRollout || !context.Pods.Active.All(IsUpgraded))
+        if (postponedStep.Purpose != StepPurpose.NewRollout || !context.Pods.DesiredShardsWithWorkload.All(IsUpgraded))
         {
             return null;
         }
 
-        foreach (var (shard, replica) in context.Pods.Outdated)
+        foreach (var (shard, replica) in context.Pods.OutdatedReplicas)
         {
             if (RepairRules.IsFailing(replica))
             {
@@ -93,7 +93,7 @@ internal static class PostponedRules
     {
         var managedReplicas = context.Pods.ManagedReplicas.Select(shardReplica => shardReplica.Replica);
         var runningVersions = managedReplicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct();
-        var updatedReplicas = context.Pods.CurrentReplicas.Select(shardReplica => shardReplica.Replica);
+        var updatedReplicas = context.Pods.UpToDateReplicas.Select(shardReplica => shardReplica.Replica);
         return runningVersions.Count() > 1 && updatedReplicas.All(ProcessComparison.IsReady);
     }
 }

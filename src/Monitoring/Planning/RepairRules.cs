@@ -13,23 +13,23 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<ServerStep>? RepairReplicas(ServerComparison context) =>
+    public static Decision<ServerStep>? DecideReplicaRepair(ServerComparison context) =>
         DecideWorkloadRepair(context) ?? DecideFailingReplicaRestart(context);
 
     /// <summary>
     /// Explains how to get the repair of a shard that is waiting only because of the pending version. The status appends this text to the
     /// reason for the postponement, and does not report the blocker's ID.
     /// </summary>
-    public static Blocked? BlockVersionChange(ServerComparison context)
+    public static Blocked? DecideVersionChangeBlock(ServerComparison context)
     {
         var unrepairedShards = ListShardsToRepair(context).Where(shard => !KeepsVersion(context, shard)).OrderByDescending(HasFailure);
-        var lostShards = context.Live.Shards.Where(shard => SetRules.WaitsForVersion(context, shard));
+        var lostShards = context.Live.Shards.Where(shard => SetRules.IsRecreationBlockedByUpgrade(context, shard));
         if (unrepairedShards.Concat(lostShards).FirstOrDefault() is not { } blockedShard)
         {
             return null;
         }
 
-        var liveSet = blockedShard.Set ?? context.Pods.Active.First().Set!;
+        var liveSet = blockedShard.Set ?? context.Pods.DesiredShardsWithWorkload.First().Set!;
         return new(
             ReconcileBlockers.Waiting,
             $"the operator cannot repair {context.Names.GetShardName(blockedShard.Index)} now, "
@@ -60,7 +60,8 @@ internal static class RepairRules
         }
 
         var replicaCount = Math.Max(set.Replicas, context.Pods.GetReplicaCount(shard));
-        return SetRules.BeginRollout(context) ?? CreateRepairAction(context.Pods.CreateApplyStep(shard.Index, replicaCount, isNew: false));
+        return SetRules.DecideRolloutStart(context)
+            ?? CreateRepairAction(context.Pods.CreateApplyStep(shard.Index, replicaCount, isNew: false));
     }
 
     private static Act? DecideFailingReplicaRestart(ServerComparison context)
@@ -69,7 +70,7 @@ internal static class RepairRules
             IsFailing(replica) && context.Pods.IsTemplateAsDesired(shard) && !IsSurplusReplicaWithoutData(context, shard, replica);
 
         var failingReplicasOfShard = context
-            .Pods.Outdated.Where(shardReplica => NeedsRepair(shardReplica.Shard, shardReplica.Replica))
+            .Pods.OutdatedReplicas.Where(shardReplica => NeedsRepair(shardReplica.Shard, shardReplica.Replica))
             .GroupBy(shardReplica => shardReplica.Shard, shardReplica => shardReplica.Replica)
             .FirstOrDefault();
         if (failingReplicasOfShard is null)
@@ -78,7 +79,7 @@ internal static class RepairRules
         }
 
         var failingShard = failingReplicasOfShard.Key;
-        var replicaToRestart = ReplicaRules.ChooseNextReplica(failingShard, [.. failingReplicasOfShard]);
+        var replicaToRestart = ReplicaRules.ChooseReplicaToRestart(failingShard, [.. failingReplicasOfShard]);
         return CreateRepairAction(context.Pods.CreateRestartStep(failingShard, replicaToRestart));
     }
 
@@ -95,12 +96,12 @@ internal static class RepairRules
     /// </summary>
     private static IEnumerable<ShardLive> ListShardsToRepair(ServerComparison context)
     {
-        var isAnyTemplateBroken = context.Pods.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
+        var isAnyTemplateBroken = context.Pods.DesiredShardsWithWorkload.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
         bool NeedsNewTemplate(ShardLive shard) =>
             isAnyTemplateBroken && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard);
 
         return context
-            .Pods.RunningShards.Where(shard => shard.Set!.Replicas > 0 && !context.Desired.IsLeaving(shard))
+            .Pods.ShardsWithWorkload.Where(shard => shard.Set!.Replicas > 0 && !context.Desired.IsBeingRemoved(shard))
             .Where(shard => NeedsNewTemplate(shard) || IsRepairedByScaling(context, shard));
     }
 
@@ -144,7 +145,7 @@ internal static class RepairRules
     private static bool RevertsUnusedUpgrade(ServerComparison context)
     {
         var desiredVersion = context.Pods.DesiredVersion;
-        var shardsOnOtherVersion = context.Pods.Active.Where(shard => shard.Set!.Version != desiredVersion);
+        var shardsOnOtherVersion = context.Pods.DesiredShardsWithWorkload.Where(shard => shard.Set!.Version != desiredVersion);
         return context.Pods.ConfirmedVersion == desiredVersion && shardsOnOtherVersion.All(IsTemplateUnused);
     }
 

@@ -17,9 +17,9 @@ public static class ReplicaRules
     /// pod was created. The restart skips the kubelet's backoff, and ensures that any further startup error refers to the new
     /// configuration.
     /// </summary>
-    internal static Act? RestartCrashedPod(ServerComparison context)
+    internal static Act? DecideCrashedPodRestart(ServerComparison context)
     {
-        foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+        foreach (var (shard, replica) in context.Pods.UpToDateReplicas)
         {
             var hasCrashedWithOlderFiles = replica is { Running: false, StartError: not null, CreatedAfterFiles: false };
             if (hasCrashedWithOlderFiles && shard.ConfigurationDigest is not null)
@@ -31,16 +31,19 @@ public static class ReplicaRules
         return null;
     }
 
-    public static Decision<ServerStep>? RestartOutdated(ServerComparison context)
+    public static Decision<ServerStep>? DecideOutdatedRestart(ServerComparison context)
     {
-        var outdatedByShard = context.Pods.Outdated.GroupBy(shardReplica => shardReplica.Shard, shardReplica => shardReplica.Replica);
+        var outdatedByShard = context.Pods.OutdatedReplicas.GroupBy(
+            shardReplica => shardReplica.Shard,
+            shardReplica => shardReplica.Replica
+        );
         if (outdatedByShard.FirstOrDefault() is not { } outdatedReplicas)
         {
             return null;
         }
 
         var shard = outdatedReplicas.Key;
-        var replicaToRestart = ChooseNextReplica(shard, [.. outdatedReplicas]);
+        var replicaToRestart = ChooseReplicaToRestart(shard, [.. outdatedReplicas]);
         var restart = new Act(context.Pods.CreateRestartStep(shard, replicaToRestart));
         if (ProcessComparison.GetAvailability(replicaToRestart) == Availability.Down)
         {
@@ -67,9 +70,11 @@ public static class ReplicaRules
     /// restart from the lowest ordinal. This order is needed because the StatefulSet controller stops creating pods when it reaches a pod
     /// whose volumes differ from the template.
     /// </summary>
-    internal static ReplicaLive ChooseNextReplica(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdatedReplicas)
+    internal static ReplicaLive ChooseReplicaToRestart(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdatedReplicas)
     {
-        var firstReplicaWithoutClaim = outdatedReplicas.Where(replica => shard.Set!.IsBlockedBy(replica)).MinBy(replica => replica.Ordinal);
+        var firstReplicaWithoutClaim = outdatedReplicas
+            .Where(replica => shard.Set!.RequiresClaimMissingFrom(replica))
+            .MinBy(replica => replica.Ordinal);
         if (firstReplicaWithoutClaim is not null)
         {
             return firstReplicaWithoutClaim;
@@ -89,16 +94,16 @@ public static class ReplicaRules
         var peers = shard
             .Replicas.Where(replica => replica.Ordinal != replicaToRestart.Ordinal && !context.Pods.IsIgnoredAgent(replica))
             .ToList();
-        if (WaitForResponse(context, peers.Select(peer => (shard, peer)), delayedAction) is { } decision)
+        if (DecideWaitForUnresponsiveReplica(context, peers.Select(peer => (shard, peer)), delayedAction) is { } decision)
         {
             return decision;
         }
 
         var isPeerMissing = peers.Count < CountRequiredPeers(context, shard, replicaToRestart, peers);
-        if (isPeerMissing || !peers.TrueForAll(peer => CanCoverPeers(context, shard, peer)))
+        if (isPeerMissing || !peers.TrueForAll(peer => CanServeInPlaceOfPeers(context, shard, peer)))
         {
             return new Progress(
-                $"the other replicas in {context.Names.GetShardName(shard.Index)} {DescribeCatchUp(context, shard, peers)} {delayedAction}"
+                $"the other replicas in {context.Names.GetShardName(shard.Index)} {DescribeAwaitedPeerCondition(context, shard, peers)} {delayedAction}"
             );
         }
 
@@ -109,7 +114,7 @@ public static class ReplicaRules
         }
 
         var podName = context.GetPodName(shard, replicaToRestart);
-        return WaitForResponse(context, context.Pods.ManagedReplicas, delayedAction)
+        return DecideWaitForUnresponsiveReplica(context, context.Pods.ManagedReplicas, delayedAction)
             ?? new Progress($"another shard to take over {podName}'s targets before that replica is restarted");
     }
 
@@ -118,7 +123,7 @@ public static class ReplicaRules
         var peerCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
         // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
         var maySkipMissingPeers = peers.Count > 0 || context.Live.Approval.IsActive;
-        if (!shard.Set.IsBlockedBy(replicaToRestart) || !maySkipMissingPeers)
+        if (!shard.Set.RequiresClaimMissingFrom(replicaToRestart) || !maySkipMissingPeers)
         {
             return peerCount;
         }
@@ -129,9 +134,9 @@ public static class ReplicaRules
     }
 
     /// <summary>Describes the condition that the replicas must meet to cover for others, as an infinitive clause.</summary>
-    internal static string DescribeCatchUp(ServerComparison context, ShardLive shard, List<ReplicaLive> peers)
+    internal static string DescribeAwaitedPeerCondition(ServerComparison context, ShardLive shard, List<ReplicaLive> peers)
     {
-        var laggingPeer = peers.Find(peer => !CanCoverPeers(context, shard, peer));
+        var laggingPeer = peers.Find(peer => !CanServeInPlaceOfPeers(context, shard, peer));
         return laggingPeer is not null && context.Processes.DescribeLag(laggingPeer) is { } lag
             ? lag
             : context.Messages.CatchUpPhrase + FormatUnreadyReason(laggingPeer);
@@ -142,7 +147,7 @@ public static class ReplicaRules
     /// pod is ready, so that a broken pod template stops the rollout. An outdated replica can qualify with an unready pod, because the
     /// rollout may fix that pod's problem.
     /// </summary>
-    internal static bool CanCoverPeers(ServerComparison context, ShardLive shard, ReplicaLive peer)
+    internal static bool CanServeInPlaceOfPeers(ServerComparison context, ShardLive shard, ReplicaLive peer)
     {
         var isOutdated = peer.IsRestartDue || peer.TemplateHash != shard.Set!.TemplateHash || !context.Pods.IsTemplateAsDesired(shard);
         var isReadyEnough = ProcessComparison.IsReady(peer) || isOutdated;
@@ -155,7 +160,7 @@ public static class ReplicaRules
     /// either responsive or down.
     /// </summary>
     /// <param name="delayedAction">A clause for the status message that describes the delayed action.</param>
-    public static Decision<ServerStep>? WaitForResponse(
+    public static Decision<ServerStep>? DecideWaitForUnresponsiveReplica(
         ServerComparison context,
         IEnumerable<(ShardLive Shard, ReplicaLive Replica)> replicas,
         string delayedAction
@@ -170,20 +175,20 @@ public static class ReplicaRules
         }
 
         return replica.IsUnreachable
-            ? BlockUnreachable(context, shard, replica)
+            ? DecideUnreachableReplicaBlock(context, shard, replica)
             : new Progress($"{context.GetPodName(shard, replica)} to respond{FormatReason(replica.DescribeDenial())} {delayedAction}");
     }
 
-    internal static Blocked BlockUnreachable(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
+    internal static Blocked DecideUnreachableReplicaBlock(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
         new(UnreachableBlocker.Create(context.GetPodName(shard, replica), replica, context.Messages.Port));
 
-    internal static Decision<ServerStep>? WaitForReplicas(ServerComparison context)
+    internal static Decision<ServerStep>? DecideWaitForReplicas(ServerComparison context)
     {
         // Skip new shards whose first configuration was rejected. These shards have no configuration to roll back to, and the rejection is
         // already reported.
         var confirmedShardCount = context.Live.Confirmed?.ShardCount ?? 0;
         return context
-            .Pods.RunningShards.Where(shard => !context.FilePlan.IsRejected || shard.Index < confirmedShardCount)
+            .Pods.ShardsWithWorkload.Where(shard => !context.FilePlan.IsRejected || shard.Index < confirmedShardCount)
             .Select(shard => DecideWaitForShard(context, shard))
             .FirstOrDefault(decision => decision is not null);
     }
@@ -192,7 +197,7 @@ public static class ReplicaRules
     {
         // Name a replica that is down first, because the serving replicas may only be waiting for that replica.
         var servingOrdinals = shard.Replicas.Where(ProcessComparison.IsServing).Select(replica => replica.Ordinal).ToHashSet();
-        var expectedCount = context.Desired.IsLeaving(shard) ? 0 : shard.Set!.Replicas;
+        var expectedCount = context.Desired.IsBeingRemoved(shard) ? 0 : shard.Set!.Replicas;
         var ordinalsWithServingLast = Enumerable.Range(0, expectedCount).OrderBy(servingOrdinals.Contains);
         foreach (var ordinal in ordinalsWithServingLast)
         {
@@ -224,17 +229,17 @@ public static class ReplicaRules
     private static Decision<ServerStep>? DecideWaitUntilOperational(ServerComparison context, ShardLive shard, ReplicaLive replica)
     {
         var podName = context.GetPodName(shard, replica);
-        if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.Processes.RunsPublished(shard, replica))
+        if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.Processes.RunsPublishedFiles(shard, replica))
         {
             return new Progress($"{podName} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)");
         }
 
-        if (WaitForResponse(context, [(shard, replica)], "so that its configuration can be verified") is { } decision)
+        if (DecideWaitForUnresponsiveReplica(context, [(shard, replica)], "so that its configuration can be verified") is { } decision)
         {
             return decision;
         }
 
-        if (context.Processes.IsOperational(replica) && context.Processes.RunsPublished(shard, replica))
+        if (context.Processes.IsOperational(replica) && context.Processes.RunsPublishedFiles(shard, replica))
         {
             return ProcessComparison.IsReady(replica)
                 ? null
@@ -242,7 +247,7 @@ public static class ReplicaRules
         }
 
         var peerWait = ProcessComparison.IsServing(replica)
-            ? WaitForResponse(context, context.Pods.CurrentReplicas, $"before {podName} drops any targets")
+            ? DecideWaitForUnresponsiveReplica(context, context.Pods.UpToDateReplicas, $"before {podName} drops any targets")
             : null;
         return peerWait ?? new Progress($"{podName} {context.Messages.CatchUpPhrase}{FormatUnreadyReason(replica)}");
     }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// <summary>Rules that start a reviewed change only if its current plan is no worse than the reviewed plan.</summary>
 internal static class ReviewRules
 {
-    public static Decision<ServerStep>? HoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
+    public static Decision<ServerStep>? DecideHoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
     {
         if (HasChangeStarted(context) || IsChangeApplied(context))
         {
@@ -41,5 +41,5 @@ internal static class ReviewRules
         context.Live.ReachedHash is null || context.Live.PublishedDigest != context.Live.Confirmed?.Digest;
 
     private static bool IsChangeApplied(ServerComparison context) =>
-        context.Pods.IsRolledOut && context.Live.Confirmed?.Digest == context.FilePlan.Desired!.Digest;
+        context.Pods.IsRolledOut && context.Live.Confirmed?.Digest == context.FilePlan.DesiredFiles!.Digest;
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// <summary>Rules that check that the operator may manage the cluster and that the desired state is known.</summary>
 internal static class SafetyRules
 {
-    public static Refused? RefuseForeignObjects(ServerComparison context)
+    public static Refused? DecideForeignObjectsRefusal(ServerComparison context)
     {
         if (context.Live.ForeignObjects.IsEmpty)
         {
@@ -26,15 +26,15 @@ internal static class SafetyRules
     /// Blocks changes while prometheus-operator still manages the cluster. If two operators managed one StatefulSet, they would restart its
     /// pods endlessly.
     /// </summary>
-    public static Blocked? BlockOnOtherOperator(ServerComparison context) =>
+    public static Blocked? DecideOtherOperatorBlock(ServerComparison context) =>
         context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
 
-    public static Blocked? BlockIfPaused(ServerComparison context) =>
+    public static Blocked? DecidePauseBlock(ServerComparison context) =>
         context.Desired.Paused
             ? new(context.Messages.Paused, $"spec.paused is true in {context.Desired.Source.Location.Path}", "Set spec.paused to false")
             : null;
 
-    public static Refused? ReportRenderingError(ServerComparison context) =>
+    public static Refused? DecideRenderingErrorRefusal(ServerComparison context) =>
         context.Files.RenderingError is { } error
             ? new(new Blocker(context.Messages.RenderingRefused, error.Reason, error.Remediation))
             : null;

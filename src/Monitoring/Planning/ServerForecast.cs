@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Restarts;
 namespace GitOpsOperator.Monitoring.Planning;
 
 /// <summary>Computes a plan by applying the planner's decisions to a simulated Prometheus or Alertmanager until no steps remain.</summary>
-public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start, Func<TLive, Decision<ServerStep>> decide)
+public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observedState, Func<TLive, Decision<ServerStep>> decide)
     where TLive : ServersLive
 {
     /// <summary>
@@ -18,12 +18,12 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
     /// </summary>
     private const int MaxNodes = 50;
 
-    private readonly ServerComparison _context = model.Compare(start);
+    private readonly ServerComparison _context = model.Compare(observedState);
 
     private ServersDesired Desired => _context.Desired;
 
     /// <summary>The blocker that applies until prometheus-operator has released the workloads, otherwise null.</summary>
-    private Blocker? ReleaseBlocker => start.ForeignObjects.IsEmpty ? _context.OtherOperatorBlocker : null;
+    private Blocker? ReleaseBlocker => observedState.ForeignObjects.IsEmpty ? _context.OtherOperatorBlocker : null;
 
     /// <param name="listChanges">Lists the differences between the last known good files and the desired files.</param>
     public PlanForecast ComputePlan(
@@ -35,7 +35,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         var (initialState, omittedAgents) = LimitSimulatedAgents();
         var forecast = Simulate(
             initialState,
-            omittedReplicaCount: CountReplicas(start) - CountReplicas(initialState),
+            omittedReplicaCount: CountReplicas(observedState) - CountReplicas(initialState),
             omittedServingCount: omittedAgents.Count(ProcessComparison.IsServing)
         );
         var replicaDelta = CountReplicas(forecast.End) - CountReplicas(initialState);
@@ -44,7 +44,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         var addedCount = Math.Max(0, replicaDelta);
         var removedCount = Math.Max(0, -replicaDelta);
         return new(
-            start.Cluster,
+            observedState.Cluster,
             $"{Desired.Source.Entry.Path}:{Desired.Source.Entry.Line}",
             Desired.Commit,
             [.. ListChanges(kind, listChanges), .. _context.Takeover.Changes],
@@ -58,7 +58,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
             Noun = "replica",
             Trace = forecast.Trace,
             FollowsNodes = Desired.OnEachNode,
-            Skipped = start.Outcome.SkippedResources,
+            Skipped = observedState.Outcome.SkippedResources,
             Warnings = CollectWarnings(forecast, listWarnings, omittedRestartCount),
         };
     }
@@ -76,7 +76,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         }
 
         warnings.AddRange(_context.Takeover.Warnings);
-        warnings.AddRange(PodCheck.ListWarnings(start.PodCheck));
+        warnings.AddRange(PodCheck.ListWarnings(observedState.PodCheck));
         warnings.AddRange(ListUnreplacedPodWarnings(forecast));
         warnings.AddRange(ListRefusedPodWarnings(forecast));
         warnings.AddRange(listStepWarnings(forecast.Actions));
@@ -86,7 +86,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
             warnings.Add($"the operator also restarts {Plural.Format(omittedRestartCount, "more agent")} in sequence");
         }
 
-        return [.. warnings, .. Desired.SpecOrigin?.Warnings ?? [], .. start.Outcome.Warnings];
+        return [.. warnings, .. Desired.SpecOrigin?.Warnings ?? [], .. observedState.Outcome.Warnings];
     }
 
     /// <param name="describeLoaded">Identifies the configuration that a responsive replica has loaded.</param>
@@ -100,12 +100,12 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         ImmutableSortedDictionary<string, string> ListItemStates(TLive live) =>
             ServerFacts.ListItemStates(live, describeLoaded, describeRules?.Invoke(live));
 
-        var forecast = Simulate(start, omittedReplicaCount: 0, omittedServingCount: 0);
+        var forecast = Simulate(observedState, omittedReplicaCount: 0, omittedServingCount: 0);
         var recordedPlan = new RecordedPlan(
-            Change: $"{Desired.Commit} {_context.Pods.DesiredHash} {_context.FilePlan.Desired?.Digest}",
+            Change: $"{Desired.Commit} {_context.Pods.DesiredHash} {_context.FilePlan.DesiredFiles?.Digest}",
             Steps: [.. forecast.Steps.Select(step => step.Sentence)]
         );
-        var facts = ServerFacts.Capture(model, start, decision, ListItemStates, recordedPlan);
+        var facts = ServerFacts.Capture(model, observedState, decision, ListItemStates, recordedPlan);
         return facts with { PlanStop = forecast.Stop };
     }
 
@@ -127,13 +127,13 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
 
         var releasedState = ReleaseBlocker is null ? initialState : initialState with { OtherOperator = OtherOperatorState.Released };
         return Forecast.Simulate<TLive, ServerStep>(
-            start.Cluster,
+            observedState.Cluster,
             releasedState,
             decide,
             model.Apply,
             model.Advance,
             ListFigures,
-            size: Math.Max(CountReplicas(initialState), Desired.Shards * Desired.Replicas),
+            memberCount: Math.Max(CountReplicas(initialState), Desired.Shards * Desired.Replicas),
             isSuspended: Desired.Paused
         );
     }
@@ -146,7 +146,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
     /// <summary>Returns true for a simulated pod that Kubernetes currently refuses to create, for example because of a quota.</summary>
     private bool IsPodCreationRefused(ShardLive shard, ReplicaLive simulatedReplica)
     {
-        var observedShard = start.FindShard(shard.Index);
+        var observedShard = observedState.FindShard(shard.Index);
         if (observedShard?.Set is not { PodRefusal: not null } observedSet)
         {
             return false;
@@ -161,7 +161,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
     /// show the remaining steps, but the pod counts as serving only after the plan has replaced it.
     /// </summary>
     private IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ListBrokenReplicas() =>
-        from shard in start.Shards
+        from shard in observedState.Shards
         from replica in shard.Replicas
         let hasFailure = replica.IsFailing || replica.CannotStart || replica.IsNodeUnresponsive
         where !replica.Terminating && !ProcessComparison.IsServing(replica) && hasFailure
@@ -195,8 +195,8 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         {
             if (shard.Replicas.Any(replica => IsPodCreationRefused(shard, replica)))
             {
-                var shardName = start.Names.GetShardName(shard.Index);
-                var refusal = start.FindShard(shard.Index)!.Set!.PodRefusal;
+                var shardName = observedState.Names.GetShardName(shard.Index);
+                var refusal = observedState.FindShard(shard.Index)!.Set!.PodRefusal;
                 yield return $"Kubernetes cannot create the missing pods of {shardName}, and this plan does not change their "
                     + $"template: {refusal}";
             }
@@ -205,29 +205,29 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
 
     private ImmutableArray<string> ListChanges(string kind, Func<ImmutableArray<string>> listChanges)
     {
-        if (start.OtherOperator is not null)
+        if (observedState.OtherOperator is not null)
         {
             return [$"{_context.DescribeDesired()}, taken over from prometheus-operator"];
         }
 
-        if (start.Confirmed is not { } confirmedFiles)
+        if (observedState.Confirmed is not { } confirmedFiles)
         {
             return [$"new {kind}: {_context.DescribeDesired()}"];
         }
 
-        return _context.FilePlan.Desired is { } files && files.Digest != confirmedFiles.Digest ? listChanges() : [];
+        return _context.FilePlan.DesiredFiles is { } files && files.Digest != confirmedFiles.Digest ? listChanges() : [];
     }
 
     private (TLive InitialState, ImmutableArray<ReplicaLive> OmittedAgents) LimitSimulatedAgents()
     {
-        var shard = start.FindShard(0);
+        var shard = observedState.FindShard(0);
         if (!Desired.OnEachNode || shard?.Set is null || shard.Set.Replicas <= MaxNodes)
         {
-            return (start, []);
+            return (observedState, []);
         }
 
         var limitedShard = shard with { Set = shard.Set with { Replicas = MaxNodes }, Replicas = [.. shard.Replicas.Take(MaxNodes)] };
-        return (ServerModel.WithShard(start, index: 0, _ => limitedShard), [.. shard.Replicas.Skip(MaxNodes)]);
+        return (ServerModel.WithShard(observedState, index: 0, _ => limitedShard), [.. shard.Replicas.Skip(MaxNodes)]);
     }
 
     private static int CountShards(TLive live) => live.Shards.Count(shard => shard.Set is not null);

@@ -22,55 +22,55 @@ public sealed class ServerPlanner<TContext>
         _computePlan = computePlan;
         _rules = new([
             // Check that the operator owns the cluster's objects and may change them.
-            new("foreign-objects", SafetyRules.RefuseForeignObjects),
-            new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.BlockOnOtherOperator),
+            new("foreign-objects", SafetyRules.DecideForeignObjectsRefusal),
+            new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.DecideOtherOperatorBlock),
             .. domainRules.Safety,
-            new("paused", SafetyRules.BlockIfPaused),
+            new("paused", SafetyRules.DecidePauseBlock),
             new(ReconcileBlockers.ReportOnly.Id, DecideInReportMode),
             // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
-            new("first-files", FileRules.PublishInitialFiles),
-            new("hold-back", SuspectRules.HoldBackSuspects),
-            new("reject", FileRules.RecordRejection),
-            new("roll-back", FileRules.RollBack),
-            new("publish", FileRules.PublishFiles),
-            new("revert-files", context => context.Files.RenderingError is null ? DriftRules.RevertFiles(context) : null),
-            new("reload", FileRules.ReloadReplica),
+            new("first-files", FileRules.DecideInitialPublish),
+            new("hold-back", SuspectRules.DecideSuspectHoldBack),
+            new("reject", FileRules.DecideRejectionRecord),
+            new("roll-back", FileRules.DecideRollback),
+            new("publish", FileRules.DecideFilePublish),
+            new("revert-files", context => context.Files.RenderingError is null ? DriftRules.DecideFileRevert(context) : null),
+            new("reload", FileRules.DecideReplicaReload),
             .. domainRules.AfterReloads,
             new("keep-loaded", DecideConfirmationUnlessRedundant),
-            new("try-again", SuspectRules.RetrySuspects),
-            new("rendering-refused", SafetyRules.ReportRenderingError),
-            new("refused-by-server", FileRules.BlockWithoutRollback),
-            new("start-again", ReplicaRules.RestartCrashedPod),
-            new("disruption-budget", DisruptionRules.ReconcileBudget),
+            new("try-again", SuspectRules.DecideSuspectRetry),
+            new("rendering-refused", SafetyRules.DecideRenderingErrorRefusal),
+            new("refused-by-server", FileRules.DecideBlockWithoutRollback),
+            new("start-again", ReplicaRules.DecideCrashedPodRestart),
+            new("disruption-budget", DisruptionRules.DecideDisruptionBudget),
             // Create or update the pods and the objects that they depend on.
             .. domainRules.BeforePods,
-            new("storage-change", StorageRules.RefuseStorageChange),
-            new(ReconcileBlockers.DestructiveSetting.Id, DriftRules.BlockVolumeLoss),
+            new("storage-change", StorageRules.DecideStorageChangeRefusal),
+            new(ReconcileBlockers.DestructiveSetting.Id, DriftRules.DecideVolumeLossBlock),
             new(
                 ReconcileBlockers.WorseThanReviewed.Id,
-                context => ReviewRules.HoldIfWorseThanReviewed(context, () => _computePlan(context))
+                context => ReviewRules.DecideHoldIfWorseThanReviewed(context, () => _computePlan(context))
             ),
-            new(ReconcileBlockers.NeedsApproval.Id, LossRules.RequireApproval),
-            new("governing-service", SetRules.ApplyGoverningService),
-            new("statefulset-ending", StorageRules.WaitForSetDeletion),
-            new("revert-drift", DriftRules.RevertDrift),
-            new(ReconcileBlockers.WriteRefused.Id, SetRules.RefuseInvalidPod),
-            new("grow-claims", StorageRules.ExpandClaims),
-            new("repair", RepairRules.RepairReplicas),
-            new("take-over", SetRules.TakeOverShard),
-            new("orphan-statefulset", StorageRules.OrphanStatefulSet),
-            new("begin", SetRules.BeginRollout),
-            new("new-shards", SetRules.CreateMissingShards),
-            new("orphaned-shard", SetRules.AdoptOrphanedShard),
-            new("statefulset", SetRules.UpdateStatefulSet),
-            new("restart-outdated", domainRules.RestartOutdated),
+            new(ReconcileBlockers.NeedsApproval.Id, LossRules.DecideLossApproval),
+            new("governing-service", SetRules.DecideGoverningService),
+            new("statefulset-ending", StorageRules.DecideWaitForSetDeletion),
+            new("revert-drift", DriftRules.DecideObjectRevert),
+            new(ReconcileBlockers.WriteRefused.Id, SetRules.DecideInvalidPodRefusal),
+            new("grow-claims", StorageRules.DecideClaimExpansion),
+            new("repair", RepairRules.DecideReplicaRepair),
+            new("take-over", SetRules.DecideShardTakeover),
+            new("orphan-statefulset", StorageRules.DecideStatefulSetOrphaning),
+            new("begin", SetRules.DecideRolloutStart),
+            new("new-shards", SetRules.DecideMissingShardCreation),
+            new("orphaned-shard", SetRules.DecideOrphanedShardAdoption),
+            new("statefulset", SetRules.DecideStatefulSetUpdate),
+            new("restart-outdated", domainRules.DecideOutdatedRestart),
             // Verify that the desired state is fully applied.
-            new("replicas", ReplicaRules.WaitForReplicas),
+            new("replicas", ReplicaRules.DecideWaitForReplicas),
             .. domainRules.AfterReplicas,
-            new("confirm", FileRules.ConfirmRollout),
-            new("approval-over", LossRules.MarkApprovalUsed),
-            new("configuration-rejected", FileRules.ReportRejection),
-            new("volumes-grow", StorageRules.WaitForExpansion),
+            new("confirm", FileRules.DecideRolloutConfirmation),
+            new("approval-over", LossRules.DecideApprovalCompletion),
+            new("configuration-rejected", FileRules.DecideRejectedConfigurationRefusal),
+            new("volumes-grow", StorageRules.DecideWaitForExpansion),
         ]);
     }
 
@@ -80,23 +80,23 @@ public sealed class ServerPlanner<TContext>
     /// <summary>Returns the decision and the ID of the rule that made it, or <c>converged</c> if no rule applies.</summary>
     public (Decision<ServerStep> Decision, string Rule) Decide(TContext context) => _rules.Decide(context);
 
-    /// <inheritdoc cref="PostponedRules.Decide"/>
+    /// <inheritdoc cref="PostponedRules.DecideSubstituteStep"/>
     public Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponedStep, Func<ServerStep, bool> mayRun) =>
-        PostponedRules.Decide(context, postponedStep, mayRun, () => _domainRules.RestartOutdated(context));
+        PostponedRules.DecideSubstituteStep(context, postponedStep, mayRun, () => _domainRules.DecideOutdatedRestart(context));
 
     /// <summary>
-    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.ConfirmRollout"/> would run
+    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.DecideRolloutConfirmation"/> would run
     /// next, because that rule also stores the configuration.
     /// </summary>
     private Decision<ServerStep>? DecideConfirmationUnlessRedundant(TContext context)
     {
-        var action = FileRules.ConfirmLoadedFiles(context);
+        var action = FileRules.DecideLoadedFilesConfirmation(context);
         if (action is null)
         {
             return null;
         }
 
-        var laterDecision = _rules.DecideAfter("keep-loaded", context);
+        var laterDecision = _rules.DecideAfterRule("keep-loaded", context);
         var isRedundant = laterDecision is Decision<ServerStep>.Act { Step: ServerStep.Confirm };
         return isRedundant ? null : action;
     }
@@ -113,9 +113,9 @@ public sealed class ServerPlanner<TContext>
             return null;
         }
 
-        var decision = _rules.DecideAfter(ReconcileBlockers.ReportOnly.Id, context);
+        var decision = _rules.DecideAfterRule(ReconcileBlockers.ReportOnly.Id, context);
         return decision is Decision<ServerStep>.Act { Step: var step } && !DriftRules.CompletesOwnChange(context, step)
-            ? DriftRules.BlockInReportMode(context, step)
+            ? DriftRules.DecideReportModeBlock(context, step)
             : decision;
     }
 }

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Monitoring.Planning;
 
 internal static class SetRules
 {
-    public static Refused? RefuseInvalidPod(ServerComparison context) =>
+    public static Refused? DecideInvalidPodRefusal(ServerComparison context) =>
         context.Live.PodCheck?.Rejection is { } rejection ? new(rejection) : null;
 
-    public static Act? ApplyGoverningService(ServerComparison context)
+    public static Act? DecideGoverningService(ServerComparison context)
     {
         if (context.Live.IsServiceUpstream || context.Live.ServiceHash == context.Pods.ServiceHash)
         {
@@ -22,9 +22,9 @@ internal static class SetRules
     }
 
     /// <summary>Takes over the pods and volumes of a shard that prometheus-operator no longer manages.</summary>
-    public static Decision<ServerStep>? TakeOverShard(ServerComparison context)
+    public static Decision<ServerStep>? DecideShardTakeover(ServerComparison context)
     {
-        var shard = context.Pods.RunningShards.FirstOrDefault(candidate => candidate.Set!.IsUpstream);
+        var shard = context.Pods.ShardsWithWorkload.FirstOrDefault(candidate => candidate.Set!.IsUpstream);
         if (shard is null)
         {
             return null;
@@ -34,7 +34,7 @@ internal static class SetRules
             ProcessComparison.GetAvailability(replica) == Availability.Unresponsive
         );
         return unresponsiveReplica is not null
-            ? ReplicaRules.BlockUnreachable(context, shard, unresponsiveReplica)
+            ? ReplicaRules.DecideUnreachableReplicaBlock(context, shard, unresponsiveReplica)
             : new Act(new ServerStep.TakeOver(shard.Index, shard.Set!.Uid) { OnEachNode = context.Desired.OnEachNode });
     }
 
@@ -42,7 +42,7 @@ internal static class SetRules
     /// Clears the stored hash of the last applied manifest before the operator changes a StatefulSet or DaemonSet. If the hash were kept
     /// and a user reverted the commit, the operator would wrongly assume that the restored manifest is already applied.
     /// </summary>
-    public static Act? BeginRollout(ServerComparison context)
+    public static Act? DecideRolloutStart(ServerComparison context)
     {
         if (context.Live.ReachedHash is null || context.Pods.IsRolledOut)
         {
@@ -50,20 +50,20 @@ internal static class SetRules
         }
 
         var hasChanges =
-            context.Pods.RunningShards.Any(shard => !context.Pods.IsAsDesired(shard))
-            || context.Pods.ActiveShards.Any(shard => context.Live.FindShard(shard)?.Set is null);
+            context.Pods.ShardsWithWorkload.Any(shard => !context.Pods.IsWorkloadAsDesired(shard))
+            || context.Pods.DesiredShardIndexes.Any(shard => context.Live.FindShard(shard)?.Set is null);
         return hasChanges ? new(new ServerStep.Begin()) : null;
     }
 
     /// <summary>
     /// Creates new shards before existing shards drop targets. Some targets are briefly scraped twice, but no target is missed.
     /// </summary>
-    public static Decision<ServerStep>? CreateMissingShards(ServerComparison context)
+    public static Decision<ServerStep>? DecideMissingShardCreation(ServerComparison context)
     {
         var missingShard = context
-            .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new ShardLive(index))
+            .Pods.DesiredShardIndexes.Select(index => context.Live.FindShard(index) ?? new ShardLive(index))
             .Where(shard => shard.Set is null || shard.ConfigurationDigest is null)
-            .FirstOrDefault(shard => !WaitsForVersion(context, shard));
+            .FirstOrDefault(shard => !IsRecreationBlockedByUpgrade(context, shard));
         return missingShard is null ? null : DecideShardCreation(context, missingShard);
     }
 
@@ -71,7 +71,7 @@ internal static class SetRules
     {
         // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
         // good configuration first.
-        var preferredFiles = context.FilePlan.Preferred ?? context.FilePlan.Desired!;
+        var preferredFiles = context.FilePlan.PreferredFiles ?? context.FilePlan.DesiredFiles!;
         var hasConfirmedFiles = context.HasConfirmedFiles(shard);
         var prefersConfirmedFiles = context.FilePlan.IsRejected || shard.Set is not null;
         var files = prefersConfirmedFiles && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
@@ -105,9 +105,9 @@ internal static class SetRules
     /// Returns true if a lost workload cannot be recreated before the other shards have the desired version. Until then, the files are
     /// rendered for the old version. Prometheus 3.11, for example, would find no retention in these files, and would delete data.
     /// </summary>
-    public static bool WaitsForVersion(ServerComparison context, ShardLive shard) =>
-        context.IsLost(shard)
-        && context.Pods.Active.Any(otherShard =>
+    public static bool IsRecreationBlockedByUpgrade(ServerComparison context, ShardLive shard) =>
+        context.HasLostWorkload(shard)
+        && context.Pods.DesiredShardsWithWorkload.Any(otherShard =>
             otherShard.Set!.Version != context.Pods.DesiredVersion && !context.Pods.IsTemplateAsDesired(otherShard)
         );
 
@@ -115,7 +115,7 @@ internal static class SetRules
     /// Recreates the StatefulSet of a shard that the manifest no longer includes. This is needed if the operator deleted that StatefulSet
     /// in order to change an immutable field.
     /// </summary>
-    public static Act? AdoptOrphanedShard(ServerComparison context)
+    public static Act? DecideOrphanedShardAdoption(ServerComparison context)
     {
         var removedShardsWithoutSet = context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards && shard.Set is null);
         var orphanedShard = removedShardsWithoutSet.FirstOrDefault(HasManagedPod);
@@ -131,9 +131,9 @@ internal static class SetRules
     private static bool HasManagedPod(ShardLive shard) =>
         shard.Replicas.Any(replica => replica is { Terminating: false, TemplateHash: not null });
 
-    public static Decision<ServerStep>? UpdateStatefulSet(ServerComparison context)
+    public static Decision<ServerStep>? DecideStatefulSetUpdate(ServerComparison context)
     {
-        var shard = context.Pods.RunningShards.FirstOrDefault(candidate => !context.Pods.IsAsDesired(candidate));
+        var shard = context.Pods.ShardsWithWorkload.FirstOrDefault(candidate => !context.Pods.IsWorkloadAsDesired(candidate));
         if (shard is null)
         {
             return null;
@@ -144,7 +144,7 @@ internal static class SetRules
         var remainingReplicas = shard.Replicas.Where(replica => replica.Ordinal < desiredCount).ToList();
         var canCover =
             remainingReplicas.Count >= desiredCount
-            && remainingReplicas.TrueForAll(replica => ReplicaRules.CanCoverPeers(context, shard, replica));
+            && remainingReplicas.TrueForAll(replica => ReplicaRules.CanServeInPlaceOfPeers(context, shard, replica));
         var removesLiveReplica = shard.Replicas.Any(replica => replica.Ordinal >= desiredCount && !IsDown(replica));
         var isUnsafeScaleDown = desiredCount < shard.Set!.Replicas && removesLiveReplica && !canCover;
         return isUnsafeScaleDown
@@ -172,16 +172,16 @@ internal static class SetRules
         );
         if (brokenReplicas.Count > 0)
         {
-            return new Act(context.Pods.CreateRestartStep(shard, ReplicaRules.ChooseNextReplica(shard, brokenReplicas)));
+            return new Act(context.Pods.CreateRestartStep(shard, ReplicaRules.ChooseReplicaToRestart(shard, brokenReplicas)));
         }
 
         var replicasWithShard = remainingReplicas.Select(replica => (shard, replica));
-        if (ReplicaRules.WaitForResponse(context, replicasWithShard, "before scaling down") is { } responseWait)
+        if (ReplicaRules.DecideWaitForUnresponsiveReplica(context, replicasWithShard, "before scaling down") is { } responseWait)
         {
             return responseWait;
         }
 
-        var awaitedCondition = ReplicaRules.DescribeCatchUp(context, shard, remainingReplicas);
+        var awaitedCondition = ReplicaRules.DescribeAwaitedPeerCondition(context, shard, remainingReplicas);
         return new Progress($"the remaining replicas in {context.Names.GetShardName(shard.Index)} {awaitedCondition} before scaling down");
     }
 

@@ -13,10 +13,14 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class StorageRules
 {
-    public static Refused? RefuseStorageChange(ServerComparison context)
+    public static Refused? DecideStorageChangeRefusal(ServerComparison context)
     {
-        var desiredClaim = context.Pods.Claim;
-        foreach (var shard in context.Pods.Active.Where(shard => shard.Set!.Claim is not null && !RevertsUnusedClaims(context, shard)))
+        var desiredClaim = context.Pods.DesiredClaim;
+        foreach (
+            var shard in context.Pods.DesiredShardsWithWorkload.Where(shard =>
+                shard.Set!.Claim is not null && !RevertsUnusedClaims(context, shard)
+            )
+        )
         {
             var liveClaim = shard.Set!.Claim!;
             if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind)
@@ -42,7 +46,7 @@ internal static class StorageRules
     /// <summary>Returns true if the manifest withdraws PVCs before any replica has received a volume.</summary>
     private static bool RevertsUnusedClaims(ServerComparison context, ShardLive shard)
     {
-        if (context.Pods.Claim is not null || shard.Replicas.IsEmpty || shard.Claims.Any(claim => claim.Capacity is not null))
+        if (context.Pods.DesiredClaim is not null || shard.Replicas.IsEmpty || shard.Claims.Any(claim => claim.Capacity is not null))
         {
             return false;
         }
@@ -51,14 +55,14 @@ internal static class StorageRules
         return replicasWithClaim.All(replica => replica.HasNeverStarted && shard.HasUnboundClaim(replica.Ordinal));
     }
 
-    public static Progress? WaitForSetDeletion(ServerComparison context) =>
-        context.Pods.RunningShards.FirstOrDefault(shard => shard.Set!.Terminating) is { } terminatingShard
+    public static Progress? DecideWaitForSetDeletion(ServerComparison context) =>
+        context.Pods.ShardsWithWorkload.FirstOrDefault(shard => shard.Set!.Terminating) is { } terminatingShard
             ? new($"StatefulSet {context.Names.GetShardName(terminatingShard.Index)} to be deleted so that it can be recreated")
             : null;
 
-    public static Act? ExpandClaims(ServerComparison context)
+    public static Act? DecideClaimExpansion(ServerComparison context)
     {
-        if (context.Pods.Claim is not { } desiredClaim)
+        if (context.Pods.DesiredClaim is not { } desiredClaim)
         {
             return null;
         }
@@ -75,7 +79,7 @@ internal static class StorageRules
     }
 
     private static IEnumerable<(ShardLive Shard, ReplicaClaimLive Claim)> ListClaimsOfDesiredReplicas(ServerComparison context) =>
-        from shard in context.Pods.Active
+        from shard in context.Pods.DesiredShardsWithWorkload
         from claim in shard.Claims
         where claim.Ordinal < context.Pods.GetReplicaCount(shard)
         select (shard, claim);
@@ -90,9 +94,9 @@ internal static class StorageRules
     /// <summary>
     /// Waits until Kubernetes reports the desired capacity for every volume. Some storage classes never complete an expansion.
     /// </summary>
-    public static Decision<ServerStep>? WaitForExpansion(ServerComparison context)
+    public static Decision<ServerStep>? DecideWaitForExpansion(ServerComparison context)
     {
-        if (context.Pods.Claim is not { } desiredClaim)
+        if (context.Pods.DesiredClaim is not { } desiredClaim)
         {
             return null;
         }
@@ -118,10 +122,10 @@ internal static class StorageRules
         );
     }
 
-    public static Act? OrphanStatefulSet(ServerComparison context)
+    public static Act? DecideStatefulSetOrphaning(ServerComparison context)
     {
         var orphanStep = context
-            .Pods.RunningShards.Select(shard => CreateOrphanStepIfNeeded(context, shard))
+            .Pods.ShardsWithWorkload.Select(shard => CreateOrphanStepIfNeeded(context, shard))
             .FirstOrDefault(step => step is not null);
         return orphanStep is null ? null : new(orphanStep);
     }
@@ -152,7 +156,7 @@ internal static class StorageRules
             return true;
         }
 
-        var isScaledToZero = context.Desired.IsLeaving(shard) && shard.Set!.Replicas == 0;
+        var isScaledToZero = context.Desired.IsBeingRemoved(shard) && shard.Set!.Replicas == 0;
         return !context.Pods.IsRolledOut && !isScaledToZero;
     }
 
@@ -163,10 +167,10 @@ internal static class StorageRules
 
         // A webhook may add labels to every new StatefulSet, so compare labels only if the StatefulSet needs an update anyway.
         var hasOtherLabels =
-            set.Claim?.Metadata != context.Pods.Claim?.Metadata
+            set.Claim?.Metadata != context.Pods.DesiredClaim?.Metadata
             && !context.Pods.IsRolledOut
             && set.Hash != context.Pods.GetSetHash(shard.Index);
-        var hasOtherClaimSize = set.Claim?.Size != context.Pods.Claim?.Size;
+        var hasOtherClaimSize = set.Claim?.Size != context.Pods.DesiredClaim?.Size;
         var changesImmutableSetField = hasImmutableChange && !context.Desired.OnEachNode;
         return hasOtherClaimSize || hasOtherLabels || changesImmutableSetField;
     }

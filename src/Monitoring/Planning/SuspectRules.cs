@@ -12,7 +12,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class SuspectRules
 {
-    public static Act? HoldBackSuspects(ServerComparison context)
+    public static Act? DecideSuspectHoldBack(ServerComparison context)
     {
         var rejection = FileRules.FindRejection(context);
         if (rejection is null || IsLastKnownGoodMissing(context))
@@ -22,7 +22,7 @@ internal static class SuspectRules
 
         // First try the fallback configuration, which is rendered with the last known good Prometheus or Alertmanager manifest. The
         // fallback tests whether a change to that manifest caused the rejection, without holding back any selected resource.
-        if (context.FilePlan.Fallback is { } fallback && fallback.Digest != rejection.Files.Digest)
+        if (context.FilePlan.FallbackFiles is { } fallback && fallback.Digest != rejection.Files.Digest)
         {
             return null;
         }
@@ -86,13 +86,13 @@ internal static class SuspectRules
     /// Retries the resources that the operator held back together to isolate an error. The retry starts after the servers have accepted the
     /// rest of the configuration.
     /// </summary>
-    public static Act? RetrySuspects(ServerComparison context) =>
+    public static Act? DecideSuspectRetry(ServerComparison context) =>
         context.Live.Suspects.IsAnyUntried && AreCurrentFilesConfirmed(context)
             ? new(new ServerStep.Suspect(context.Live.Suspects.WithUntriedReleased(), "retry the group of resources that was held back"))
             : null;
 
     private static bool AreCurrentFilesConfirmed(ServerComparison context) =>
-        (context.FilePlan.ToPublish ?? context.FilePlan.Preferred) is { } files && context.Live.Confirmed?.Digest == files.Digest;
+        (context.FilePlan.FilesToPublish ?? context.FilePlan.PreferredFiles) is { } files && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
     /// Returns true if servers are running but no last known good configuration is stored, for example during a takeover. In that case,

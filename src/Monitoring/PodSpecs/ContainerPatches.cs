@@ -12,14 +12,14 @@ namespace GitOpsOperator.Monitoring.PodSpecs;
 /// </summary>
 public static class ContainerPatches
 {
-    public static IEnumerable<V1Container> Apply(IReadOnlyList<V1Container> rendered, SpecNode patchList)
+    public static IEnumerable<V1Container> Apply(IReadOnlyList<V1Container> renderedContainers, SpecNode patchList)
     {
         var patches = patchList
             .Items.Select(patch => (Name: patch["name"].Text ?? "", Patch: JsonNode.Parse(patch.ToString())!.AsObject()))
             .ToList();
         var patchesByName = patches.ToLookup(patch => patch.Name, patch => patch.Patch);
-        var renderedNames = rendered.Select(container => container.Name).ToHashSet();
-        var patchedContainers = rendered.Select(container => patchesByName[container.Name].Aggregate(container, MergePatch));
+        var renderedNames = renderedContainers.Select(container => container.Name).ToHashSet();
+        var patchedContainers = renderedContainers.Select(container => patchesByName[container.Name].Aggregate(container, MergePatch));
         var addedContainers = patches
             .Where(patch => !renderedNames.Contains(patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 })
             .Select(patch => ParseContainer(StrategicMerge.Apply([], patch.Patch)));

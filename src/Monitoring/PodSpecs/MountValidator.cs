@@ -4,9 +4,14 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Monitoring.PodSpecs;
 
 /// <summary>Validates the volume mounts in a manifest. Kubernetes rejects a pod that mounts an undefined volume.</summary>
-/// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
+/// <param name="generatedContainerNames">The names of the containers that the operator generates. The manifest may patch these containers.</param>
 /// <param name="isGeneratedVolume">Returns whether the operator adds a volume with this name to the pod.</param>
-public sealed class MountValidator(FindingList findings, SpecNode spec, string[] containers, Func<string, bool> isGeneratedVolume)
+public sealed class MountValidator(
+    FindingList findings,
+    SpecNode spec,
+    string[] generatedContainerNames,
+    Func<string, bool> isGeneratedVolume
+)
 {
     private readonly HashSet<string> _volumeNames =
     [
@@ -29,7 +34,7 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
             var containerNodes = (specYaml[listName] as YamlSequence)?.Items ?? [];
             foreach (var (index, container) in containerNodes.Index())
             {
-                if (container is YamlMapping mapping && !PodValidator.IsSkipped(mapping, containers))
+                if (container is YamlMapping mapping && !PodValidator.IsSkippedContainer(mapping, generatedContainerNames))
                 {
                     CheckMounts(mapping, $"spec.{listName}[{index}]");
                 }

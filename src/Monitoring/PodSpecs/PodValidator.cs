@@ -9,10 +9,10 @@ namespace GitOpsOperator.Monitoring.PodSpecs;
 /// Validates the names that a manifest specifies for its pods. For an invalid name, Kubernetes either rejects the StatefulSet, or accepts
 /// it and then fails to create pods.
 /// </summary>
-/// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
+/// <param name="generatedContainerNames">The names of the containers that the operator generates. The manifest may patch these containers.</param>
 /// <param name="reservedPortNames">The operator's port names in the main container, in addition to <c>spec.portName</c>.</param>
 /// <param name="noEffectRule">The validation rule for prometheus-operator features that this operator does not implement.</param>
-public sealed partial class PodValidator(string[] containers, string[] reservedPortNames, Rule noEffectRule)
+public sealed partial class PodValidator(string[] generatedContainerNames, string[] reservedPortNames, Rule noEffectRule)
 {
     /// <summary>
     /// The prefix of the labels and annotations that the operator sets. The operator's values override any values in the manifest.
@@ -73,7 +73,7 @@ public sealed partial class PodValidator(string[] containers, string[] reservedP
     /// <summary>
     /// Returns true if the operator skips a container entry because the entry patches a container that only prometheus-operator runs.
     /// </summary>
-    internal static bool IsSkipped(YamlMapping container, string[] generatedNames) =>
+    internal static bool IsSkippedContainer(YamlMapping container, string[] generatedNames) =>
         !HasImage(container)
         && container["name"] is YamlScalar { Text: var name }
         && UpstreamContainerNames.Contains(name)
@@ -92,7 +92,7 @@ public sealed partial class PodValidator(string[] containers, string[] reservedP
             return false;
         }
 
-        var mainContainerName = containers[0];
+        var mainContainerName = generatedContainerNames[0];
         var patchesPorts = spec["containers"].Items.Any(patch => patch["name"].Text == mainContainerName && patch["ports"].Exists);
         return !patchesPorts;
     }
@@ -128,18 +128,27 @@ public sealed partial class PodValidator(string[] containers, string[] reservedP
                 .Where(key => !key.Text.StartsWith(OperatorKeyPrefix, StringComparison.Ordinal));
             foreach (var key in userKeys)
             {
-                MetadataReader.CheckPair(sectionFields, key, metadata[sectionName][key.Text].Text ?? "", isLabel: sectionName == "labels");
+                MetadataReader.ValidateLabelOrAnnotation(
+                    sectionFields,
+                    key,
+                    metadata[sectionName][key.Text].Text ?? "",
+                    isLabel: sectionName == "labels"
+                );
             }
         }
     }
 
     private void CheckContainers(Fields spec, string listName)
     {
-        var usedNames = new HashSet<string>(containers, StringComparer.Ordinal);
+        var usedNames = new HashSet<string>(generatedContainerNames, StringComparer.Ordinal);
         var containerNodes = (spec.Mapping[listName] as YamlSequence)?.Items ?? [];
         foreach (var (index, containerNode) in containerNodes.Index())
         {
-            if (containerNode is YamlMapping container && container["name"] is YamlScalar name && !containers.Contains(name.Text))
+            if (
+                containerNode is YamlMapping container
+                && container["name"] is YamlScalar name
+                && !generatedContainerNames.Contains(name.Text)
+            )
             {
                 var isUnique = usedNames.Add(name.Text);
                 CheckAddedContainer(spec, container, name, $"spec.{listName}[{index}]", isUnique);
@@ -154,7 +163,7 @@ public sealed partial class PodValidator(string[] containers, string[] reservedP
             var error = $"invalid or duplicate container name {DisplayText.Quote(name.Text)}. {DnsLabelHint}";
             spec.Findings.AddValueError(name, name.Location, $"{path}.name", error, ManifestRules.FieldValue);
         }
-        else if (IsSkipped(container, containers))
+        else if (IsSkippedContainer(container, generatedContainerNames))
         {
             spec.Findings.RemoveRejectionsBelow(path);
             WarnOfMissingContainer(spec, container, name, path);

@@ -53,7 +53,7 @@ public sealed partial class WebPortNames
     }
 
     /// <summary>Adds the Service's hash and the custom names to the Service's annotations.</summary>
-    public V1Service WithHash(V1Service service)
+    public V1Service AddHashAnnotation(V1Service service)
     {
         service.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = string.Join(
             Separator,

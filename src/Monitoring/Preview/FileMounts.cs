@@ -16,7 +16,7 @@ internal sealed class FileMounts(IReadOnlyCollection<string> alertingPaths, IEnu
         .. alertingPaths.Select(Path.GetFileName).Except(otherPaths.Select(Path.GetFileName)),
     ];
 
-    public bool IsMount(CheckoutFile file, FileValue value)
+    public bool MountsAlertingFile(CheckoutFile file, FileValue value)
     {
         var namesAlertingFile = _uniqueAlertingFileNames.Overlaps(value.Text.Split(['/', ':', '=', ' ', '"']));
         if (namesAlertingFile)
@@ -29,7 +29,7 @@ internal sealed class FileMounts(IReadOnlyCollection<string> alertingPaths, IEnu
     }
 
     /// <summary>Lists the settings that name and label the Secrets and ConfigMaps that Kustomize generates from such files.</summary>
-    public IEnumerable<FileValue> ListGeneratedObjects(CheckoutFile file)
+    public IEnumerable<FileValue> ListGeneratorSettings(CheckoutFile file)
     {
         if (!file.Name.StartsWith("kustomization", StringComparison.OrdinalIgnoreCase))
         {

@@ -33,13 +33,14 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
         }
     }
 
-    public IEnumerable<FileValue> List() => outerFile.HasYamlName ? ListFileValues(outerFile, "") : ListLines(outerFile.Text, "");
+    public IEnumerable<FileValue> ListValues() =>
+        outerFile.HasYamlName ? ListFileValues(outerFile, "") : ListLineValues(outerFile.Text, "");
 
     private IEnumerable<FileValue> ListFileValues(CheckoutFile file, string field)
     {
         if (file.SyntaxErrors.Any() || file.Roots.Any(root => root is YamlScalar))
         {
-            return ListLines(file.Text, field);
+            return ListLineValues(file.Text, field);
         }
 
         return file
@@ -69,7 +70,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
         {
             YamlMapping { Entries.Count: > 0 } mapping => ListMappingValues(file, mapping, field, isAlerting),
             YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item => ListNodeValues(file, item, field, isAlerting)),
-            YamlScalar scalar when !isAlerting && file.FindEmbedded(scalar) is { } embeddedFile => ListFileValues(embeddedFile, field),
+            YamlScalar scalar when !isAlerting && file.FindEmbeddedFile(scalar) is { } embeddedFile => ListFileValues(embeddedFile, field),
             _ => [new(field, (node as YamlScalar)?.Text ?? node.Description, isAlerting)],
         };
     }
@@ -80,7 +81,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
             .SelectMany(entry => ListNodeValues(file, entry.Value, JoinFieldPath(field, entry.Key.Text), isAlerting));
 
     /// <summary>In other formats, indentation is the only guide to the structure.</summary>
-    public static IEnumerable<FileValue> ListLines(string text, string field)
+    public static IEnumerable<FileValue> ListLineValues(string text, string field)
     {
         var isAlerting = AlertingText.HasAlerting(text);
         var parents = new Stack<(int Indent, string Field)>([(-1, field)]);

@@ -111,7 +111,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
         {
             var predecessor = oldManifests.Find(oldManifest => oldManifest.Key == manifest.Key);
             predecessor ??= removedManifests.Find(removedManifest => IsSuccessor(manifest, removedManifest));
-            if (predecessor is not null && !HaveSameSelection(predecessor, manifest))
+            if (predecessor is not null && !HaveSameNamespaceAndLabels(predecessor, manifest))
             {
                 var reason = $"the labels or the namespace of {manifest.Key} change. Check that the server selects it";
                 checkout.AddNotPreviewed(manifest.Location.Path, reason);
@@ -122,7 +122,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
     private static bool IsSuccessor(ClusterManifest manifest, ClusterManifest removed) =>
         manifest.Key.Name == removed.Key.Name || manifest.DesiredFields.SequenceEqual(removed.DesiredFields);
 
-    public static bool HaveSameSelection(ClusterManifest before, ClusterManifest after) =>
+    public static bool HaveSameNamespaceAndLabels(ClusterManifest before, ClusterManifest after) =>
         before.Key.Namespace == after.Key.Namespace
         && before.Labels.RemoveRange(VersionLabels).SequenceEqual(after.Labels.RemoveRange(VersionLabels));
 

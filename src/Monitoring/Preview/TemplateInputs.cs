@@ -36,7 +36,7 @@ internal sealed partial class TemplateInputs
         }
     }
 
-    public bool Includes(string field)
+    public bool ContainsField(string field)
     {
         // Helm values can be nested in a release, or under the name of a subchart.
         var keys = ValuesPrefixRegex().Replace(field, "").Split('.');
@@ -54,10 +54,10 @@ internal sealed partial class TemplateInputs
     }
 
     /// <summary>Returns the parts of a file that a template includes.</summary>
-    public IEnumerable<FileValue> ListIncluded(CheckoutFile file) =>
+    public IEnumerable<FileValue> ListIncludedValues(CheckoutFile file) =>
         ListIncludableParts(file)
             .Where(part => _includedPartNames.Contains(part.Name))
-            .SelectMany(part => FileValues.ListLines(part.Text, ""));
+            .SelectMany(part => FileValues.ListLineValues(part.Text, ""));
 
     private static IEnumerable<IncludablePart> ListIncludableParts(CheckoutFile file)
     {

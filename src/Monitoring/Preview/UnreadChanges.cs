@@ -72,7 +72,7 @@ public sealed partial class UnreadChanges
         bool IsPartOfRule(FileValue value) => value.IsAlerting && AlertingText.HasRules(_checkout.After.Files[path].Text);
 
         var newValues = ListRelevantValues(_checkout.After, path).Except(ListRelevantValues(_checkout.Before, path));
-        return newValues.Any(value => _templateInputs.Includes(value.Field) || IsPartOfRule(value));
+        return newValues.Any(value => _templateInputs.ContainsField(value.Field) || IsPartOfRule(value));
     }
 
     private string? FindNotPreviewedReason(string path)
@@ -141,11 +141,11 @@ public sealed partial class UnreadChanges
         var installsRules = RulePackageRegex().IsMatch(file.Text);
         bool IsRulePackageVersion(FileValue value) => installsRules && IsPackageVersion(value);
 
-        var values = new FileValues(file).List().Where(value => IsRelevantValue(file, value) || IsRulePackageVersion(value));
-        List<FileValue> relevantValues = [.. values, .. _mounts.ListGeneratedObjects(file)];
+        var values = new FileValues(file).ListValues().Where(value => IsRelevantValue(file, value) || IsRulePackageVersion(value));
+        List<FileValue> relevantValues = [.. values, .. _mounts.ListGeneratorSettings(file)];
         if (file.ComparedNodes.Count == 0)
         {
-            relevantValues.AddRange(_templateInputs.ListIncluded(file));
+            relevantValues.AddRange(_templateInputs.ListIncludedValues(file));
         }
 
         return relevantValues;
@@ -153,8 +153,8 @@ public sealed partial class UnreadChanges
 
     private bool IsRelevantValue(CheckoutFile file, FileValue value) =>
         value.IsAlerting
-        || _templateInputs.Includes(value.Field)
-        || _mounts.IsMount(file, value)
+        || _templateInputs.ContainsField(value.Field)
+        || _mounts.MountsAlertingFile(file, value)
         || IsAlertingSetting(file, value)
         || IsThresholdVariable(file, value)
         || IsEncryptedAlertingFile(file);
@@ -193,7 +193,7 @@ public sealed partial class UnreadChanges
     }
 
     private static string JoinAlertingValues(CheckoutFile file) =>
-        string.Join('\n', new FileValues(file).List().Where(value => value.IsAlerting).Select(value => value.Text));
+        string.Join('\n', new FileValues(file).ListValues().Where(value => value.IsAlerting).Select(value => value.Text));
 
     /// <summary>
     /// Matches the settings of servers and charts that select, generate, label or route alerts. In kube-prometheus-stack, the switch of a

@@ -54,7 +54,7 @@ public sealed class ClusterObjects : ISelectableObjects
         _domainsByKindName = manifestKinds.ToDictionary(kind => kind.Name, kind => kind.Domain);
         _namespaces = cache.IsNamespaced
             ? null
-            : cache.RequestOnDemand<V1Namespace>(ApiResources.Namespaces, TrimNamespace, _ => NotifyChanged(), metadataOnly: true);
+            : cache.RegisterOnDemandWatch<V1Namespace>(ApiResources.Namespaces, TrimNamespace, _ => NotifyChanged(), metadataOnly: true);
         _kinds = [.. kinds.Select(watchedKind => RequestCachedKind(cache, watchedKind.Kind, watchedKind.Plural))];
         _proposedItems =
         [
@@ -113,7 +113,7 @@ public sealed class ClusterObjects : ISelectableObjects
         _kinds.SelectMany(kind => kind.Objects.Values.Select(resource => (kind.Kind, resource)));
 
     private CachedKind<CustomObject> RequestCachedKind(KubernetesCache cache, ManifestKind kind, string plural) =>
-        cache.RequestOnDemand<CustomObject>(
+        cache.RegisterOnDemandWatch<CustomObject>(
             ApiResources.CreateCustom(kind.Name, kind.ApiGroup, kind.Version, plural),
             resource => TrimAndCacheYaml(kind, resource),
             resource => NotifyUnlessStatusOnly(kind.Name, resource)

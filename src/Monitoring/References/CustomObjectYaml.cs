@@ -13,7 +13,7 @@ public static partial class CustomObjectYaml
     /// Returns the object as YAML. JSON is valid YAML except for escaped surrogate pairs, which this method converts (YAML 1.2, section
     /// 5.7).
     /// </summary>
-    public static ReadOnlyMemory<byte> Write(ManifestKind kind, CustomObject item)
+    public static ReadOnlyMemory<byte> Write(ManifestKind kind, CustomObject resource)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, new() { Indented = true }))
@@ -22,20 +22,20 @@ public static partial class CustomObjectYaml
             json.WriteString("apiVersion", kind.ApiVersion);
             json.WriteString("kind", kind.Name);
             json.WriteStartObject("metadata");
-            json.WriteString("name", item.Metadata.Name);
-            json.WriteString("namespace", item.Metadata.NamespaceProperty);
+            json.WriteString("name", resource.Metadata.Name);
+            json.WriteString("namespace", resource.Metadata.NamespaceProperty);
             json.WriteStartObject("labels");
-            foreach (var (label, value) in item.Metadata.Labels ?? new Dictionary<string, string>())
+            foreach (var (label, value) in resource.Metadata.Labels ?? new Dictionary<string, string>())
             {
                 json.WriteString(label, value);
             }
 
             json.WriteEndObject();
             json.WriteEndObject();
-            if (item.Spec is not null)
+            if (resource.Spec is not null)
             {
                 json.WritePropertyName("spec");
-                item.Spec.WriteTo(json);
+                resource.Spec.WriteTo(json);
             }
 
             json.WriteEndObject();

@@ -25,7 +25,7 @@ public sealed class IncompleteResources(TimeProvider time)
     /// <summary>
     /// Records whether a referenced object is missing. Returns true if the object has been missing for longer than the grace period.
     /// </summary>
-    public bool IsOverdue(ClusterKey cluster, string resource, bool isIncomplete)
+    public bool RecordAndCheckOverdue(ClusterKey cluster, string resource, bool isIncomplete)
     {
         if (!isIncomplete)
         {
@@ -37,5 +37,5 @@ public sealed class IncompleteResources(TimeProvider time)
         return time.GetElapsedTime(missingSince) > Grace;
     }
 
-    public bool HasAny(ClusterKey cluster) => _missingSinceByResource.Any(entry => entry.Key.Cluster == cluster);
+    public bool HasIncompleteResource(ClusterKey cluster) => _missingSinceByResource.Any(entry => entry.Key.Cluster == cluster);
 }

@@ -58,14 +58,14 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             TerminationMessagePolicy = "FallbackToLogsOnError",
         };
 
-    public V1Probe RenderProbe(string path, int failures, int? delay = null)
+    public V1Probe RenderProbe(string path, int failureThreshold, int? initialDelaySeconds = null)
     {
         var probe = new V1Probe
         {
-            InitialDelaySeconds = delay,
+            InitialDelaySeconds = initialDelaySeconds,
             PeriodSeconds = 5,
             TimeoutSeconds = 3,
-            FailureThreshold = failures,
+            FailureThreshold = failureThreshold,
             SuccessThreshold = 1,
         };
         if (desired.ListensLocally)

@@ -30,7 +30,7 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     /// <param name="replicas">The replica count. The count is excluded from the hashes, because scaling does not restart pods.</param>
     public V1StatefulSet RenderStatefulSet(int replicas)
     {
-        var statefulSet = RenderedHash.WithHash(RenderStatefulSetWithoutHashes());
+        var statefulSet = RenderedHash.AddHashAnnotation(RenderStatefulSetWithoutHashes());
         statefulSet.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashTemplate(statefulSet.Spec);
         statefulSet.Spec.Replicas = replicas;
         if (RecordsDesiredHash)
@@ -51,7 +51,7 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
 
     /// <summary>Renders a PodDisruptionBudget that allows one eviction at a time, so that the other replicas keep serving.</summary>
     public V1PodDisruptionBudget RenderBudget() =>
-        RenderedHash.WithHash(
+        RenderedHash.AddHashAnnotation(
             new V1PodDisruptionBudget
             {
                 ApiVersion = "policy/v1",

@@ -27,7 +27,7 @@ public sealed class RenderingFindings(
     }
 
     /// <param name="toolOption">The flag that sets the folder of promtool or amtool.</param>
-    public IEnumerable<string> ListNotChecked(string toolOption)
+    public IEnumerable<string> ListSkippedCheckNotes(string toolOption)
     {
         if (outcome.Validation is ToolResult.NotChecked skippedValidation)
         {

@@ -20,7 +20,7 @@ public static class ServerConditions
     /// <summary>
     /// The condition is true if a replica is down or unreachable, or if a selected resource is invalid, even if clients are unaffected.
     /// </summary>
-    public static Condition CreateDegraded(ServerComparison context)
+    public static Condition CreateDegradedCondition(ServerComparison context)
     {
         var labelsByAvailability = ListUnverifiedReplicas(context).ToLookup(replica => replica.Availability, replica => replica.Label);
         if (labelsByAvailability.Count > 0)
@@ -43,7 +43,7 @@ public static class ServerConditions
         return $"{heading}: {JoinAbbreviated(", ", [.. replicaLabels])}";
     }
 
-    public static Condition CreateConfirmed(ServerComparison context)
+    public static Condition CreateConfirmedCondition(ServerComparison context)
     {
         // The pods keep their listen address until they restart, so the manifest decides only if no replica serves.
         var servingReplicas = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing).ToList();
@@ -70,12 +70,12 @@ public static class ServerConditions
             );
         }
 
-        return confirmedFiles.Digest == context.FilePlan.Desired?.Digest
+        return confirmedFiles.Digest == context.FilePlan.DesiredFiles?.Digest
             ? new("Confirmed", Status: true, "AtWork", DescribeLoadedReplicas(context))
             : new("Confirmed", Status: false, "NotYet", "The configuration from Git differs from the last known good configuration");
     }
 
-    public static Condition CreateAccepted(Decision<ServerStep> decision) =>
+    public static Condition CreateAcceptedCondition(Decision<ServerStep> decision) =>
         decision is Decision<ServerStep>.Refused { Cause: var blocker }
             ? new("Accepted", Status: false, blocker.Rule, blocker.Reason)
             : new("Accepted", Status: true, "Accepted", "The manifest in Git passed all checks");
@@ -90,7 +90,7 @@ public static class ServerConditions
     {
         var shards = context.Live.Shards;
         int CountLoadedReplicas(ShardLive shard) =>
-            shard.Replicas.Count(replica => ProcessComparison.IsServing(replica) && context.Processes.RunsPublished(shard, replica));
+            shard.Replicas.Count(replica => ProcessComparison.IsServing(replica) && context.Processes.RunsPublishedFiles(shard, replica));
 
         var servingCount = shards.SelectMany(shard => shard.Replicas).Count(ProcessComparison.IsServing);
         var loadedCount = shards.Sum(CountLoadedReplicas);
@@ -101,7 +101,7 @@ public static class ServerConditions
     }
 
     private static IEnumerable<UnverifiedReplica> ListUnverifiedReplicas(ServerComparison context) =>
-        context.Pods.ActiveShards.SelectMany(shardIndex => ListUnverifiedReplicasOfShard(context, shardIndex));
+        context.Pods.DesiredShardIndexes.SelectMany(shardIndex => ListUnverifiedReplicasOfShard(context, shardIndex));
 
     private static IEnumerable<UnverifiedReplica> ListUnverifiedReplicasOfShard(ServerComparison context, int shardIndex)
     {

@@ -52,7 +52,7 @@ public sealed class ServerReport(ServerComparison context)
                 .. Conditions.Select(MergeHealthIntoDegradedCondition),
                 .. ListOutageConditions(),
                 .. Health.Conditions,
-                ServerConditions.CreateAccepted(decision),
+                ServerConditions.CreateAcceptedCondition(decision),
             ],
             Health = Health.Results,
             Members = [.. live.Shards.SelectMany(shard => shard.Replicas, CreateMember)],
@@ -69,7 +69,7 @@ public sealed class ServerReport(ServerComparison context)
         var cause = FindOutageCause();
         var readyCondition = Conditions.First(condition => condition.Type == "Ready");
         var readyWithCause = readyCondition with { Message = $"{readyCondition.Message}: {cause}" };
-        return Condition.ReportOutage(readyWithCause, shouldServe: cause is not null);
+        return Condition.CreateOutageConditions(readyWithCause, shouldServe: cause is not null);
     }
 
     private string? FindOutageCause()
@@ -79,7 +79,7 @@ public sealed class ServerReport(ServerComparison context)
             return null;
         }
 
-        var confirmedShardIndexes = context.Pods.ActiveShards.Where(index => index < context.Live.Confirmed?.ShardCount);
+        var confirmedShardIndexes = context.Pods.DesiredShardIndexes.Where(index => index < context.Live.Confirmed?.ShardCount);
         return confirmedShardIndexes
             .Select(context.Live.FindShard)
             .Where(shard => shard is null || !shard.Replicas.Any(ProcessComparison.IsReady))
@@ -107,7 +107,7 @@ public sealed class ServerReport(ServerComparison context)
             GetRole(shard),
             replica.Server?.Version ?? "unknown",
             ProcessComparison.IsReady(replica),
-            DescribeReplica(shard, replica, context.Processes.RunsPublished(shard, replica))
+            DescribeReplica(shard, replica, context.Processes.RunsPublishedFiles(shard, replica))
         );
 
     private string DescribeReplica(ShardLive shard, ReplicaLive replica, bool runsPublished) =>

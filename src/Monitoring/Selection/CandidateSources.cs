@@ -22,7 +22,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
     public required UnreadFiles Unread { get; init; }
 
     /// <summary>Lists the resources of the last known good configuration, each with its <see cref="Candidate.Path"/>.</summary>
-    public required Func<IReadOnlyDictionary<ClusterKey, string?>> ListLoaded { get; init; }
+    public required Func<IReadOnlyDictionary<ClusterKey, string?>> ListLoadedResources { get; init; }
 
     /// <summary>Returns the kind of a resource, or null if the server cannot select that kind.</summary>
     public required Func<ClusterKey, string?> FindKind { get; init; }
@@ -44,7 +44,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
 
         return _clusterObjects.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels
             ? labels
-            : NamespaceLabels.GetBuiltIn(@namespace);
+            : NamespaceLabels.GetBuiltInLabels(@namespace);
     }
 
     public IEnumerable<Candidate> CollectCandidates()
@@ -72,7 +72,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
             yield break;
         }
 
-        var loadedPathsByKey = ListLoaded();
+        var loadedPathsByKey = ListLoadedResources();
         var loadedPaths = loadedPathsByKey.Values.OfType<string>().ToHashSet();
         bool IsUnreadable(ClusterKey key, string? path) => invalidKeys.Contains(key) || Unread.MayContain(path, loadedPaths);
 

@@ -37,7 +37,8 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     public IReadOnlyList<Candidate> ListResources(params ResourceForm[] forms) =>
         [.. _entriesByResourceName.Values.Where(entry => forms.Contains(entry.Form)).Select(entry => entry.Candidate)];
 
-    public ResourceForm GetForm(string name) => _entriesByResourceName.GetValueOrDefault(name)?.Form ?? ResourceForm.NotSelected;
+    public ResourceForm GetForm(string resourceName) =>
+        _entriesByResourceName.GetValueOrDefault(resourceName)?.Form ?? ResourceForm.NotSelected;
 
     public void AddWarnings(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
 
@@ -54,21 +55,21 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     /// <summary>Replaces the form that is in use. Returns false if the configuration does not include such a resource.</summary>
     /// <param name="error">The reason for users. If the last known good form fails too, the error of the current form is reported.</param>
-    public bool Reject(string name, string error)
+    public bool Reject(string resourceName, string error)
     {
-        if (_entriesByResourceName.GetValueOrDefault(name) is not { IsIncluded: true } entry)
+        if (_entriesByResourceName.GetValueOrDefault(resourceName) is not { IsIncluded: true } entry)
         {
             return false;
         }
 
         if (entry.Form == ResourceForm.LastKnownGood)
         {
-            _entriesByResourceName[name] = entry with { Form = ResourceForm.Skipped };
+            _entriesByResourceName[resourceName] = entry with { Form = ResourceForm.Skipped };
             return true;
         }
 
         var nextForm = HasLastKnownGood(entry.Candidate) ? ResourceForm.LastKnownGood : ResourceForm.Skipped;
-        _entriesByResourceName[name] = entry with { Form = nextForm, Error = error };
+        _entriesByResourceName[resourceName] = entry with { Form = nextForm, Error = error };
         return true;
     }
 
@@ -76,39 +77,43 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors)
     {
         var hasChanged = false;
-        foreach (var (name, error) in errors.ToList())
+        foreach (var (resourceName, error) in errors.ToList())
         {
-            hasChanged |= Reject(name, error);
+            hasChanged |= Reject(resourceName, error);
         }
 
         return hasChanged;
     }
 
     /// <summary>Removes a resource from the configuration without trying its last known good form.</summary>
-    public void Skip(string name, string error) =>
-        _entriesByResourceName[name] = _entriesByResourceName[name] with { Form = ResourceForm.Skipped, Error = error };
+    public void Skip(string resourceName, string error) =>
+        _entriesByResourceName[resourceName] = _entriesByResourceName[resourceName] with { Form = ResourceForm.Skipped, Error = error };
 
     /// <summary>
     /// Records whether the values that a resource refers to are available. If a value is missing, the resource keeps its last known good
     /// form for a grace period. If the API server denies access, the resource keeps that form until access is granted.
     /// </summary>
-    public void RecordReferences(string name, MissingReference? reference)
+    public void RecordReferences(string resourceName, MissingReference? missingReference)
     {
-        IsProvisional |= reference is not null;
-        var isOverdue = incompleteResources.IsOverdue(server, name, isIncomplete: reference is { IsMissing: true });
-        if (reference is null || GetForm(name) != ResourceForm.Current)
+        IsProvisional |= missingReference is not null;
+        var isOverdue = incompleteResources.RecordAndCheckOverdue(
+            server,
+            resourceName,
+            isIncomplete: missingReference is { IsMissing: true }
+        );
+        if (missingReference is null || GetForm(resourceName) != ResourceForm.Current)
         {
             return;
         }
 
-        if (isOverdue || !HasLastKnownGood(_entriesByResourceName[name].Candidate))
+        if (isOverdue || !HasLastKnownGood(_entriesByResourceName[resourceName].Candidate))
         {
-            Skip(name, reference.Reason);
+            Skip(resourceName, missingReference.Reason);
             return;
         }
 
-        var deadlineNotice = reference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : "";
-        Reject(name, reference.Reason + deadlineNotice);
+        var deadlineNotice = missingReference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : "";
+        Reject(resourceName, missingReference.Reason + deadlineNotice);
     }
 
     protected abstract bool HasLastKnownGood(Candidate resource);

@@ -77,7 +77,7 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
             return $"cannot evaluate {prefix}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
-        var failedCondition = new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltIn(@namespace));
+        var failedCondition = new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltInLabels(@namespace));
         return failedCondition is null
             ? null
             : $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({failedCondition})";

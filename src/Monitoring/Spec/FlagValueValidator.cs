@@ -6,14 +6,15 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Monitoring.Spec;
 
 /// <summary>Validates free-text fields that become flag values, because the server exits during startup if a value is invalid.</summary>
-/// <param name="values">The spec with the API server's defaults.</param>
-public sealed partial class FlagValueValidator(Fields spec, SpecNode values, string container, Rule rule)
+/// <param name="parsedSpec">The spec with the API server's defaults.</param>
+public sealed partial class FlagValueValidator(Fields spec, SpecNode parsedSpec, string containerName, Rule rule)
 {
     /// <summary>
     /// True if the manifest overrides the container's arguments. In that case, the operator does not convert any field to a command-line
     /// flag.
     /// </summary>
-    private bool OverridesArguments => values["containers"].Items.Any(patch => patch["name"].Text == container && patch["args"].Count > 0);
+    private bool OverridesArguments =>
+        parsedSpec["containers"].Items.Any(patch => patch["name"].Text == containerName && patch["args"].Count > 0);
 
     /// <summary>
     /// Returns false if Go's <c>url.Parse</c> would definitely reject the text. A true result does not guarantee a valid URL.
@@ -25,7 +26,7 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode values, str
     public void ValidateField(string path, Func<string, bool> isValid, string remedy)
     {
         YamlNode? yamlNode = spec.Mapping;
-        var parsedField = values;
+        var parsedField = parsedSpec;
         foreach (var fieldName in path.Split('.'))
         {
             yamlNode = (yamlNode as YamlMapping)?[fieldName];

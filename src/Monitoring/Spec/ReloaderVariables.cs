@@ -67,39 +67,39 @@ public sealed partial class ReloaderVariables
         $"variable $({DisplayText.Shorten(name)}) is not expanded, because {problem}";
 
     /// <summary>Returns why a variable is not expanded and how to fix that, or null if the variable is expanded.</summary>
-    /// <param name="server">The server's kind and name, as they appear in the message.</param>
+    /// <param name="serverDescription">The server's kind and name, as they appear in the message.</param>
     /// <param name="allowSecrets">
     /// False for a selected resource. Its author could otherwise send the value of the server's Secret to any URL.
     /// </param>
-    public string? FindProblem(string name, string server, bool allowSecrets)
+    public string? FindExpansionProblem(string name, string serverDescription, bool allowSecrets)
     {
         if (!_definitionsByName.TryGetValue(name, out var definition))
         {
-            return $"{server} does not define it. Replace the variable with its value, or add it to the env list of an entry named "
+            return $"{serverDescription} does not define it. Replace the variable with its value, or add it to the env list of an entry named "
                 + "config-reloader in the server's spec.containers";
         }
 
         if (FindSource(name) is { } source)
         {
             return source.IsSecret && !allowSecrets
-                ? $"{server} reads it from a Secret, and selected resources must not read the server's Secrets. Use a field that "
+                ? $"{serverDescription} reads it from a Secret, and selected resources must not read the server's Secrets. Use a field that "
                     + "references a Secret in this resource's namespace, or replace the variable with its value"
                 : null;
         }
 
-        if (FindLiteral(name) is not null)
+        if (FindLiteralValue(name) is not null)
         {
             return null;
         }
 
         var cause = definition["valueFrom"].Exists ? "its value is known only inside the pod" : "its value contains another variable";
-        return $"{cause}. In {server}, define the variable with a literal value, configMapKeyRef or secretKeyRef";
+        return $"{cause}. In {serverDescription}, define the variable with a literal value, configMapKeyRef or secretKeyRef";
     }
 
     /// <summary>Returns the pod field that a variable refers to, such as <c>metadata.name</c>, or null if there is no such field.</summary>
     public string? FindPodField(string name) => _definitionsByName.GetValueOrDefault(name)["valueFrom"]["fieldRef"]["fieldPath"].Text;
 
-    internal string? FindLiteral(string name)
+    internal string? FindLiteralValue(string name)
     {
         if (!_definitionsByName.TryGetValue(name, out var definition))
         {

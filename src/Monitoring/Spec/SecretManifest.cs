@@ -20,7 +20,7 @@ public sealed class SecretManifest
     /// <summary>Returns the value of a key, or null if the Secrets in Git do not determine it.</summary>
     public static string? FindValue(IEnumerable<SecretManifest> secrets, string namespaceName, string? name, string? key)
     {
-        var matchingSecrets = secrets.Where(secret => secret.MayBe(namespaceName, name)).ToList();
+        var matchingSecrets = secrets.Where(secret => secret.MayHaveNamespacedName(namespaceName, name)).ToList();
         if (matchingSecrets.Count != 1)
         {
             return null;
@@ -31,7 +31,7 @@ public sealed class SecretManifest
     }
 
     /// <summary>A Secret without a namespace can be applied to any namespace.</summary>
-    public bool MayBe(string namespaceName, string? name)
+    public bool MayHaveNamespacedName(string namespaceName, string? name)
     {
         if (_root["metadata"] is not YamlMapping metadata)
         {

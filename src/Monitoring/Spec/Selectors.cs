@@ -36,6 +36,6 @@ public static class Selectors
             changedFields[field] = gitSpec[field].Exists ? JsonNode.Parse(gitSpec[field].ToString()) : null;
         }
 
-        return previousSpec.With(changedFields);
+        return previousSpec.WithFields(changedFields);
     }
 }

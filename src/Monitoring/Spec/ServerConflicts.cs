@@ -8,13 +8,13 @@ namespace GitOpsOperator.Monitoring.Spec;
 public static class ServerConflicts
 {
     /// <param name="selectorPrefixes">The prefix of each pair of selectors, such as <c>rule</c> for <c>ruleSelector</c>.</param>
-    public static void Check(Fields spec, SpecNode values, string container, IEnumerable<string> selectorPrefixes)
+    public static void Check(Fields spec, SpecNode parsedSpec, string containerName, IEnumerable<string> selectorPrefixes)
     {
-        CheckWebConfigFile(spec, values);
-        CheckReplacedArguments(spec, container);
-        CheckImageHasShell(spec, values, container);
+        CheckWebConfigFile(spec, parsedSpec);
+        CheckReplacedArguments(spec, containerName);
+        CheckImageHasShell(spec, parsedSpec, containerName);
         var unusedPrefixes = selectorPrefixes.Where(prefix =>
-            !values[$"{prefix}NamespaceSelector"].IsBlank && !values[$"{prefix}Selector"].Exists
+            !parsedSpec[$"{prefix}NamespaceSelector"].IsBlank && !parsedSpec[$"{prefix}Selector"].Exists
         );
         foreach (var prefix in unusedPrefixes)
         {
@@ -27,14 +27,14 @@ public static class ServerConflicts
         }
     }
 
-    public static IEnumerable<(string Path, YamlMapping Entry)> FindEntries(Fields spec, string list, string name)
+    public static IEnumerable<(string Path, YamlMapping Entry)> FindNamedListEntries(Fields spec, string listName, string name)
     {
-        var listItems = (spec.Mapping[list] as YamlSequence)?.Items ?? [];
+        var listItems = (spec.Mapping[listName] as YamlSequence)?.Items ?? [];
         foreach (var (index, listItem) in listItems.Index())
         {
             if (listItem is YamlMapping entry && entry["name"] is YamlScalar entryName && entryName.Text == name)
             {
-                yield return ($"{spec.GetPath(list)}[{index}]", entry);
+                yield return ($"{spec.GetPath(listName)}[{index}]", entry);
             }
         }
     }
@@ -43,14 +43,14 @@ public static class ServerConflicts
     /// The flag is already an error if <c>spec.web</c> generates the same flag. With <c>listenLocal</c>, the probes and the reloader send
     /// plain requests too.
     /// </summary>
-    private static void CheckWebConfigFile(Fields spec, SpecNode values)
+    private static void CheckWebConfigFile(Fields spec, SpecNode parsedSpec)
     {
-        if (!values["web"]["tlsConfig"].IsBlank || !values["web"]["httpConfig"].IsBlank)
+        if (!parsedSpec["web"]["tlsConfig"].IsBlank || !parsedSpec["web"]["httpConfig"].IsBlank)
         {
             return;
         }
 
-        foreach (var (path, argument) in FindEntries(spec, "additionalArgs", "web.config.file"))
+        foreach (var (path, argument) in FindNamedListEntries(spec, "additionalArgs", "web.config.file"))
         {
             spec.Findings.Warn(
                 argument["name"]!.Location,
@@ -63,9 +63,9 @@ public static class ServerConflicts
         }
     }
 
-    private static void CheckReplacedArguments(Fields spec, string container)
+    private static void CheckReplacedArguments(Fields spec, string containerName)
     {
-        foreach (var (path, patch) in FindEntries(spec, "containers", container))
+        foreach (var (path, patch) in FindNamedListEntries(spec, "containers", containerName))
         {
             if (patch["command"] is null && patch["args"] is YamlSequence { Items.Count: > 0 } arguments && !HasConfigFileFlag(arguments))
             {
@@ -87,10 +87,10 @@ public static class ServerConflicts
     /// The probes for <c>listenLocal</c> run in the server's container. The reloader containers run the image of <c>spec.image</c>, even if
     /// a patch replaces the image of the server's container.
     /// </summary>
-    private static void CheckImageHasShell(Fields spec, SpecNode values, string container)
+    private static void CheckImageHasShell(Fields spec, SpecNode parsedSpec, string containerName)
     {
-        var listensLocally = values["listenLocal"].Boolean == true;
-        var isDaemonSet = values["mode"].Text == "DaemonSet";
+        var listensLocally = parsedSpec["listenLocal"].Boolean == true;
+        var isDaemonSet = parsedSpec["mode"].Text == "DaemonSet";
         if (!listensLocally && !isDaemonSet)
         {
             return;
@@ -100,7 +100,7 @@ public static class ServerConflicts
         var message =
             $"distroless images have no shell, but {settingThatNeedsShell} needs one, so the pods never "
             + "become ready. Remove \"-distroless\" from this field";
-        foreach (var (path, patch) in FindEntries(spec, "containers", container))
+        foreach (var (path, patch) in FindNamedListEntries(spec, "containers", containerName))
         {
             if (listensLocally && patch["image"] is YamlScalar patchedImage && IsDistroless(patchedImage.Text))
             {
@@ -109,20 +109,20 @@ public static class ServerConflicts
         }
 
         // Only the default Prometheus image includes the suffix of the version in its tag.
-        var usesDefaultPrometheusImage = values["image"].NonEmptyText is null && container == "prometheus";
+        var usesDefaultPrometheusImage = parsedSpec["image"].NonEmptyText is null && containerName == "prometheus";
         var imageField = usesDefaultPrometheusImage ? "version" : "image";
-        var isUsedByProbes = listensLocally && !HasImagePatch(spec, "containers", container);
+        var isUsedByProbes = listensLocally && !HasImagePatch(spec, "containers", containerName);
         var isUsedByInitContainer = isDaemonSet && !HasImagePatch(spec, "initContainers", "init-config-reloader");
         var isUsedByReloader = !HasImagePatch(spec, "containers", "config-reloader");
         var isImageUsed = isUsedByProbes || isUsedByInitContainer || isUsedByReloader;
-        if (isImageUsed && IsDistroless(values[imageField].Text))
+        if (isImageUsed && IsDistroless(parsedSpec[imageField].Text))
         {
             spec.Warn(imageField, message, ServerValidationRules.ImageWithoutShell);
         }
     }
 
     private static bool HasImagePatch(Fields spec, string listName, string containerName) =>
-        FindEntries(spec, listName, containerName).Any(patch => patch.Entry["image"] is YamlScalar);
+        FindNamedListEntries(spec, listName, containerName).Any(patch => patch.Entry["image"] is YamlScalar);
 
     private static bool IsDistroless(string? image) => image?.Split('/')[^1].Contains("-distroless", StringComparison.Ordinal) == true;
 }

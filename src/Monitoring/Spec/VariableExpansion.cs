@@ -71,7 +71,7 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
 
     private string? ResolveVariable(string name)
     {
-        var value = variables.FindLiteral(name);
+        var value = variables.FindLiteralValue(name);
         var source = variables.FindSource(name);
         var isForbiddenSecret = source is { IsSecret: true } && !allowSecrets;
         if (source is not null && !isForbiddenSecret)

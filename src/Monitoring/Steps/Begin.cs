@@ -14,7 +14,7 @@ public abstract partial record ServerStep
         public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, "record the start of a new rollout");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.StoreAsync(MarkStarted(execution.Live), cancellationToken);
+            execution.StoreStateAsync(MarkStarted(execution.Live), cancellationToken);
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => MarkStarted(live);
 

@@ -16,7 +16,7 @@ public abstract partial record ServerStep
         public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, DescribeAction(before));
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.StoreAsync(
+            execution.StoreStateAsync(
                 execution.Context.BuildConfirmedState(Files, IsFullyRolledOut, execution.Time.GetUtcNow()),
                 cancellationToken
             );

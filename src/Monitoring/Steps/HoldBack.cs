@@ -12,7 +12,7 @@ public abstract partial record ServerStep
             DescribeMinorStep(before, $"hold back the change that was reviewed in {Held.Reviewed.ReviewedIn}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.StoreAsync(execution.Live with { HeldChange = Held }, cancellationToken);
+            execution.StoreStateAsync(execution.Live with { HeldChange = Held }, cancellationToken);
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { HeldChange = Held };
     }

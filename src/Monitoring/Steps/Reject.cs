@@ -13,7 +13,7 @@ public abstract partial record ServerStep
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var datedRejection = Rejected with { RejectedAt = execution.Time.GetUtcNow() };
-            return execution.StoreAsync(execution.Live with { Rejected = datedRejection }, cancellationToken);
+            return execution.StoreStateAsync(execution.Live with { Rejected = datedRejection }, cancellationToken);
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Rejected = Rejected };

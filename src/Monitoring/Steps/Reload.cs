@@ -96,7 +96,7 @@ public abstract partial record ServerStep
         {
             var live = execution.Live;
             var otherPodsWithoutDelivery = execution
-                .Context.FilePlan.ToReload.Select(shardReplica =>
+                .Context.FilePlan.ReplicasToReload.Select(shardReplica =>
                     (Shard: shardReplica.Shard.Index, shardReplica.Replica.Ordinal, shardReplica.Replica.PodUid)
                 )
                 .Where(pod => pod.PodUid != PodUid && execution.Schedule.FindDelivery(live.Cluster, pod.PodUid, Digest) is null);
@@ -167,7 +167,7 @@ public abstract partial record ServerStep
             for (var pollCount = 0; ; pollCount++)
             {
                 var polledReplica = replica with { Server = await execution.Servers.GetStatusAsync(address, cancellationToken) };
-                if (execution.Context.Processes.RunsPublished(shard, polledReplica))
+                if (execution.Context.Processes.RunsPublishedFiles(shard, polledReplica))
                 {
                     return true;
                 }

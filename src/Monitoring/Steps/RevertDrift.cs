@@ -19,7 +19,7 @@ public abstract partial record ServerStep
                 Generation = generation,
                 IsRevert = true,
             };
-            var renderedObject = expectedObjects.List().Render(execution.Objects.View, Target);
+            var renderedObject = expectedObjects.List().RenderRevertTarget(execution.Objects.View, Target);
             if (renderedObject is null)
             {
                 return new StepOutcome.NotYet($"{Target} no longer exists");

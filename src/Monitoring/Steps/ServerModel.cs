@@ -116,7 +116,7 @@ public abstract class ServerModel
     }
 
     private static int CountCreatableReplicas(ShardLive shard) =>
-        shard.Replicas.Where(shard.Set!.IsBlockedBy).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min();
+        shard.Replicas.Where(shard.Set!.RequiresClaimMissingFrom).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min();
 
     private IEnumerable<ReplicaLive> CreateMissingReplicas(ServersLive live, ShardLive shard) =>
         Enumerable
@@ -155,7 +155,7 @@ public abstract class ServerModel
         claim.ExpansionError is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
 
     private bool AwaitsAutoReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        replica.Server is { IsAssumed: true } && !Compare(live).Processes.RunsPublished(shard, replica);
+        replica.Server is { IsAssumed: true } && !Compare(live).Processes.RunsPublishedFiles(shard, replica);
 
     private static ReplicaLive MarkAsServing(ReplicaLive replica, ServerLive server) =>
         replica with

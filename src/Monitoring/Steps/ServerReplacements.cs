@@ -12,7 +12,7 @@ namespace GitOpsOperator.Monitoring.Steps;
 /// </summary>
 public sealed class ServerReplacements(ServerComparison context, ServerRendering rendering, KubernetesView? view)
 {
-    public PodReplacement? Find(ServerStep step) =>
+    public PodReplacement? FindReplacement(ServerStep step) =>
         step switch
         {
             ServerStep.Restart restart => FindReplacementForRestart(context.Live.FindShard(restart.Shard)!, restart.PodUid),
@@ -31,7 +31,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         }
 
         var isTemplateApplied = context.Live.FindShard(0) is { } firstShard && context.Pods.IsTemplateAsDesired(firstShard);
-        if (isTemplateApplied || context.Desired.Paused || context.FilePlan.Desired is null)
+        if (isTemplateApplied || context.Desired.Paused || context.FilePlan.DesiredFiles is null)
         {
             return null;
         }
@@ -130,8 +130,8 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         }
 
         var toolAndVersion = $"{context.Messages.Validator} {context.Pods.DesiredVersion}";
-        var filesToTest = context.FilePlan.ToLoad ?? context.FilePlan.Desired!;
-        var publishedAndDesiredDigests = $"{context.Live.PublishedDigest} {context.FilePlan.Desired?.Digest}";
+        var filesToTest = context.FilePlan.FilesToLoad ?? context.FilePlan.DesiredFiles!;
+        var publishedAndDesiredDigests = $"{context.Live.PublishedDigest} {context.FilePlan.DesiredFiles?.Digest}";
         return new(
             toolAndVersion,
             [.. rendering.ListCheckCommands(filesToTest, shard.Index)],

@@ -23,7 +23,7 @@ public abstract partial record ServerStep
                     datedSuspectsByName[name] = suspect with { RejectedAt = now };
                 }
             }
-            return execution.StoreAsync(execution.Live with { Suspects = Resources.With(datedSuspectsByName) }, cancellationToken);
+            return execution.StoreStateAsync(execution.Live with { Suspects = Resources.With(datedSuspectsByName) }, cancellationToken);
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Suspects = Resources };

@@ -13,7 +13,7 @@ public abstract partial record ServerStep
             DescribeMinorStep(before, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.StoreAsync(execution.Live with { Approval = Approval }, cancellationToken);
+            execution.StoreStateAsync(execution.Live with { Approval = Approval }, cancellationToken);
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Approval = Approval };
     }

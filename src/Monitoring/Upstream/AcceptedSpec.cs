@@ -8,11 +8,11 @@ internal static class AcceptedSpec
 {
     /// <summary>Replaces a rejected spec with the stored one. The selected resources still come from the newest revision.</summary>
     /// <exception cref="MissingSpecException">The stored spec is missing or violates the repository's policy.</exception>
-    public static ServersDesired Restore(ManifestKind kind, ServersDesired desired, StoredManifest? accepted, Blocker rejection)
+    public static ServersDesired Restore(ManifestKind kind, ServersDesired desired, StoredManifest? acceptedManifest, Blocker rejection)
     {
-        if (accepted is not null && ObjectSpec.ReadStored(kind, desired.Source, accepted.Spec).Manifest is { } manifest)
+        if (acceptedManifest is not null && ObjectSpec.ReadStored(kind, desired.Source, acceptedManifest.Spec).Manifest is { } manifest)
         {
-            var restoredManifest = manifest with { UnknownFields = [.. accepted.UnknownFields ?? []] };
+            var restoredManifest = manifest with { UnknownFields = [.. acceptedManifest.UnknownFields ?? []] };
             return desired.WithManifest(restoredManifest) with { SpecRejection = rejection };
         }
 

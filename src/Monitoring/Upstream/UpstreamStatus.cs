@@ -35,7 +35,7 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
     {
         var replicas = shards.SelectMany(shard => shard.Replicas).ToList();
         var readyCount = replicas.Count(ProcessComparison.IsReady);
-        var updatedCount = context.Pods.CurrentReplicas.Count(replica =>
+        var updatedCount = context.Pods.UpToDateReplicas.Count(replica =>
             shards.Contains(replica.Shard) && context.Pods.IsTemplateAsDesired(replica.Shard)
         );
         return new()
@@ -49,7 +49,7 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
 
     private JsonObject RenderAvailableCondition(ServerComparison? context, ClusterReport report)
     {
-        var lowestReadyCount = context?.Pods.ActiveShards.Min(shardIndex =>
+        var lowestReadyCount = context?.Pods.DesiredShardIndexes.Min(shardIndex =>
             context.Live.FindShard(shardIndex)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
         );
         var isUnknown = context is null || report.Conditions.Any(condition => condition is { Type: "Ready", Status: null });

@@ -21,7 +21,7 @@ internal sealed class BulkChangeLimit(int limit)
     /// <param name="changedManifests">The manifests that would change the spec of an existing cluster.</param>
     /// <param name="removedClusters">The managed clusters that no longer have a manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
-    public BulkRefusal? Check(
+    public BulkRefusal? FindRefusal(
         IReadOnlyCollection<ClusterManifest> changedManifests,
         IReadOnlyCollection<ClusterKey> removedClusters,
         IReadOnlyCollection<string> approvals

@@ -32,13 +32,13 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
     {
         lock (_lock)
         {
-            return _holders.TryGetValue(cluster, out var slot) && !slot.Urgent && time.GetElapsedTime(slot.RenewedAt) < SlotTimeout;
+            return _holders.TryGetValue(cluster, out var slot) && !slot.IsUrgent && time.GetElapsedTime(slot.RenewedAt) < SlotTimeout;
         }
     }
 
     /// <param name="urgent">True if the step repairs a degraded cluster.</param>
     /// <returns>Null if the cluster now holds a slot. Otherwise, the reason why it must wait.</returns>
-    public string? TryAcquire(ClusterKey cluster, bool urgent)
+    public string? AcquireOrExplainWait(ClusterKey cluster, bool urgent)
     {
         lock (_lock)
         {
@@ -46,7 +46,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             RemoveExpiredEntries(now);
 
             var heldSlot = _holders.GetValueOrDefault(cluster);
-            var isRepairComplete = heldSlot is { Urgent: true } && !urgent;
+            var isRepairComplete = heldSlot is { IsUrgent: true } && !urgent;
             if (isRepairComplete)
             {
                 // The cluster must queue for a slot in the pool for planned changes.
@@ -59,7 +59,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
             var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
             _waiters[cluster] = new(waitingSince, now, urgent);
-            var holders = _holders.Where(entry => entry.Value.Urgent == urgent).Select(entry => entry.Key).Order().ToList();
+            var holders = _holders.Where(entry => entry.Value.IsUrgent == urgent).Select(entry => entry.Key).Order().ToList();
             var freeSlotCount = limit - holders.Count;
             if (GetQueuePosition(cluster, urgent) < freeSlotCount)
             {
@@ -116,13 +116,13 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
     private int GetQueuePosition(ClusterKey cluster, bool urgent) =>
         _waiters
-            .Where(waiter => waiter.Value.Urgent == urgent)
+            .Where(waiter => waiter.Value.IsUrgent == urgent)
             .OrderBy(waiter => waiter.Value.Since)
             .ThenBy(waiter => waiter.Key)
             .TakeWhile(waiter => waiter.Key != cluster)
             .Count();
 
-    private sealed record Slot(long RenewedAt, bool Urgent);
+    private sealed record Slot(long RenewedAt, bool IsUrgent);
 
-    private sealed record Waiter(long Since, long RequestedAt, bool Urgent);
+    private sealed record Waiter(long Since, long RequestedAt, bool IsUrgent);
 }

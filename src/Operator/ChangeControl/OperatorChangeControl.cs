@@ -39,7 +39,7 @@ internal sealed class OperatorChangeControl(
             return denial;
         }
 
-        var waitReason = limiter.TryAcquire(step.Cluster, step.Urgent);
+        var waitReason = limiter.AcquireOrExplainWait(step.Cluster, step.Urgent);
         return waitReason is null ? null : new(ChangeControlBlockers.TooManyAtOnce, waitReason, Remediation: null);
     }
 
@@ -49,5 +49,5 @@ internal sealed class OperatorChangeControl(
 
     private bool HasStarted(StepRequest step) => step.HasStarted ?? limiter.IsChanging(step.Cluster);
 
-    private Denied? FindStartDenial(StepRequest step) => step.Superseded ?? findWindows(step.Cluster)?.FindDenial(step.Cluster);
+    private Denied? FindStartDenial(StepRequest step) => step.SupersededDenial ?? findWindows(step.Cluster)?.FindDenial(step.Cluster);
 }

@@ -32,20 +32,20 @@ internal sealed class StopSwitch
         {
             lock (stateLock)
             {
-                state.StopReason = State?.Reason;
+                state.StopReason = StopDenial?.Reason;
             }
 
             changes.Notify();
         }
 
-        _configMaps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
+        _configMaps = [.. names.Distinct().Select(name => cache.WatchConfigMap(@namespace, name, PublishState))];
     }
 
     /// <summary>The operator's own ConfigMap. It also carries other annotations, such as restart and reconcile requests.</summary>
-    public WatchedConfigMap Map => _configMaps[0];
+    public WatchedConfigMap OwnConfigMap => _configMaps[0];
 
     /// <summary>The reason for the stop, or null if the operator is not stopped.</summary>
-    public Denied? State
+    public Denied? StopDenial
     {
         get
         {

@@ -29,7 +29,7 @@ internal sealed class ClusterOwners(
             return null;
         }
 
-        if (scopes.Find(origin, cluster) is not { } ownerScope)
+        if (scopes.FindOwningScope(origin, cluster) is not { } ownerScope)
         {
             return new OwnershipConflict(ConflictCause.UnknownOrigin, origin.Repository);
         }
@@ -42,7 +42,7 @@ internal sealed class ClusterOwners(
     public bool IsNew(ClusterKey cluster) => !repositoryByCluster.ContainsKey(cluster) && !origins.ContainsKey(cluster);
 
     /// <summary>Returns the clusters that the repository is not allowed to define, each with the reason and the fix.</summary>
-    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository)
+    public IReadOnlyDictionary<ClusterKey, string> FindClustersOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository)
     {
         Dictionary<ClusterKey, string> reasonsByCluster = [];
         foreach (var cluster in clusters)
@@ -69,7 +69,7 @@ internal sealed class ClusterOwners(
         }
 
         var hasEntryMoved = manifest.Origin is not null && origin.Path != manifest.Entry.Path;
-        return origin.Repository != url || scopes.Find(origin)?.Name != repository || hasEntryMoved;
+        return origin.Repository != url || scopes.FindOwningScope(origin)?.Name != repository || hasEntryMoved;
     }
 
     public static string DescribeOwner(ClusterKey cluster, string owner) =>

@@ -40,7 +40,12 @@ internal sealed class ClusterSupervisor(
     /// The repository URL and file path to record on the cluster's objects. Null if the recorded values are already correct.
     /// </param>
     /// <returns>False if another repository already manages the cluster.</returns>
-    public bool TrySetDesired(string repository, ClusterManifest manifest, ManifestRevision source, ClusterOrigin? origin = null)
+    public bool AssignManifestUnlessOwnedElsewhere(
+        string repository,
+        ClusterManifest manifest,
+        ManifestRevision source,
+        ClusterOrigin? origin = null
+    )
     {
         lock (_lock)
         {
@@ -77,7 +82,7 @@ internal sealed class ClusterSupervisor(
     /// Returns the managed clusters of a repository, each with the path of its manifest file. The path is null if the operator has not
     /// accepted a manifest for the cluster yet.
     /// </summary>
-    public IReadOnlyDictionary<ClusterKey, string?> ListByRepository(string repository)
+    public IReadOnlyDictionary<ClusterKey, string?> ListManifestPaths(string repository)
     {
         lock (_lock)
         {
@@ -103,13 +108,13 @@ internal sealed class ClusterSupervisor(
     /// Returns the running clusters in this shard that were created from the given repository. The result includes clusters whose manifests
     /// have been removed.
     /// </summary>
-    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunning(string repository) =>
+    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunningClusters(string repository) =>
         ListRunningInAllShards(repository).Where(runningCluster => shard.Contains(runningCluster.Key));
 
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunningInAllShards(string repository) =>
         _domains
             .Values.SelectMany(domain => domain.ManagedClusters)
-            .Where(runningCluster => scopes.Find(runningCluster.Value, runningCluster.Key)?.Name == repository);
+            .Where(runningCluster => scopes.FindOwningScope(runningCluster.Value, runningCluster.Key)?.Name == repository);
 
     /// <summary>Returns true if this process has found that the repository no longer defines the running cluster.</summary>
     public bool IsOrphaned(string repository, ClusterKey cluster) => reports.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
@@ -125,7 +130,7 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    public bool IsChange(ClusterManifest manifest)
+    public bool WouldChangeCluster(ClusterManifest manifest)
     {
         lock (_lock)
         {
@@ -135,7 +140,7 @@ internal sealed class ClusterSupervisor(
             }
         }
 
-        return _domains[manifest.Key.Domain].IsChange(manifest);
+        return _domains[manifest.Key.Domain].DiffersFromAcceptedSpec(manifest);
     }
 
     /// <summary>
@@ -143,7 +148,7 @@ internal sealed class ClusterSupervisor(
     /// monitor, rule or other selected resource. Errors in those resources are reported on the clusters that select them.
     /// </summary>
     /// <param name="source">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
-    public void KeepAccepted(ClusterKey cluster, string repository, ManifestRevision source)
+    public void KeepAcceptedManifest(ClusterKey cluster, string repository, ManifestRevision source)
     {
         lock (_lock)
         {
@@ -154,7 +159,7 @@ internal sealed class ClusterSupervisor(
                 return;
             }
 
-            managedCluster.HasDesiredState = managedCluster.Control.KeepAccepted(source);
+            managedCluster.HasDesiredState = managedCluster.Control.TryKeepAcceptedManifest(source);
             if (managedCluster.HasDesiredState && !managedCluster.Control.IsCurrent)
             {
                 // The cluster's current report does not mention the unusable manifest yet.
@@ -191,12 +196,12 @@ internal sealed class ClusterSupervisor(
             reason,
             "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
         );
-        foreach (var cluster in ListRunning(repository).Select(runningCluster => runningCluster.Key).ToList())
+        foreach (var cluster in ListRunningClusters(repository).Select(runningCluster => runningCluster.Key).ToList())
         {
             var isKnownToBeActive = inactiveClusters is not null && !inactiveClusters.Contains(cluster);
             if (isKnownToBeActive)
             {
-                KeepAccepted(cluster, repository, source with { HoldReason = acceptedBlocker });
+                KeepAcceptedManifest(cluster, repository, source with { HoldReason = acceptedBlocker });
             }
             else
             {
@@ -221,11 +226,11 @@ internal sealed class ClusterSupervisor(
     /// Returns the repository's running clusters that are suspended or no longer have a manifest. The operator does not reconcile these
     /// clusters.
     /// </summary>
-    public ImmutableArray<ClusterKey> ListInactive(string repository)
+    public ImmutableArray<ClusterKey> ListInactiveClusters(string repository)
     {
         lock (_lock)
         {
-            return [.. ListRunning(repository).Select(runningCluster => runningCluster.Key).Where(IsInactive).Order()];
+            return [.. ListRunningClusters(repository).Select(runningCluster => runningCluster.Key).Where(IsInactive).Order()];
         }
     }
 
@@ -245,7 +250,7 @@ internal sealed class ClusterSupervisor(
     /// Stops managing the repository's clusters that are not in <paramref name="definedClusters"/>. Their reconcile loops stop, and their
     /// Kubernetes objects are left unchanged.
     /// </summary>
-    public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> definedClusters)
+    public async Task ReleaseUndefinedClustersAsync(string repository, IReadOnlySet<ClusterKey> definedClusters)
     {
         List<ManagedCluster> releasedClusters;
         lock (_lock)
@@ -269,7 +274,7 @@ internal sealed class ClusterSupervisor(
 
     private void NotifyOrphaned(string repository, List<ManagedCluster> releasedClusters)
     {
-        var runningClusters = ListRunning(repository).Select(runningCluster => runningCluster.Key).ToHashSet();
+        var runningClusters = ListRunningClusters(repository).Select(runningCluster => runningCluster.Key).ToHashSet();
         foreach (var orphan in releasedClusters.Select(cluster => cluster.Key).Where(runningClusters.Contains))
         {
             notify(
@@ -351,10 +356,10 @@ internal sealed class ClusterSupervisor(
     private void UpdateOrphans(string repository, IEnumerable<ManagedCluster> releasedClusters)
     {
         var releasedKeys = releasedClusters.Select(cluster => cluster.Key);
-        var orphanKeys = ListRunning(repository)
+        var orphanKeys = ListRunningClusters(repository)
             .Select(runningCluster => runningCluster.Key)
             .Where(cluster => !_clusters.ContainsKey(cluster));
-        reports.MarkFullyListed(repository, [.. releasedKeys], [.. orphanKeys]);
+        reports.MarkFullyListedAndUpdateOrphans(repository, [.. releasedKeys], [.. orphanKeys]);
     }
 
     private ManagedCluster? GetOrStartLoop(ClusterKey key, string repository)

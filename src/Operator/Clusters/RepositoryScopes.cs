@@ -21,7 +21,7 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     /// The cluster's key. A cluster does not record its Git branch. If several branches of one repository are configured, the entry that
     /// allows the cluster's namespace wins.
     /// </param>
-    public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
+    public RepositoryScope? FindOwningScope(ClusterOrigin origin, ClusterKey? cluster = null)
     {
         var scopesWithUrl = _scopesByUrl.GetOrAdd(origin.Repository, ListByUrl);
         var containingScopes = scopesWithUrl.Where(scope => scope.Contains(origin.Path));

@@ -9,12 +9,12 @@ namespace GitOpsOperator.Operator.Clusters;
 /// Replaces the implementation of a workload type, such as Alertmanager, if the user lacks the permission to read the Secrets that it
 /// needs. Every operation on a cluster of that type throws an exception.
 /// </summary>
-/// <param name="reason">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
+/// <param name="reason">The reason from <see cref="DomainServices.SecretsDeniedReason"/>.</param>
 internal sealed class UnreadDomain(string domain, string reason) : IClusterDomain
 {
     public string Domain => domain;
 
-    public ViewAge? Stale => null;
+    public ViewAge? StaleView => null;
 
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => FrozenDictionary<ClusterKey, ClusterOrigin>.Empty;
 

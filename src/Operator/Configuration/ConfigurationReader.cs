@@ -41,24 +41,24 @@ public static class ConfigurationReader
     /// options that the file omits.
     /// </summary>
     /// <param name="path">The configuration file, or null if there is no file.</param>
-    /// <param name="settings">The fallback settings, as YAML in the format of the file. Unknown options are ignored.</param>
+    /// <param name="fallbackYaml">The fallback settings, as YAML in the format of the file. Unknown options are ignored.</param>
     /// <param name="differingPaths">
     /// Receives the paths of the options whose values differ between the file and the fallback settings.
     /// </param>
-    /// <param name="validates">True to validate the merged configuration, so that a missing required option is an error.</param>
+    /// <param name="shouldValidate">True to validate the merged configuration, so that a missing required option is an error.</param>
     internal static OperatorConfiguration ReadWithFallback(
         string? path,
-        string settings,
+        string fallbackYaml,
         ICollection<string> differingPaths,
         Func<string, string?> environment,
         Action<OperatorConfiguration> @override,
         ModuleFactory modules,
-        bool validates = true
+        bool shouldValidate = true
     )
     {
         // Only the fallback settings may have unknown options, so the file is first checked on its own.
         var fileSettings = path is null ? null : Load(path, modules).FileContent;
-        var fallbackSettings = ParseYaml("the operator's settings", settings) as YamlMapping;
+        var fallbackSettings = ParseYaml("the operator's settings", fallbackYaml) as YamlMapping;
         var effectiveSettings = fileSettings ?? fallbackSettings;
         if (fileSettings is not null && fallbackSettings is not null)
         {
@@ -66,7 +66,7 @@ public static class ConfigurationReader
         }
 
         var configuration = ConfigurationBinder.Bind(effectiveSettings, modules, isStrict: false);
-        if (path is not null && validates)
+        if (path is not null && shouldValidate)
         {
             return OverrideAndValidate(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
         }
@@ -88,7 +88,7 @@ public static class ConfigurationReader
         ApplyEnvironment(configuration, environment);
         @override(configuration);
 
-        var missingFiles = ReferencedFile.FindMissing(configuration).Where(file => !mayBeMissing(file));
+        var missingFiles = ReferencedFile.ListMissingFiles(configuration).Where(file => !mayBeMissing(file));
         var errors = ConfigurationValidation
             .Validate(configuration)
             .Concat(missingFiles.Select(file => file.MissingError))

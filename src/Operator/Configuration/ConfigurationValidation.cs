@@ -42,7 +42,7 @@ internal static partial class ConfigurationValidation
 
         foreach (var workloadOptions in configuration.Modules.Select(module => module.Options).OfType<DomainOptions>())
         {
-            foreach (var error in workloadOptions.Errors())
+            foreach (var error in workloadOptions.ListErrors())
             {
                 yield return $"{workloadOptions.Section}.{error}";
             }

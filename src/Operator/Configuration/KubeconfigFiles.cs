@@ -14,5 +14,5 @@ internal static class KubeconfigFiles
             ? [.. paths]
             : [KubernetesClientConfiguration.KubeConfigDefaultLocation];
 
-    public static ImmutableArray<string> Existing => [.. CandidatePaths.Where(File.Exists)];
+    public static ImmutableArray<string> ExistingPaths => [.. CandidatePaths.Where(File.Exists)];
 }

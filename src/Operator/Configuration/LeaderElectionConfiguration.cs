@@ -84,5 +84,5 @@ public sealed class LeaderElectionConfiguration
 
     /// <summary>Returns true if this process runs in a pod and no kubeconfig file overrides the in-cluster configuration.</summary>
     internal static bool IsInPod(string kubeconfig) =>
-        kubeconfig.Length == 0 && KubernetesClientConfiguration.IsInCluster() && KubeconfigFiles.Existing.IsEmpty;
+        kubeconfig.Length == 0 && KubernetesClientConfiguration.IsInCluster() && KubeconfigFiles.ExistingPaths.IsEmpty;
 }

@@ -43,7 +43,7 @@ internal static class PlanSettings
 
     /// <param name="isRepositoryVisible">Returns whether the viewer may see the repository with the given name.</param>
     /// <param name="viewerNamespaces">The namespaces in which the viewer sees clusters. Null if the viewer sees all repositories.</param>
-    public static string Write(
+    public static string RenderVisibleSettings(
         OperatorConfiguration configuration,
         Predicate<string> isRepositoryVisible,
         IReadOnlySet<string>? viewerNamespaces = null

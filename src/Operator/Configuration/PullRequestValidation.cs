@@ -31,7 +31,7 @@ internal static class PullRequestValidation
                 + "Specify a branch such as refs/heads/main";
         }
 
-        if (CreateOptions(repository, settings, kind) is { } options)
+        if (CreateForgeOptions(repository, settings, kind) is { } options)
         {
             foreach (var error in ValidateApiAccess(options, settings, kind, path))
             {
@@ -69,7 +69,7 @@ internal static class PullRequestValidation
                 + "or a query string. Plain http:// is allowed only for localhost";
         }
 
-        if (!kind.IsRepository(options.Repository))
+        if (!kind.IsValidRepositoryName(options.Repository))
         {
             yield return $"{path}.repository: invalid repository name '{options.Repository}'. Use {kind.RepositoryForm}";
         }
@@ -96,10 +96,10 @@ internal static class PullRequestValidation
     /// Returns the options for the Git provider's client. Returns null if neither the configuration nor the URL identifies the provider and
     /// the repository.
     /// </summary>
-    public static ForgeOptions? CreateOptions(RepositoryConfiguration repository, PullRequestConfiguration settings) =>
-        FindProvider(settings, ForgeFactory.Kinds) is { } kind ? CreateOptions(repository, settings, kind) : null;
+    public static ForgeOptions? CreateForgeOptions(RepositoryConfiguration repository, PullRequestConfiguration settings) =>
+        FindProvider(settings, ForgeFactory.Kinds) is { } kind ? CreateForgeOptions(repository, settings, kind) : null;
 
-    internal static ForgeOptions? CreateOptions(RepositoryConfiguration repository, PullRequestConfiguration settings, IForgeKind kind)
+    internal static ForgeOptions? CreateForgeOptions(RepositoryConfiguration repository, PullRequestConfiguration settings, IForgeKind kind)
     {
         var inferredEndpoint = ParseUrl(repository.Url) is { } url ? kind.InferEndpoint(url) : null;
         var api = settings.Api.Length == 0 ? inferredEndpoint?.Api : ParseUrl(settings.Api);

@@ -9,7 +9,7 @@ internal sealed record ReferencedFile(string Option, string Path)
 
     public string MissingError => $"{Option}: {Path} does not exist";
 
-    public static IEnumerable<ReferencedFile> FindMissing(OperatorConfiguration configuration)
+    public static IEnumerable<ReferencedFile> ListMissingFiles(OperatorConfiguration configuration)
     {
         ReferencedFile[] files =
         [

@@ -190,9 +190,9 @@ public sealed class RepositoryConfiguration
     /// Returns the connection options from <see cref="Remote"/>. If <c>useForGit</c> is set, the returned options authenticate with a token
     /// from the GitHub App.
     /// </summary>
-    internal RepositoryOptions OpenRemote(TimeProvider time)
+    internal RepositoryOptions CreateAuthenticatedRemoteOptions(TimeProvider time)
     {
-        if (PullRequests is { App.UseForGit: true } && PullRequestValidation.CreateOptions(this, PullRequests) is { } forgeOptions)
+        if (PullRequests is { App.UseForGit: true } && PullRequestValidation.CreateForgeOptions(this, PullRequests) is { } forgeOptions)
         {
             return Remote with { Tokens = ForgeFactory.OpenAppTokens(forgeOptions, time) };
         }

@@ -10,12 +10,12 @@ internal sealed class LeadershipSession : IAsyncDisposable
     private int _disposed;
 
     private LeadershipSession(ImmutableArray<LeaseElection> elections, Task leaseLost, CancellationTokenSource stopSource) =>
-        (_elections, Lost, _stopSource) = (elections, leaseLost, stopSource);
+        (_elections, LeaseLost, _stopSource) = (elections, leaseLost, stopSource);
 
     /// <summary>
     /// A task that completes when another process acquires one of the Leases. The task is canceled when this process releases the Leases.
     /// </summary>
-    public Task Lost { get; }
+    public Task LeaseLost { get; }
 
     /// <param name="elections">
     /// The Leases to acquire. If leader election is disabled, the list is empty and leadership is never lost.
@@ -61,7 +61,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
         }
 
         await _stopSource.CancelAsync();
-        await Lost.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await LeaseLost.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var election in _elections)
         {
             // Use a short timeout because the process is exiting. A Lease that is not released expires anyway.

@@ -38,11 +38,11 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     }
 
     /// <returns>The written Lease, or null if another client changed the Lease first.</returns>
-    /// <param name="before">The version to replace, or null to create the Lease.</param>
+    /// <param name="currentLease">The version to replace, or null to create the Lease.</param>
     /// <param name="pageUrl">The URL of the holder's web UI, or null if the holder does not serve the web UI.</param>
-    public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? pageUrl, CancellationToken cancellationToken)
+    public async Task<V1Lease?> TryWriteAsync(V1Lease? currentLease, string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
-        var lease = BuildLease(before, holder, pageUrl);
+        var lease = BuildLease(currentLease, holder, pageUrl);
         Task<V1Lease> CreateAsync(CancellationToken token) =>
             client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token);
         Task<V1Lease> ReplaceAsync(CancellationToken token) =>
@@ -50,7 +50,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
 
         try
         {
-            return before is null
+            return currentLease is null
                 ? await CallWithTimeoutAsync(CreateAsync, cancellationToken)
                 : await CallWithTimeoutAsync(ReplaceAsync, cancellationToken);
         }
@@ -58,7 +58,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
         {
             return null;
         }
-        catch (HttpOperationException exception) when (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (currentLease is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -67,22 +67,22 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     public static bool IsTransient(Exception error) =>
         error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
 
-    private V1Lease BuildLease(V1Lease? before, string holder, Uri? pageUrl)
+    private V1Lease BuildLease(V1Lease? currentLease, string holder, Uri? pageUrl)
     {
         var now = time.GetUtcNow().UtcDateTime;
-        var isNewHolder = before?.Spec?.HolderIdentity != holder;
-        var isTakeover = isNewHolder && holder.Length > 0 && before is not null;
-        var previousTransitions = before?.Spec?.LeaseTransitions ?? 0;
+        var isNewHolder = currentLease?.Spec?.HolderIdentity != holder;
+        var isTakeover = isNewHolder && holder.Length > 0 && currentLease is not null;
+        var previousTransitions = currentLease?.Spec?.LeaseTransitions ?? 0;
         var lease = new V1Lease
         {
             ApiVersion = "coordination.k8s.io/v1",
             Kind = "Lease",
-            Metadata = before?.Metadata ?? new V1ObjectMeta { Name = options.Name, NamespaceProperty = options.Namespace },
+            Metadata = currentLease?.Metadata ?? new V1ObjectMeta { Name = options.Name, NamespaceProperty = options.Namespace },
             Spec = new V1LeaseSpec
             {
                 HolderIdentity = holder,
                 LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
-                AcquireTime = isNewHolder ? now : before?.Spec?.AcquireTime,
+                AcquireTime = isNewHolder ? now : currentLease?.Spec?.AcquireTime,
                 RenewTime = now,
                 LeaseTransitions = isTakeover ? previousTransitions + 1 : previousTransitions,
             },

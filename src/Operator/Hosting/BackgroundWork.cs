@@ -48,7 +48,7 @@ internal sealed class BackgroundWork(
     }
 
     /// <summary>Runs tasks until this object is disposed, and waits until the caches have synced or a task has failed.</summary>
-    public async Task StartAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
+    public async Task StartAndWaitForSyncAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
     {
         _runningTasks.AddRange(tasks.Select(runTask => Task.Run(() => runTask(_lifetime.Token), CancellationToken.None)));
         var firstCompleted = await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
@@ -64,7 +64,7 @@ internal sealed class BackgroundWork(
         await ApiServerProbe.GetVersionAsync(connection.Client, TimeProvider.System, cancellationToken);
         try
         {
-            await StartAsync(Watches, deadline.Token);
+            await StartAndWaitForSyncAsync(Watches, deadline.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -19,7 +19,7 @@ internal sealed partial class BudgetStart(
     ILogger<BudgetStart> logger
 )
 {
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task InitializeBudgetsAsync(CancellationToken cancellationToken)
     {
         ConfigurationTool.SharedMemory = budgets.ChildMemory;
         if (await FindDiskBytesAsync(cancellationToken) is { } diskBytes)

@@ -51,7 +51,7 @@ internal static class ClusterServices
         var stopSwitch = provider.GetRequiredService<StopSwitch>();
         var findMaintenanceWindows = (ClusterKey cluster) =>
             reports.FindRepository(cluster) is { } repositoryName ? windowsByRepository.GetValueOrDefault(repositoryName) : null;
-        return provider.Create<OperatorChangeControl>(() => stopSwitch.State, findMaintenanceWindows);
+        return provider.Create<OperatorChangeControl>(() => stopSwitch.StopDenial, findMaintenanceWindows);
     }
 
     public static IServiceCollection AddDomains(this IServiceCollection services, OperatorConfiguration configuration)
@@ -88,20 +88,20 @@ internal static class ClusterServices
             provider.GetRequiredService<ILoggerFactory>()
         )
         {
-            Grace = configuration.Timing.Grace,
-            Settle = configuration.Timing.Settle,
+            GracePeriod = configuration.Timing.Grace,
+            SettleTime = configuration.Timing.Settle,
             ChangeControl = provider.GetRequiredService<IChangeControl>(),
             Restarts = new(
-                () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterManifest.RestartAnnotation),
+                () => provider.GetRequiredService<StopSwitch>().OwnConfigMap.Current?.GetAnnotation(ClusterManifest.RestartAnnotation),
                 provider.GetRequiredService<TimeProvider>()
             ),
             StepLimiter = new(StepConcurrencyLimiter.DefaultLimit, provider.GetRequiredService<TimeProvider>()),
             Notify = provider.GetRequiredService<EventWriter>().Write,
             Connections = provider.GetService<PodConnections>(),
-            Proposed = provider.GetService<ProposedObjects>() ?? ProposedObjects.None,
+            ProposedObjects = provider.GetService<ProposedObjects>() ?? ProposedObjects.None,
             Recorder = provider.GetService<PassRecorder>(),
             Namespace = configuration.OperatorNamespace,
-            SecretsDenied = configuration.SecretsDenied,
+            SecretsDeniedReason = configuration.SecretsDenied,
         };
 
     public static IServiceCollection AddClusters(this IServiceCollection services, OperatorConfiguration configuration) =>

@@ -15,11 +15,11 @@ internal abstract partial class EssentialService(IHostApplicationLifetime lifeti
     protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => RunOrShutDownAsync(RunAsync, stoppingToken);
 
     /// <summary>Runs a task, and shuts the operator down if the task ends before it is canceled. This method never throws.</summary>
-    protected async Task RunOrShutDownAsync(Func<CancellationToken, Task> task, CancellationToken cancellationToken)
+    protected async Task RunOrShutDownAsync(Func<CancellationToken, Task> runTask, CancellationToken cancellationToken)
     {
         try
         {
-            await Task.Run(() => task(cancellationToken), cancellationToken);
+            await Task.Run(() => runTask(cancellationToken), cancellationToken);
             var isStopping = cancellationToken.IsCancellationRequested || lifetime.ApplicationStopping.IsCancellationRequested;
             if (!isStopping)
             {

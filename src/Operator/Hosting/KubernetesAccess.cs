@@ -21,16 +21,16 @@ internal static class KubernetesAccess
 
     /// <exception cref="CommandException">No usable configuration was found. The message includes the cause and the fix.</exception>
     /// <param name="context">The kubeconfig context, or null for the current context.</param>
-    public static KubernetesClientConfiguration LoadConfiguration(string kubeconfig, string? context = null)
+    public static KubernetesClientConfiguration LoadConfiguration(string kubeconfigPath, string? context = null)
     {
         try
         {
-            if (context is null && LeaderElectionConfiguration.IsInPod(kubeconfig))
+            if (context is null && LeaderElectionConfiguration.IsInPod(kubeconfigPath))
             {
                 return KubernetesClientConfiguration.InClusterConfig();
             }
 
-            IReadOnlyList<string> files = kubeconfig.Length > 0 ? [kubeconfig] : KubeconfigFiles.Existing;
+            IReadOnlyList<string> files = kubeconfigPath.Length > 0 ? [kubeconfigPath] : KubeconfigFiles.ExistingPaths;
             if (files.Count == 0)
             {
                 throw new KubeConfigException("the file does not exist");
@@ -49,7 +49,8 @@ internal static class KubernetesAccess
                         or CryptographicException
             )
         {
-            var searchedPaths = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
+            var searchedPaths =
+                kubeconfigPath.Length > 0 ? kubeconfigPath : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
             var lineSuffix = exception is YamlException { Start.Line: > 0 } yamlError ? $":{yamlError.Start.Line}" : "";
             throw new CommandException(
                 $"Cannot load kubeconfig {searchedPaths}{lineSuffix}: {exception.Message.TrimEnd('.')}. "

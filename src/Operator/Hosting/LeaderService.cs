@@ -17,10 +17,10 @@ internal sealed partial class LeaderService(
     LeaseElections elections,
     BudgetStart budgets,
     ISchedulerFactory schedulers,
-    ClusterSupervisor clusters,
-    ReconcileRequests requests,
+    ClusterSupervisor clusterSupervisor,
+    ReconcileRequests reconcileRequests,
     RolloutWaker rolloutWaker,
-    OrphanRenewal orphans,
+    OrphanRenewal orphanRenewal,
     IHostApplicationLifetime lifetime,
     ILogger<LeaderService> logger
 ) : EssentialService(lifetime, logger)
@@ -40,7 +40,7 @@ internal sealed partial class LeaderService(
             await _scheduler.Standby(CancellationToken.None);
         }
 
-        await clusters.DisposeAsync();
+        await clusterSupervisor.DisposeAsync();
         if (_leadership is not null)
         {
             await _leadership.DisposeAsync();
@@ -60,20 +60,20 @@ internal sealed partial class LeaderService(
         // The address is available because the host starts the HTTP endpoints before this service.
         elections.Own?.PageUrl = http.PageAddress;
         _leadership = await LeadershipSession.AcquireAsync(elections.All, cancellationToken);
-        await budgets.RunAsync(cancellationToken);
+        await budgets.InitializeBudgetsAsync(cancellationToken);
         _scheduler = await schedulers.GetScheduler(cancellationToken);
         await _scheduler.Start(cancellationToken);
         await Task.WhenAll(
             RunOrShutDownAsync(ExitWhenSupersededAsync, cancellationToken),
-            RunOrShutDownAsync(requests.RunAsync, cancellationToken),
+            RunOrShutDownAsync(reconcileRequests.RunAsync, cancellationToken),
             RunOrShutDownAsync(rolloutWaker.RunAsync, cancellationToken),
-            RunOrShutDownAsync(orphans.RunAsync, cancellationToken)
+            RunOrShutDownAsync(orphanRenewal.RunAsync, cancellationToken)
         );
     }
 
     private async Task ExitWhenSupersededAsync(CancellationToken cancellationToken)
     {
-        await _leadership!.Lost.WaitAsync(cancellationToken);
+        await _leadership!.LeaseLost.WaitAsync(cancellationToken);
         LogSuperseded(Logger);
         ExitWithError();
     }

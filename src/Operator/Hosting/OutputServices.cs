@@ -35,7 +35,9 @@ internal static class OutputServices
         Task<V1ObjectReference?> FindCustomResourceAsync(ClusterKey cluster, CancellationToken cancellationToken)
         {
             var mirror = provider.GetServices<CustomResourceMirror>().FirstOrDefault(candidate => candidate.Domain == cluster.Domain);
-            return mirror is null ? Task.FromResult<V1ObjectReference?>(null) : mirror.FindReferenceAsync(cluster, cancellationToken);
+            return mirror is null
+                ? Task.FromResult<V1ObjectReference?>(null)
+                : mirror.WaitForResourceReferenceAsync(cluster, cancellationToken);
         }
 
         Func<ClusterKey, CancellationToken, Task<V1ObjectReference?>> findReference = FindCustomResourceAsync;
@@ -130,7 +132,7 @@ internal static class OutputServices
             provider.GetRequiredService<ILogger<StatusBranchWriter>>()
         )
         {
-            WithinBudget = provider.GetRequiredService<RepositoryMemory>().ReadEarlierFilesAsync,
+            RunWithinMemoryBudget = provider.GetRequiredService<RepositoryMemory>().ReadEarlierStatusFilesAsync,
         };
         mirrors.ForEach(mirror => mirror.ManualEditsChanged += writer.Notify);
         return writer;
@@ -165,7 +167,7 @@ internal static class OutputServices
                     configuration.Http.Page,
                     configuration.Http.GetPageUrl,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
-                    (isVisible, namespaces) => PlanSettings.Write(configuration, isVisible, namespaces),
+                    (isVisible, namespaces) => PlanSettings.RenderVisibleSettings(configuration, isVisible, namespaces),
                     [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
@@ -194,7 +196,7 @@ internal static class OutputServices
             .AddSingleton<OnDemandPolls>()
             .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers))
             .AddSingleton<IAdditionalRoutes, PollRoutes>()
-            .AddSingleton(provider => provider.Create<ReconcileRequests>(provider.GetRequiredService<StopSwitch>().Map))
+            .AddSingleton(provider => provider.Create<ReconcileRequests>(provider.GetRequiredService<StopSwitch>().OwnConfigMap))
             .AddSingleton<IAdditionalRoutes>(provider => provider.Create<WebhookRoutes>(ListWebhooks(configuration), wallClock));
 
     private static IEnumerable<Webhook> ListWebhooks(OperatorConfiguration configuration)

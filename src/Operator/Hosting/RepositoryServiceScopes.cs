@@ -22,7 +22,7 @@ internal sealed class RepositoryServiceScopes : IDisposable
     public IServiceProvider this[string repository] => _scopes[repository].ServiceProvider;
 
     /// <summary>Returns a scoped service of each repository that has it, keyed by name and in the order of the configuration.</summary>
-    public IReadOnlyDictionary<string, T> Resolve<T>()
+    public IReadOnlyDictionary<string, T> ResolveByRepository<T>()
         where T : class
     {
         var servicesByRepository = new OrderedDictionary<string, T>();

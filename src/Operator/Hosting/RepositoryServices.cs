@@ -71,7 +71,7 @@ internal static class RepositoryServices
 
     private static RepositoryRecords CreateRepositoryRecords(IServiceProvider provider, string @namespace, string configMapName)
     {
-        Func<bool> isOperatorStopped = () => provider.GetRequiredService<StopSwitch>().State is not null;
+        Func<bool> isOperatorStopped = () => provider.GetRequiredService<StopSwitch>().StopDenial is not null;
         return provider.Create<RepositoryRecords>(@namespace, configMapName, isOperatorStopped);
     }
 
@@ -104,12 +104,12 @@ internal static class RepositoryServices
             provider.GetRequiredService<Proposals>().FindManifests,
             new(
                 provider.GetRequiredService<RepositoryRollout>().CreateInputAsync,
-                provider.GetRequiredService<ClusterSupervisor>().IsChange
+                provider.GetRequiredService<ClusterSupervisor>().WouldChangeCluster
             )
         );
 
     public static RepositoryOptions CreateRemoteOptions(IServiceProvider provider, RepositoryConfiguration repository) =>
-        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
+        repository.CreateAuthenticatedRemoteOptions(provider.GetRequiredService<TimeProvider>()) with
         {
             Share = provider.GetRequiredService<RepositoryBudgets>().GetShare(repository.Name),
         };
@@ -143,7 +143,7 @@ internal static class RepositoryServices
             return null;
         }
 
-        var forgeOptions = PullRequestValidation.CreateOptions(repository, pullRequests)! with
+        var forgeOptions = PullRequestValidation.CreateForgeOptions(repository, pullRequests)! with
         {
             Backoffs = provider.GetRequiredService<ServerBackoffs>(),
         };

@@ -18,7 +18,8 @@ internal static class ServiceRegistration
 
     /// <summary>Lets singletons inject a scoped service of all repositories, as a dictionary that is keyed by repository name.</summary>
     public static IServiceCollection AddByRepository<T>(this IServiceCollection services)
-        where T : class => services.AddSingleton(provider => provider.GetRequiredService<RepositoryServiceScopes>().Resolve<T>());
+        where T : class =>
+        services.AddSingleton(provider => provider.GetRequiredService<RepositoryServiceScopes>().ResolveByRepository<T>());
 
     /// <summary>Returns a service that was registered with <see cref="AddByRepository{T}"/>.</summary>
     public static IReadOnlyDictionary<string, T> GetByRepository<T>(this IServiceProvider provider) =>

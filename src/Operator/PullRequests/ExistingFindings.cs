@@ -12,7 +12,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     /// Returns the errors and warnings that the pull request introduces. An existing message also counts if it occurs more often than on
     /// the target branch.
     /// </summary>
-    public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files)
+    public ImmutableArray<Finding> FindIntroducedFindings(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files)
     {
         var introducedFindings = GroupByIdentity(findings, files)
             .SelectMany(group => group.Skip(_existingCountsByIdentity.GetValueOrDefault(group.Key)));
@@ -40,7 +40,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     /// The key for comparing findings between two revisions. The key excludes the line number, so that a finding does not count as new when
     /// an edit moves it to another line.
     /// </summary>
-    /// <param name="Document">The text of the manifest that has the error. Empty for warnings.</param>
+    /// <param name="ManifestText">The text of the manifest that has the error. Empty for warnings.</param>
     private sealed record FindingIdentity(
         FindingSeverity Severity,
         string Path,
@@ -48,6 +48,6 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
         string Field,
         string Message,
         string Rule,
-        string Document
+        string ManifestText
     );
 }

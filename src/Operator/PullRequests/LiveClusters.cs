@@ -23,7 +23,7 @@ internal sealed class LiveClusters(
 ) : ILiveClusters
 {
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
-        supervisor.Owners.FindOwnedByOthers(clusters, repository);
+        supervisor.Owners.FindClustersOwnedByOthers(clusters, repository);
 
     public bool BelongsToAnotherShard(ClusterKey cluster) => supervisor.BelongsToAnotherShard(cluster);
 

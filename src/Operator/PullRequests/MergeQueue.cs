@@ -23,10 +23,10 @@ internal sealed class MergeQueue(
     private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
     private readonly OptionalRequest _listing = new(settings.Repository, "the merge queue", time, logger);
 
-    public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
+    public async Task ReviewQueuedMergesAsync(string targetRevision, CancellationToken cancellationToken)
     {
         IReadOnlyList<QueuedMerge>? queuedMerges = null;
-        await _listing.RunAsync(async () => queuedMerges = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
+        await _listing.RunWithBackoffAsync(async () => queuedMerges = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
         if (queuedMerges is null)
         {
             return;
@@ -37,7 +37,7 @@ internal sealed class MergeQueue(
             await _tracker.RunWithBackoffAsync(
                 merge.Pull.Number,
                 merge.Pull.Head,
-                cache => ReviewEntryAsync(merge, cache, target, cancellationToken)
+                cache => ReviewEntryAsync(merge, cache, targetRevision, cancellationToken)
             );
         }
 
@@ -50,7 +50,12 @@ internal sealed class MergeQueue(
 
     private static string GetProposalName(int number) => $"queued-{number}";
 
-    private async Task ReviewEntryAsync(QueuedMerge merge, PullRequestCache cache, string target, CancellationToken cancellationToken)
+    private async Task ReviewEntryAsync(
+        QueuedMerge merge,
+        PullRequestCache cache,
+        string targetRevision,
+        CancellationToken cancellationToken
+    )
     {
         var head = merge.Pull.Head;
         var hasFinalStatus = cache.Status is { } lastStatus && lastStatus.Commit == head && lastStatus.Status.State != CommitState.Pending;
@@ -64,7 +69,7 @@ internal sealed class MergeQueue(
             GetProposalName(merge.Pull.Number),
             head,
             cache,
-            target,
+            targetRevision,
             cancellationToken
         );
         if (proposal is null)

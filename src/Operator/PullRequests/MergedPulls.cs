@@ -31,16 +31,16 @@ internal sealed class MergedPulls(
     /// <summary>
     /// After a restart, finds the merged pull requests whose comments do not show a final result yet, and starts tracking them again.
     /// </summary>
-    public async Task ResumeTrackingAsync(string target, CancellationToken cancellationToken)
+    public async Task ResumeTrackingAsync(string targetRevision, CancellationToken cancellationToken)
     {
-        if (_hasResumed || _searchedRevision == target)
+        if (_hasResumed || _searchedRevision == targetRevision)
         {
             return;
         }
 
         var isAnyMergeCommitMissing = false;
 
-        var mergedPulls = (await forge.ListRecentlyClosedAsync(cancellationToken))
+        var mergedPulls = (await forge.ListRecentlyClosedPullsAsync(cancellationToken))
             .Where(pull => pull is { State: PullRequestState.Merged, MergeCommit: not null } && pull.Target == settings.Branch)
             .Take(MaxResumed);
         foreach (var pull in mergedPulls.Where(pull => pulls.Find(pull.Number) is null))
@@ -56,13 +56,13 @@ internal sealed class MergedPulls(
         }
 
         _hasResumed = !isAnyMergeCommitMissing;
-        _searchedRevision = target;
+        _searchedRevision = targetRevision;
     }
 
     private async Task TrackIfUnfinishedAsync(PullRequest pull, CancellationToken cancellationToken)
     {
         var comment = await comments.FindCommentAsync(pull.Number, cancellationToken);
-        if (comment is null || ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body)))
+        if (comment is null || ProgressMarkdown.IsDone(PlanComment.GetTextAfterMarker(comment.Body)))
         {
             return;
         }
@@ -70,11 +70,11 @@ internal sealed class MergedPulls(
         var digest = comments.FindValidDigest(comment);
         var cache = new PullRequestCache
         {
-            HasSearched = true,
+            HasSearchedForComment = true,
             Comment = comment,
-            Digest = digest,
+            CommentDigest = digest,
             // If a user edited the comment, its text no longer represents the review.
-            ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetText(comment.Body)),
+            ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetTextAfterMarker(comment.Body)),
             MergedPull = pull,
         };
         pulls.Set(pull.Number, cache);
@@ -85,7 +85,7 @@ internal sealed class MergedPulls(
     {
         if (cache.MergedPull is null && cache.Proposal is not null)
         {
-            var pull = await forge.FindAsync(number, cancellationToken);
+            var pull = await forge.FindPullAsync(number, cancellationToken);
             if (pull is { State: PullRequestState.Open } && pull.Target == settings.Branch)
             {
                 // The pull request is still open although it was missing from the list of open pull requests. Possible causes are a
@@ -119,7 +119,10 @@ internal sealed class MergedPulls(
         {
             var proposal = isReviewed
                 ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, mergeCommit)
-                : proposals.CheckBudget(await FindMergedChangesAsync(mergedPull, parentCommit, cancellationToken), isTrusted: true);
+                : proposals.MeasureOrRejectOverBudget(
+                    await FindMergedChangesAsync(mergedPull, parentCommit, cancellationToken),
+                    isTrusted: true
+                );
             CacheMergedProposal(cache, proposal);
         }
 
@@ -163,9 +166,9 @@ internal sealed class MergedPulls(
     {
         var mergeCommit = pull.MergeCommit!;
         var isFastForward = mergeCommit == pull.Head;
-        if (!isFastForward && mirror.Contains(mergeCommit, pull.Head))
+        if (!isFastForward && mirror.RevisionContainsCommit(mergeCommit, pull.Head))
         {
-            return proposals.Compare(parentCommit, mergeCommit);
+            return proposals.CompareWithTarget(parentCommit, mergeCommit);
         }
 
         if (!mirror.HasCommit(pull.Head))
@@ -181,17 +184,17 @@ internal sealed class MergedPulls(
         var targetBeforeMerge = isFastForward ? pull.Base : parentCommit;
         if (targetBeforeMerge is null)
         {
-            var detailedPull = await forge.FindAsync(pull.Number, cancellationToken);
+            var detailedPull = await forge.FindPullAsync(pull.Number, cancellationToken);
             targetBeforeMerge = detailedPull?.Base;
         }
 
         var mergeBase = mirror.FindMergeBase(targetBeforeMerge ?? "", pull.Head);
         if (mergeBase is null || mergeBase == pull.Head)
         {
-            return proposals.Compare(parentCommit, mergeCommit);
+            return proposals.CompareWithTarget(parentCommit, mergeCommit);
         }
 
-        return proposals.WithMergedManifests(proposals.Compare(mergeBase, pull.Head), mergeCommit);
+        return proposals.WithMergedManifests(proposals.CompareWithTarget(mergeBase, pull.Head), mergeCommit);
     }
 
     private async Task StopTrackingAsync(int number, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ internal sealed partial class OptionalRequest(string repository, string subject,
 {
     private PullRequestBackoff? _backoff;
 
-    public async Task RunAsync(Func<Task> request)
+    public async Task RunWithBackoffAsync(Func<Task> request)
     {
         if (_backoff is not null && _backoff.IsActive(head: null, time.GetUtcNow()))
         {

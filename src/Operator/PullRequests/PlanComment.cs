@@ -48,7 +48,7 @@ internal sealed partial record PlanComment(string MarkerPrefix, string Text)
         return ComputeDigest(textAfterMarker) == markerDigest ? markerDigest : null;
     }
 
-    public static string GetText(string body)
+    public static string GetTextAfterMarker(string body)
     {
         var text = body.ReplaceLineEndings("\n");
         return text[(text.IndexOf('\n', StringComparison.Ordinal) + 1)..];
@@ -60,7 +60,7 @@ internal sealed partial record PlanComment(string MarkerPrefix, string Text)
     /// <summary>Removes the observation time and the series counts, because a change in them alone does not justify an update.</summary>
     private static string WithoutVolatileParts(string text) => PreviewMarkdown.RemoveCounts(TimestampRegex().Replace(text, "")).TrimEnd();
 
-    [GeneratedRegex($"^{ReviewMarkdown.AsOf}.*$", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    [GeneratedRegex($"^{ReviewMarkdown.ObservationTimePrefix}.*$", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex TimestampRegex();
 
     [GeneratedRegex(@"\A digest=([0-9a-f]{32}) -->\n", RegexOptions.CultureInvariant)]

@@ -18,19 +18,20 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     /// <returns>The comment's digest, or null if a user has edited the comment.</returns>
     public string? FindValidDigest(ForgeComment comment) => PlanComment.FindValidDigest(markerPrefix, comment.Body);
 
-    public bool IsCheckDue(PullRequestCache cache) =>
-        cache is { Comment: not null, Digest: not null, IsMuted: false } && time.GetUtcNow() - cache.CommentCheckedAt >= CheckInterval;
+    public bool IsEditCheckDue(PullRequestCache cache) =>
+        cache is { Comment: not null, CommentDigest: not null, IsCommentRejected: false }
+        && time.GetUtcNow() - cache.CommentCheckedAt >= CheckInterval;
 
     /// <summary>
     /// Checks whether a user has edited the operator's comment. If so, the operator rewrites the comment on the next update. A deleted
     /// comment is not recreated until the operator has new text to post.
     /// </summary>
-    public async Task DetectEditAsync(int pullNumber, PullRequestCache cache, CancellationToken cancellationToken)
+    public async Task InvalidateDigestIfEditedAsync(int pullNumber, PullRequestCache cache, CancellationToken cancellationToken)
     {
         var liveComment = await forge.ReadCommentAsync(pullNumber, cache.Comment!.Id, cancellationToken);
-        if (liveComment is not null && FindValidDigest(liveComment) != cache.Digest)
+        if (liveComment is not null && FindValidDigest(liveComment) != cache.CommentDigest)
         {
-            cache.Digest = null;
+            cache.CommentDigest = null;
         }
 
         cache.CommentCheckedAt = time.GetUtcNow();
@@ -45,15 +46,15 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
         CancellationToken cancellationToken
     )
     {
-        if (!cache.HasSearched)
+        if (!cache.HasSearchedForComment)
         {
             cache.Comment = await FindCommentAsync(pullNumber, cancellationToken);
-            cache.Digest = cache.Comment is { } ownComment ? FindValidDigest(ownComment) : null;
-            cache.HasSearched = true;
+            cache.CommentDigest = cache.Comment is { } ownComment ? FindValidDigest(ownComment) : null;
+            cache.HasSearchedForComment = true;
             cache.CommentCheckedAt = time.GetUtcNow();
         }
 
-        if (cache.Digest == comment.Digest)
+        if (cache.CommentDigest == comment.Digest)
         {
             return;
         }
@@ -71,19 +72,19 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
             {
                 // The Git provider may create the comment even if the request fails. After a failure, search for the comment again to avoid
                 // posting a duplicate.
-                cache.HasSearched = false;
+                cache.HasSearchedForComment = false;
                 cache.Comment = await forge.PostCommentAsync(pullNumber, comment.Body, cancellationToken);
-                cache.HasSearched = true;
+                cache.HasSearchedForComment = true;
             }
         }
         catch (ForgeException error) when (error.Kind == ForgeErrorKind.Locked && (cache.IsLocked || cache.MergedPull is not null))
         {
             // The conversation is locked, so no comment was created. Do not retry until the comment's text changes.
-            cache.HasSearched = true;
-            cache.IsMuted = true;
+            cache.HasSearchedForComment = true;
+            cache.IsCommentRejected = true;
         }
 
-        cache.Digest = comment.Digest;
+        cache.CommentDigest = comment.Digest;
         cache.CommentCheckedAt = time.GetUtcNow();
     }
 

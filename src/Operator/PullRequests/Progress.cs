@@ -15,7 +15,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     public MergeProgress Evaluate(string mergeCommit, Proposal proposal)
     {
         var revision = clusters.AppliedRevision;
-        if (revision is null || !mirror.Contains(revision, mergeCommit))
+        if (revision is null || !mirror.RevisionContainsCommit(revision, mergeCommit))
         {
             return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
         }
@@ -135,7 +135,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
-        var stopReason = SkippedByChange.FindEdited(change.Fields, report.Skipped).FirstOrDefault()?.Message;
+        var stopReason = SkippedByChange.FindEditedResources(change.Fields, report.Skipped).FirstOrDefault()?.Message;
 
         // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
         var isBlockedOrDown = report.Blocker is not null || !report.Members.Any(member => member.Healthy);

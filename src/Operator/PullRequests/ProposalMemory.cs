@@ -38,7 +38,11 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     {
         if (!_targetClaim.TryResize(state.Bytes))
         {
-            throw ReadingMeter.CreateError($"Target revision {revision[..12]}", account, _targetClaim.Bytes + account.AvailableBytes);
+            throw ReadingMeter.CreateOverBudgetError(
+                $"Target revision {revision[..12]}",
+                account,
+                _targetClaim.Bytes + account.AvailableBytes
+            );
         }
     }
 
@@ -46,7 +50,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
 
     /// <param name="proposal">The changes to check. On input, <c>Bytes</c> covers only the changed files.</param>
     /// <exception cref="OverBudgetException">The proposal exceeds the memory budget.</exception>
-    public Proposal CheckBudget(Proposal proposal, bool isTrusted)
+    public Proposal MeasureAndEnforceBudget(Proposal proposal, bool isTrusted)
     {
         var bytes = proposal.Bytes + proposal.Changes.Sum(EstimateBytes) + proposal.Findings.Sum(MemoryEstimate.MeasureFinding);
         var remainingBytes = _proposalsClaim.Bytes + account.AvailableBytes;
@@ -54,7 +58,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
         var freeBytes = Math.Max(0, allowedBytes - _proposalsClaim.Bytes);
         if (bytes > freeBytes)
         {
-            throw ReadingMeter.CreateError(Subject, account, freeBytes);
+            throw ReadingMeter.CreateOverBudgetError(Subject, account, freeBytes);
         }
 
         return proposal with

@@ -23,11 +23,11 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     /// set.
     /// </summary>
     /// <param name="isTrusted">True if the author has write access to the repository.</param>
-    public Proposal CheckBudget(Proposal proposal, bool isTrusted)
+    public Proposal MeasureOrRejectOverBudget(Proposal proposal, bool isTrusted)
     {
         try
         {
-            return memory?.CheckBudget(proposal, isTrusted) ?? proposal;
+            return memory?.MeasureAndEnforceBudget(proposal, isTrusted) ?? proposal;
         }
         catch (OverBudgetException exception)
         {
@@ -37,7 +37,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
 
     /// <param name="head">The pull request's head commit, which must already be fetched.</param>
     /// <exception cref="IOException">The local Git mirror is damaged, or the target revision is too large.</exception>
-    public Proposal Compare(string target, string head)
+    public Proposal CompareWithTarget(string target, string head)
     {
         var mergeOutcome = mirror.Merge(target, head);
         return mergeOutcome is MergeOutcome.Merged merge
@@ -95,11 +95,11 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         var findings = content.Findings.AddRange(mergedState.Findings);
         var pathsByCluster = FindDefiningFiles(targetState);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
-        truncations.AddKeptClusters(pathsByCluster);
+        truncations.AddClustersOfTruncatedFiles(pathsByCluster);
         findings = findings.AddRange(
             FindLostManifests(pathsByCluster, mergedState, findings, new(content), truncations.AfterMerge, targetState)
         );
-        var newFindings = Targets.Read(target).Existing.FindIntroduced(findings, content.Files);
+        var newFindings = Targets.Read(target).ExistingFindings.FindIntroducedFindings(findings, content.Files);
 
         // Report a removed cluster even if the target branch already has an unreadable file. Such a file only delays the moment when the
         // operator stops managing the cluster.
@@ -111,7 +111,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         return new(target, head, clusterCount, changes, newFindings, existingErrorCount, Blocker: null)
         {
             Approvals = mergedState.Approvals,
-            InvalidClusters = ProposedChanges.FindInvalid(targetState, reviewedState, pathsByCluster),
+            InvalidClusters = ProposedChanges.FindInvalidClusters(targetState, reviewedState, pathsByCluster),
             Bytes = mergedState.Bytes,
         };
     }
@@ -228,7 +228,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         TruncatedFiles truncations,
         DesiredState? targetState = null
     ) =>
-        LostManifests.Find(
+        LostManifests.FindLostManifestErrors(
             pathsByCluster,
             scope: new(Name: "", mirror.Options.Url, mirror.Options.Path, FormerUrls: []),
             files,

@@ -4,21 +4,25 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal static class ProposedChanges
 {
-    /// <param name="paths">The manifest file of each cluster that the target branch defines.</param>
-    public static ImmutableArray<ProposedChange> Compute(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
+    /// <param name="pathsByCluster">The manifest file of each cluster that the target branch defines.</param>
+    public static ImmutableArray<ProposedChange> Compute(
+        DesiredState targetState,
+        DesiredState mergedState,
+        Dictionary<ClusterKey, string> pathsByCluster
+    )
     {
-        var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
-        var newKeys = after.Manifests.Select(manifest => manifest.Key).ToHashSet();
-        var changes = after
-            .Manifests.Select(manifest => CreateChange(oldManifests.GetValueOrDefault(manifest.Key), manifest, paths))
+        var oldManifests = targetState.Manifests.ToDictionary(manifest => manifest.Key);
+        var newKeys = mergedState.Manifests.Select(manifest => manifest.Key).ToHashSet();
+        var changes = mergedState
+            .Manifests.Select(manifest => CreateChange(oldManifests.GetValueOrDefault(manifest.Key), manifest, pathsByCluster))
             .OfType<ProposedChange>()
             .ToList();
 
         // A manifest that becomes invalid does not count as removed. The cluster keeps its previous manifest, and the review reports the
         // validation error.
-        foreach (var (cluster, path) in paths)
+        foreach (var (cluster, path) in pathsByCluster)
         {
-            if (!newKeys.Contains(cluster) && after.IsRemovedFromGit(cluster))
+            if (!newKeys.Contains(cluster) && mergedState.IsRemovedFromGit(cluster))
             {
                 var entryPath = oldManifests.GetValueOrDefault(cluster)?.Entry.Path;
                 changes.Add(new(cluster, path, ManifestChangeKind.Removed, Fields: [], Manifest: null) { RemovedEntryPath = entryPath });
@@ -31,16 +35,20 @@ internal static class ProposedChanges
     /// <summary>
     /// Returns the clusters whose manifests are invalid after the merge, or whose only change is an invalid selected resource.
     /// </summary>
-    public static ImmutableArray<ClusterKey> FindInvalid(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
+    public static ImmutableArray<ClusterKey> FindInvalidClusters(
+        DesiredState targetState,
+        DesiredState mergedState,
+        Dictionary<ClusterKey, string> pathsByCluster
+    )
     {
-        var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
-        var newManifests = after.Manifests.ToDictionary(manifest => manifest.Key);
+        var oldManifests = targetState.Manifests.ToDictionary(manifest => manifest.Key);
+        var newManifests = mergedState.Manifests.ToDictionary(manifest => manifest.Key);
         List<ClusterKey> invalidClusters = [];
-        foreach (var cluster in paths.Keys)
+        foreach (var cluster in pathsByCluster.Keys)
         {
             var isInvalid = newManifests.TryGetValue(cluster, out var proposedManifest)
                 ? OnlyInvalidatesResource(oldManifests.GetValueOrDefault(cluster), proposedManifest)
-                : !after.IsRemovedFromGit(cluster);
+                : !mergedState.IsRemovedFromGit(cluster);
             if (isInvalid)
             {
                 invalidClusters.Add(cluster);
@@ -67,7 +75,7 @@ internal static class ProposedChanges
     private static ProposedChange? CreateChange(
         ClusterManifest? previousManifest,
         ClusterManifest proposedManifest,
-        Dictionary<ClusterKey, string> paths
+        Dictionary<ClusterKey, string> pathsByCluster
     )
     {
         var key = proposedManifest.Key;
@@ -84,7 +92,7 @@ internal static class ProposedChanges
         }
 
         // Fixing an invalid manifest does not count as adding a cluster.
-        var changeKind = paths.ContainsKey(key) ? ManifestChangeKind.Changed : ManifestChangeKind.Added;
+        var changeKind = pathsByCluster.ContainsKey(key) ? ManifestChangeKind.Changed : ManifestChangeKind.Added;
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
         // the manifest remains cached while the pull request is open.

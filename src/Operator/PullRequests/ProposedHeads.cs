@@ -15,45 +15,45 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
     public Task<Proposal?> FetchProposalAsync(
         PullRequest pull,
         PullRequestCache cache,
-        string target,
+        string targetRevision,
         CancellationToken cancellationToken
-    ) => FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", pull.Head, cache, target, cancellationToken);
+    ) => FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", pull.Head, cache, targetRevision, cancellationToken);
 
-    /// <param name="name">The name under which the local Git mirror stores the head commit.</param>
+    /// <param name="proposalName">The name under which the local Git mirror stores the head commit.</param>
     /// <returns>
     /// The proposed changes, or null if the ref was deleted or points to another commit. After a null result, the next poll retries.
     /// </returns>
     /// <exception cref="IOException">The head cannot be fetched, or the local Git mirror is damaged.</exception>
     public async Task<Proposal?> FetchProposalAsync(
         string remoteRef,
-        string name,
+        string proposalName,
         string head,
         PullRequestCache cache,
-        string target,
+        string targetRevision,
         CancellationToken cancellationToken
     )
     {
         if (cache.FetchedHead == head && mirror.HasCommit(head))
         {
-            return proposals.Compare(target, head);
+            return proposals.CompareWithTarget(targetRevision, head);
         }
 
-        var (fetchedCommit, error) = await mirror.FetchProposalAsync(remoteRef, name, cancellationToken);
+        var (fetchedCommit, error) = await mirror.FetchProposalAsync(remoteRef, proposalName, cancellationToken);
         if (error is null)
         {
             cache.FetchedHead = fetchedCommit;
-            return fetchedCommit == head ? proposals.Compare(target, head) : null;
+            return fetchedCommit == head ? proposals.CompareWithTarget(targetRevision, head) : null;
         }
 
         return error.Kind switch
         {
             SyncErrorKind.RefMissing => null,
             SyncErrorKind.TooLarge => Proposal.CreateUnusable(
-                target,
+                targetRevision,
                 head,
                 new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
             ),
-            SyncErrorKind.Full => Proposal.CreateOverBudget(target, head, error.Message),
+            SyncErrorKind.Full => Proposal.CreateOverBudget(targetRevision, head, error.Message),
             _ => throw new IOException(error.Message),
         };
     }

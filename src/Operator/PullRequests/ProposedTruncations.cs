@@ -17,7 +17,7 @@ internal sealed class ProposedTruncations(GitMirror mirror, ManifestReader reade
     /// </summary>
     /// <param name="paths">The file of each cluster that the target branch defines.</param>
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
-    public void AddKeptClusters(Dictionary<ClusterKey, string> paths)
+    public void AddClustersOfTruncatedFiles(Dictionary<ClusterKey, string> paths)
     {
         var truncationsBeforeMerge = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));
         foreach (var path in mirror.FindChangedFiles(target, tree, paths.Values.Distinct()))

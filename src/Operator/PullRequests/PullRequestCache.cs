@@ -35,12 +35,12 @@ internal sealed class PullRequestCache
     public string? ReviewText { get; set; }
 
     /// <summary>True if the operator has already searched the pull request for its own comment.</summary>
-    public bool HasSearched { get; set; }
+    public bool HasSearchedForComment { get; set; }
 
     public ForgeComment? Comment { get; set; }
 
     /// <summary>The digest of the current comment. Null if it is not known.</summary>
-    public string? Digest { get; set; }
+    public string? CommentDigest { get; set; }
 
     public DateTimeOffset CommentCheckedAt { get; set; }
 
@@ -50,7 +50,7 @@ internal sealed class PullRequestCache
     /// True if the Git provider rejected the comment because the conversation is locked. Until the conversation is unlocked, the operator
     /// updates only the commit status.
     /// </summary>
-    public bool IsMuted { get; set; }
+    public bool IsCommentRejected { get; set; }
 
     public (string Commit, CommitStatus Status)? Status { get; set; }
 
@@ -91,10 +91,10 @@ internal sealed class PullRequestCache
 
     public void RecordLockState(bool isLocked)
     {
-        if (IsMuted && !isLocked)
+        if (IsCommentRejected && !isLocked)
         {
-            IsMuted = false;
-            Digest = null;
+            IsCommentRejected = false;
+            CommentDigest = null;
         }
 
         IsLocked = isLocked;

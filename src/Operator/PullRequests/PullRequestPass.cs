@@ -92,9 +92,9 @@ internal sealed partial class PullRequestPass(
         }
 
         await _queue.ReviewQueuedMergesAsync(targetRevision, cancellationToken);
-        await _mergedSearch.RunAsync(() => MergedPullUpdater.ResumeTrackingAsync(targetRevision, cancellationToken));
+        await _mergedSearch.RunWithBackoffAsync(() => MergedPullUpdater.ResumeTrackingAsync(targetRevision, cancellationToken));
         var pulls = await ListOpenPullsAsync(cancellationToken);
-        await Publisher.CheckOldestCommentAsync(pulls, cancellationToken);
+        await Publisher.CheckOldestCommentForEditsAsync(pulls, cancellationToken);
         await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
         openPullRequests.Set(settings.Repository, [.. ListReviewedPulls(pulls)]);
         foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
@@ -121,7 +121,7 @@ internal sealed partial class PullRequestPass(
 
     private async Task<IReadOnlyList<PullRequest>> ListOpenPullsAsync(CancellationToken cancellationToken)
     {
-        var listing = await forge.ListOpenAsync(settings.Branch, cancellationToken);
+        var listing = await forge.ListOpenPullsAsync(settings.Branch, cancellationToken);
         if (listing.IsTruncated && !_isListTruncated)
         {
             LogTooManyPulls(settings.Repository, OpenPulls.MaxRows);

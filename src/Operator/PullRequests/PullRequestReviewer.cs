@@ -25,13 +25,13 @@ internal sealed class PullRequestReviewer(
     public async Task ReviewOrReportFailureAsync(
         PullRequest pull,
         PullRequestCache cache,
-        string target,
+        string targetRevision,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            await ReviewAsync(pull, cache, target, cancellationToken);
+            await ReviewAsync(pull, cache, targetRevision, cancellationToken);
         }
         catch (Exception error) when (error is not (ForgeException or OperationCanceledException))
         {
@@ -40,9 +40,9 @@ internal sealed class PullRequestReviewer(
         }
     }
 
-    private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
+    private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string targetRevision, CancellationToken cancellationToken)
     {
-        var proposal = await RefreshProposalAsync(pull, cache, target, cancellationToken);
+        var proposal = await RefreshProposalAsync(pull, cache, targetRevision, cancellationToken);
         if (proposal is null)
         {
             publisher.LogHeadChanged(settings.Repository, pull.Number);
@@ -55,7 +55,7 @@ internal sealed class PullRequestReviewer(
         var untrustedReason = settings.FindUntrustedReason(pull);
         var review = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
         review = review with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
-        if (previewer is not null && review.WithoutLiveState is null)
+        if (previewer is not null && review.MissingLiveStateReason is null)
         {
             review = review with { Alerts = await previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
         }
@@ -67,11 +67,12 @@ internal sealed class PullRequestReviewer(
     private async Task<Proposal?> RefreshProposalAsync(
         PullRequest pull,
         PullRequestCache cache,
-        string target,
+        string targetRevision,
         CancellationToken cancellationToken
     )
     {
-        var hasSameCommits = cache.Proposal is { } cachedProposal && cachedProposal.Target == target && cachedProposal.Head == pull.Head;
+        var hasSameCommits =
+            cache.Proposal is { } cachedProposal && cachedProposal.Target == targetRevision && cachedProposal.Head == pull.Head;
         var needsFetch = !hasSameCommits || cache.ReadAgainAt <= time.GetUtcNow();
         if (!needsFetch)
         {
@@ -79,13 +80,13 @@ internal sealed class PullRequestReviewer(
         }
 
         proposals.SetCachedBytes(tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
-        var proposal = await _heads.FetchProposalAsync(pull, cache, target, cancellationToken);
+        var proposal = await _heads.FetchProposalAsync(pull, cache, targetRevision, cancellationToken);
         if (proposal is null)
         {
             return null;
         }
 
-        cache.Proposal = proposals.CheckBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
+        cache.Proposal = proposals.MeasureOrRejectOverBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
         cache.FullProposal = null;
         cache.Preview = null;
         cache.ReadAgainAt = cache.Proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;

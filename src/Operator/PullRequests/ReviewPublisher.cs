@@ -20,7 +20,7 @@ internal sealed partial class ReviewPublisher(
 
     public void Forget(int number) => _commentAttempts.Remove(number);
 
-    public async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
+    public async Task CheckOldestCommentForEditsAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
     {
         var mostOverduePull = pulls.Where(IsCommentCheckDue).MinBy(pull => tracker.Find(pull.Number)!.CommentCheckedAt);
         if (mostOverduePull is null)
@@ -32,12 +32,12 @@ internal sealed partial class ReviewPublisher(
         await _commentAttempts.RunWithBackoffAsync(
             mostOverduePull.Number,
             mostOverduePull.Head,
-            _ => comments.DetectEditAsync(mostOverduePull.Number, cache, cancellationToken)
+            _ => comments.InvalidateDigestIfEditedAsync(mostOverduePull.Number, cache, cancellationToken)
         );
     }
 
     private bool IsCommentCheckDue(PullRequest pull) =>
-        tracker.Find(pull.Number) is { } cache && comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull);
+        tracker.Find(pull.Number) is { } cache && comments.IsEditCheckDue(cache) && !_commentAttempts.IsPaused(pull);
 
     public async Task PublishAsync(
         PullRequest pull,
@@ -50,7 +50,7 @@ internal sealed partial class ReviewPublisher(
         var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
         var comment = comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
         var status = CreateStatus(review, cache);
-        var canSkipComment = comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull);
+        var canSkipComment = comment.Digest == cache.CommentDigest || _commentAttempts.IsPaused(pull);
         if (canSkipComment && cache.Status == (pull.Head, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
@@ -59,7 +59,7 @@ internal sealed partial class ReviewPublisher(
         }
 
         // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
-        var latestPull = await forge.FindAsync(pull.Number, cancellationToken);
+        var latestPull = await forge.FindPullAsync(pull.Number, cancellationToken);
         if (latestPull is not { State: PullRequestState.Open } || latestPull.Head != pull.Head)
         {
             LogHeadChanged(settings.Repository, pull.Number);
@@ -91,13 +91,13 @@ internal sealed partial class ReviewPublisher(
     )
     {
         var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
-        var wasMuted = cache.IsMuted;
+        var wasMuted = cache.IsCommentRejected;
         await _commentAttempts.RunWithBackoffAsync(
             pull.Number,
             pull.Head,
             _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, createIfMissing: needsComment, cancellationToken)
         );
-        if (cache.IsMuted && !wasMuted)
+        if (cache.IsCommentRejected && !wasMuted)
         {
             LogLocked(settings.Repository, pull.Number);
         }

@@ -20,7 +20,7 @@ internal sealed class ReviewScheduler(
 
     private readonly OptionalRequest _activitySearch = new(repository, "the pipelines", time, logger);
 
-    public async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string target, CancellationToken cancellationToken)
+    public async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string targetRevision, CancellationToken cancellationToken)
     {
         var activitiesByNumber = await ReadStatusActivitiesAsync(pulls, cancellationToken);
         var idlePullsToCheck = pulls
@@ -38,9 +38,9 @@ internal sealed class ReviewScheduler(
                 cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
             }
 
-            if (!IsMergedButStillOpen(pull, cache.Proposal, target))
+            if (!IsMergedButStillOpen(pull, cache.Proposal, targetRevision))
             {
-                await reviewer.ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
+                await reviewer.ReviewOrReportFailureAsync(pull, cache, targetRevision, cancellationToken);
             }
         }
 
@@ -58,14 +58,16 @@ internal sealed class ReviewScheduler(
     )
     {
         Dictionary<int, string> activitiesByNumber = [];
-        await _activitySearch.RunAsync(async () => activitiesByNumber = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
+        await _activitySearch.RunWithBackoffAsync(async () =>
+            activitiesByNumber = await forge.ReadStatusActivityAsync(pulls, cancellationToken)
+        );
         return activitiesByNumber;
     }
 
     /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
-    private bool IsMergedButStillOpen(PullRequest pull, Proposal? proposal, string target) =>
+    private bool IsMergedButStillOpen(PullRequest pull, Proposal? proposal, string targetRevision) =>
         proposal is { Changes.IsEmpty: false }
         && proposal.Head == pull.Head
-        && proposal.Target != target
-        && mirror.Contains(target, pull.Head);
+        && proposal.Target != targetRevision
+        && mirror.RevisionContainsCommit(targetRevision, pull.Head);
 }

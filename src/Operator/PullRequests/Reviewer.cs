@@ -38,15 +38,15 @@ internal sealed partial class Reviewer(
         return new()
         {
             Head = proposal.Head,
-            TotalClusters = proposal.TotalClusters,
+            TotalClusterCount = proposal.TotalClusters,
             Clusters = reviews.ToImmutable(),
             Findings = ListFindings(proposal, outcome),
             HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
             Waves = rolloutForecast.Lines,
-            NotChecked = canUseLiveState ? DescribeOtherShards(proposal) : [],
-            ErrorsBefore = proposal.ErrorsBefore,
+            SkippedChecks = canUseLiveState ? DescribeOtherShards(proposal) : [],
+            ExistingErrorCount = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
-            WithoutLiveState = offlineReason,
+            MissingLiveStateReason = offlineReason,
         };
     }
 
@@ -169,7 +169,7 @@ internal sealed partial class Reviewer(
 
         // The differences that the pull request itself introduces are not drift.
         var driftFacts = drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift);
-        return reviewWithSkippedResources with { Plan = plan, Approved = planAfterApproval, Drift = [.. driftFacts] };
+        return reviewWithSkippedResources with { Plan = plan, PlanAfterApproval = planAfterApproval, Drift = [.. driftFacts] };
     }
 
     /// <summary>
@@ -198,7 +198,7 @@ internal sealed partial class Reviewer(
 
         return review with
         {
-            Skipped = SkippedByChange.FindIntroduced(change.Fields, baselinePlan.Skipped, plan.Skipped),
+            Skipped = SkippedByChange.FindNewlySkippedResources(change.Fields, baselinePlan.Skipped, plan.Skipped),
         };
     }
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed record TargetRevision(
     string Revision,
     DesiredState State,
-    ExistingFindings Existing,
+    ExistingFindings ExistingFindings,
     RevisionPaths Paths,
     SourceSummary Sources
 );

@@ -70,7 +70,7 @@ internal sealed partial class RepositoryRecords(
     /// <summary>Writes a record that the operator can work without. If access was recently denied, the write is skipped.</summary>
     /// <returns>False if the operator is stopped or this replica is not active.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken)
+    public async Task<bool> WriteOptionalAsync(string key, string text, CancellationToken cancellationToken)
     {
         if (isStopped() || !leadership.IsLeader)
         {
@@ -82,7 +82,7 @@ internal sealed partial class RepositoryRecords(
             return true;
         }
 
-        var writeResult = await StoreAsync(key, text, cancellationToken);
+        var writeResult = await WriteRequiredAsync(key, text, cancellationToken);
         return writeResult != RecordWrite.Inactive;
     }
 
@@ -91,7 +91,7 @@ internal sealed partial class RepositoryRecords(
     /// cluster has received a revert by the time the operator resumes.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<RecordWrite> StoreAsync(string key, string text, CancellationToken cancellationToken)
+    public async Task<RecordWrite> WriteRequiredAsync(string key, string text, CancellationToken cancellationToken)
     {
         if (!leadership.IsLeader)
         {

@@ -25,5 +25,5 @@ internal sealed class AcceptedRevisions(RepositoryRecords records)
 
     /// <inheritdoc cref="ReadAsync"/>
     public Task WriteAsync(string repository, string source, string revision, CancellationToken cancellationToken) =>
-        records.WriteAsync(repository, $"{revision} {source}", cancellationToken);
+        records.WriteOptionalAsync(repository, $"{revision} {source}", cancellationToken);
 }

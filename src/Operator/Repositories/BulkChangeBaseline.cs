@@ -59,7 +59,7 @@ internal sealed class BulkChangeBaseline(string repository, RepositoryRecords re
         var baseline = (_manifests ?? ImmutableDictionary<ClusterKey, ClusterManifest>.Empty)
             .RemoveRange(removedClusters)
             .SetItems(manifests.Select(manifest => KeyValuePair.Create(manifest.Key, manifest)));
-        if (await records.WriteAsync(_key, revision, cancellationToken))
+        if (await records.WriteOptionalAsync(_key, revision, cancellationToken))
         {
             _manifests = baseline;
         }
@@ -82,7 +82,7 @@ internal sealed class BulkChangeBaseline(string repository, RepositoryRecords re
         }
 
         var (revision, manifests) = _pendingWrite.Value;
-        var isWritten = await records.WriteAsync(_key, revision, cancellationToken);
+        var isWritten = await records.WriteOptionalAsync(_key, revision, cancellationToken);
         if (isWritten)
         {
             _manifests = manifests;

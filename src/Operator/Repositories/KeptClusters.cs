@@ -7,7 +7,10 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class KeptClusters
 {
     /// <summary>Returns each cluster that has an error, with the blocker to show in its status.</summary>
-    public static Dictionary<ClusterKey, Blocker> FromFindings(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
+    public static Dictionary<ClusterKey, Blocker> CreateBlockersFromErrors(
+        ImmutableArray<Finding> findings,
+        Func<ClusterKey, bool> wasAccepted
+    ) =>
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })
             .GroupBy(finding => finding.Subject!.Value)

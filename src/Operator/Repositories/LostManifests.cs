@@ -21,7 +21,7 @@ internal static class LostManifests
     /// Returns the Kustomize, Flux or Argo CD source that included a cluster's last manifest. Returns null if the manifest was a plain file
     /// or is unknown.
     /// </param>
-    public static IEnumerable<Finding> Find(
+    public static IEnumerable<Finding> FindLostManifestErrors(
         IReadOnlyDictionary<ClusterKey, string> previousPaths,
         RepositoryScope scope,
         RevisionPaths files,
@@ -115,7 +115,7 @@ internal static class LostManifests
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
     /// <param name="clusters">The previously managed clusters whose manifests this process has never read.</param>
-    public static IEnumerable<Finding> FindMoved(
+    public static IEnumerable<Finding> FindMovedManifestErrors(
         IEnumerable<ClusterKey> clusters,
         ImmutableArray<ClusterManifest> manifests,
         ImmutableArray<Finding> findings

@@ -18,7 +18,7 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
     /// retried by the next call.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task LoadSourcesAsync(string head, CancellationToken cancellationToken)
+    public async Task LoadAppliedSourcesAsync(string head, CancellationToken cancellationToken)
     {
         if (_appliedSources is not null || mirror.Renderer is null)
         {

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirror, ClusterSupervisor clusters)
 {
     /// <param name="managedPaths">The repository's clusters, each with its file, or null if the file is unknown.</param>
-    public IEnumerable<Finding> FindLost(
+    public IEnumerable<Finding> FindMissingManifestErrors(
         string revision,
         RevisionFiles.Read files,
         RevisionManifests manifests,
@@ -20,7 +20,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
         ImmutableArray<ClusterManifest> validManifests = [.. manifests.Manifests.Select(manifest => manifest.Manifest)];
         var previousPaths = FindPreviousPaths(validManifests, managedPaths, repository);
         var lostManifestErrors = LostManifests
-            .Find(
+            .FindLostManifestErrors(
                 previousPaths,
                 scope,
                 new RevisionPaths(files),
@@ -28,7 +28,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
                 manifests.Findings,
                 exists: file => mirror.HasPath(revision, file),
                 IsReleased,
-                repository.FindTruncatedFiles(revision),
+                repository.CreateTruncationCheck(revision),
                 clusters.FindManifestOrigin
             )
             .ToList();
@@ -36,7 +36,11 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
         // Check only the clusters whose manifests this process has never read. The other clusters need no check, because the operator keeps
         // managing them while any file is unreadable.
         var unreadKeys = previousPaths.Keys.Where(cluster => managedPaths.GetValueOrDefault(cluster) is null && !IsReleased(cluster));
-        var movedManifestErrors = LostManifests.FindMoved(unreadKeys, validManifests, manifests.Findings.AddRange(lostManifestErrors));
+        var movedManifestErrors = LostManifests.FindMovedManifestErrors(
+            unreadKeys,
+            validManifests,
+            manifests.Findings.AddRange(lostManifestErrors)
+        );
         return lostManifestErrors.Concat(movedManifestErrors);
     }
 
@@ -48,7 +52,9 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
     {
         Dictionary<ClusterKey, string> pathsByCluster = [];
         var definedKeys = validManifests.Select(manifest => manifest.Key);
-        foreach (var (cluster, origin) in clusters.ListRunning(scope.Name).ExceptBy(definedKeys, runningCluster => runningCluster.Key))
+        foreach (
+            var (cluster, origin) in clusters.ListRunningClusters(scope.Name).ExceptBy(definedKeys, runningCluster => runningCluster.Key)
+        )
         {
             // An orphan has no manifest that could be lost, regardless of what its former file contains now.
             if (managedPaths.ContainsKey(cluster) || !IsKnownOrphan(cluster, repository))

@@ -5,20 +5,20 @@ internal static class ReadingDifference
 {
     private const int MaxNames = 3;
 
-    /// <param name="earlier">The result of the earlier mode, or null if that failed.</param>
-    /// <param name="rendered">The result of rendering, or null if that failed.</param>
+    /// <param name="earlierState">The result of the earlier mode, or null if that failed.</param>
+    /// <param name="renderedState">The result of rendering, or null if that failed.</param>
     /// <returns>A clause that describes the difference, or null if both modes produce the same manifests.</returns>
-    public static string? Describe(DesiredState? earlier, DesiredState? rendered)
+    public static string? Describe(DesiredState? earlierState, DesiredState? renderedState)
     {
-        if (rendered is null)
+        if (renderedState is null)
         {
-            return earlier is null ? null : "the folder cannot be rendered";
+            return earlierState is null ? null : "the folder cannot be rendered";
         }
 
-        var earlierManifests = IndexManifests(earlier);
-        var renderedManifests = IndexManifests(rendered);
+        var earlierManifests = IndexManifests(earlierState);
+        var renderedManifests = IndexManifests(renderedState);
         var commonKeys = earlierManifests.Keys.Intersect(renderedManifests.Keys);
-        var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(earlier));
+        var newErrors = FindUnreadableFiles(renderedState).Except(FindUnreadableFiles(earlierState));
         string?[] effects =
         [
             DescribeEffect("add", renderedManifests.Keys.Except(earlierManifests.Keys).Order()),

@@ -56,7 +56,7 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
         if (!isReserved)
         {
             _claim.Set(0);
-            throw CreateError(subject, account, Math.Min(MaxBytes, account.AvailableBytes));
+            throw CreateOverBudgetError(subject, account, Math.Min(MaxBytes, account.AvailableBytes));
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
 
     public void Dispose() => _claim.Dispose();
 
-    public static OverBudgetException CreateError(string subject, BudgetAccount account, long freeBytes) =>
+    public static OverBudgetException CreateOverBudgetError(string subject, BudgetAccount account, long freeBytes) =>
         new(
             $"{subject} is too large: {account.DescribeShortage(freeBytes)}. No changes are applied. "
                 + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."

@@ -77,7 +77,7 @@ internal sealed class RenderChoice(
             return;
         }
 
-        var isStored = await records.WriteAsync(RecordKey, RecordedModeName, cancellationToken);
+        var isStored = await records.WriteOptionalAsync(RecordKey, RecordedModeName, cancellationToken);
         if (isStored)
         {
             PreviousMode = null;
@@ -140,7 +140,7 @@ internal sealed class RenderChoice(
 
     /// <summary>If an earlier mode was kept, returns a warning that describes what the current mode would change.</summary>
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
-    public IEnumerable<Finding> GetWarnings(string revision, IReadingMeter? meter)
+    public IEnumerable<Finding> GetEarlierModeWarnings(string revision, IReadingMeter? meter)
     {
         if (!_isEarlierModeKept)
         {

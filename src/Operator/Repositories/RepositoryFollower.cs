@@ -16,8 +16,8 @@ internal sealed partial class RepositoryFollower(
     RepositoryScope scope,
     GitMirror mirror,
     RenderChoice renderChoice,
-    LostSourceGuard sources,
-    RepositoryManifests documents,
+    LostSourceGuard sourceGuard,
+    RepositoryManifests manifestReader,
     RevisionHandover handover,
     ClusterSupervisor clusters,
     RepositorySnapshots snapshots,
@@ -54,7 +54,7 @@ internal sealed partial class RepositoryFollower(
 
     public RepositoryReport Report => snapshots[Name].Report;
 
-    private bool MustReapply => documents.StatusReadError is not null || handover.Rollout is not null || handover.HaveConflictsChanged;
+    private bool MustReapply => manifestReader.StatusReadError is not null || handover.Rollout is not null || handover.HaveConflictsChanged;
 
     public async Task SyncAsync(CancellationToken cancellationToken)
     {
@@ -101,7 +101,7 @@ internal sealed partial class RepositoryFollower(
                 Report = report,
                 LastPolled = error is null ? time.GetTimestamp() : previousSnapshot.LastPolled,
                 IsPolled = true,
-                AwaitsStatuses = documents.AwaitsStatuses,
+                AwaitsStatuses = manifestReader.AwaitsStatuses,
                 PollStartedAt = startedAt,
                 MirrorBytes = mirror.Size,
             }
@@ -120,7 +120,7 @@ internal sealed partial class RepositoryFollower(
         try
         {
             await renderChoice.SelectModeAsync(revision, cancellationToken);
-            await sources.LoadSourcesAsync(revision, cancellationToken);
+            await sourceGuard.LoadAppliedSourcesAsync(revision, cancellationToken);
             var applyOutcome = await ApplyRevisionAsync(pollOutcome.Snapshot, revision, cancellationToken);
 
             // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
@@ -143,7 +143,7 @@ internal sealed partial class RepositoryFollower(
     {
         if (snapshot.Applied is not null)
         {
-            await inactiveClusters.WriteAsync(Name, clusters.ListInactive(Name), cancellationToken);
+            await inactiveClusters.WriteAsync(Name, clusters.ListInactiveClusters(Name), cancellationToken);
             await memory.StoreManifestSizeAsync(cancellationToken);
         }
         else if (error is not null)
@@ -152,7 +152,7 @@ internal sealed partial class RepositoryFollower(
                 Name,
                 error,
                 await inactiveClusters.ReadAsync(Name, cancellationToken),
-                documents.FallbackSource
+                manifestReader.FallbackSource
             );
         }
     }
@@ -169,18 +169,20 @@ internal sealed partial class RepositoryFollower(
         await ReadStatusesAsync(cancellationToken);
         var revision = mirror.Revision!;
         await renderChoice.SelectModeAsync(revision, cancellationToken);
-        await sources.LoadSourcesAsync(revision, cancellationToken);
-        var files = sources.RejectLostSources(revision, mirror.ReadFiles(revision));
+        await sourceGuard.LoadAppliedSourcesAsync(revision, cancellationToken);
+        var files = sourceGuard.RejectLostSources(revision, mirror.ReadFiles(revision));
         if (files is not RevisionFiles.Read content)
         {
             throw new IOException(((RevisionFiles.Unusable)files).Message);
         }
 
-        var manifests = documents.ParseManifests(revision, content);
-        var conflicts = clusters.Owners.FindOwnedByOthers(manifests.Manifests.Select(manifest => manifest.Cluster), Name);
-        var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunning(Name)) with { Conflicts = conflicts });
-        var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(renderChoice.GetWarnings(revision, meter: null));
-        return new(outcome.SelectForPlans(manifests.Manifests), findings) { Revision = revision };
+        var manifests = manifestReader.ParseManifests(revision, content);
+        var conflicts = clusters.Owners.FindClustersOwnedByOthers(manifests.Manifests.Select(manifest => manifest.Cluster), Name);
+        var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunningClusters(Name)) with { Conflicts = conflicts });
+        var findings = manifests
+            .Findings.AddRange(outcome.ConflictErrors)
+            .AddRange(renderChoice.GetEarlierModeWarnings(revision, meter: null));
+        return new(outcome.SelectManifestsForPlans(manifests.Manifests), findings) { Revision = revision };
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>
@@ -227,8 +229,8 @@ internal sealed partial class RepositoryFollower(
     /// <summary>Reads the cluster statuses from the status branch. A failure blocks only the creation of new clusters.</summary>
     private async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
-        await documents.ReadStatusesAsync(cancellationToken);
-        if (documents.StatusReadError is { } error)
+        await manifestReader.ReadStatusesAsync(cancellationToken);
+        if (manifestReader.StatusReadError is { } error)
         {
             LogStatusUnread(Name, error);
         }
@@ -248,7 +250,7 @@ internal sealed partial class RepositoryFollower(
         try
         {
             using var meter = memory.CreateMeter(revision);
-            var files = sources.RejectLostSources(revision, mirror.ReadFiles(revision, meter.TrackMemory));
+            var files = sourceGuard.RejectLostSources(revision, mirror.ReadFiles(revision, meter.TrackMemory));
             return files switch
             {
                 RevisionFiles.Empty emptyFiles => new(
@@ -282,10 +284,17 @@ internal sealed partial class RepositoryFollower(
         CancellationToken cancellationToken
     )
     {
-        var manifests = documents.ParseManifests(revision, content, meter);
+        var manifests = manifestReader.ParseManifests(revision, content, meter);
         var renderWarnings = GetRenderWarnings(revision);
-        var findings = await handover.ApplyAsync(revision, content, manifests, documents, renderChoice.PreviousMode, cancellationToken);
-        sources.MarkApplied(content);
+        var findings = await handover.ApplyRevisionAsync(
+            revision,
+            content,
+            manifests,
+            manifestReader,
+            renderChoice.PreviousMode,
+            cancellationToken
+        );
+        sourceGuard.MarkApplied(content);
         var exceedsBulkLimit = findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
         if (!exceedsBulkLimit || renderChoice.PreviousMode is null)
         {
@@ -301,7 +310,7 @@ internal sealed partial class RepositoryFollower(
         return previousSnapshot with
         {
             Report = previousSnapshot.Report with { Findings = findings, Rollout = handover.Rollout },
-            Applied = mirror.Describe(revision),
+            Applied = mirror.ReadRevisionInfo(revision),
             Commits = mirror.ListNewestCommits(revision, MaxCommits),
         };
     }
@@ -309,7 +318,7 @@ internal sealed partial class RepositoryFollower(
     private List<Finding> GetRenderWarnings(string revision)
     {
         using var meter = memory.CreateMeter(revision);
-        return [.. renderChoice.GetWarnings(revision, meter)];
+        return [.. renderChoice.GetEarlierModeWarnings(revision, meter)];
     }
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "repository {Repository}: polled (revision: {Revision}, error: {Error})")]

@@ -89,7 +89,7 @@ internal sealed class RepositoryManifests(
             var resourcePaths = manifest.ResourceFiles.Distinct().Where(commitsByResourcePath.ContainsKey);
             var source = CreateSource(manifest.Key, commit, desiredState.Approvals) with
             {
-                Reviewed = reviewedPlans.Find(manifest),
+                ReviewedPlan = reviewedPlans.Find(manifest),
                 Note = windows.FindDenial(manifest.Key)?.Reason,
                 ResourceCommits = resourcePaths.ToImmutableDictionary(path => path, path => commitsByResourcePath[path]),
             };
@@ -114,7 +114,7 @@ internal sealed class RepositoryManifests(
         };
     }
 
-    public TruncatedFiles FindTruncatedFiles(string revision) => new(reader, path => mirror.ReadFileVersions(revision, path));
+    public TruncatedFiles CreateTruncationCheck(string revision) => new(reader, path => mirror.ReadFileVersions(revision, path));
 
     /// <inheritdoc cref="ManifestReader.MayDefine"/>
     public bool MayDefine(ClusterKey cluster) => reader.MayDefine(cluster);

@@ -44,7 +44,7 @@ internal sealed class RepositoryMemory(
     /// Reserves memory for the clusters that are already running at startup. Otherwise, another repository that is read first could use
     /// that memory.
     /// </summary>
-    public void ReserveForRunningClusters() => _revisionClaim.Set(clusters.ListRunning(repository).Count() * BytesPerCluster);
+    public void ReserveForRunningClusters() => _revisionClaim.Set(clusters.ListRunningClusters(repository).Count() * BytesPerCluster);
 
     /// <summary>
     /// Reserves the memory that the manifests used before the restart. Call this method once, after
@@ -69,7 +69,7 @@ internal sealed class RepositoryMemory(
     public Task StoreManifestSizeAsync(CancellationToken cancellationToken) =>
         _manifestBytes == UnknownSize
             ? Task.CompletedTask
-            : records.WriteAsync(RecordKey, (_manifestBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
+            : records.WriteOptionalAsync(RecordKey, (_manifestBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>
     /// Creates a meter that enforces the budget while a revision is read. The meter allows some extra memory, so that a repository with an
@@ -92,8 +92,8 @@ internal sealed class RepositoryMemory(
             .Where(key => !clusters.BelongsToAnotherShard(key))
             .ToHashSet();
         var managedKeys = clusters
-            .ListByRepository(repository)
-            .Keys.Union(clusters.ListRunning(repository).Select(entry => entry.Key))
+            .ListManifestPaths(repository)
+            .Keys.Union(clusters.ListRunningClusters(repository).Select(entry => entry.Key))
             .ToHashSet();
 
         // A cluster whose manifest was removed still has its reconcile loop and cached objects.
@@ -104,7 +104,7 @@ internal sealed class RepositoryMemory(
         {
             var subject =
                 $"{DescribeRevision(revision)} (clusters: {definedKeys.Count}, memory required: {ByteCount.Format(requiredBytes)})";
-            throw ReadingMeter.CreateError(subject, account, _revisionClaim.Bytes + account.AvailableBytes);
+            throw ReadingMeter.CreateOverBudgetError(subject, account, _revisionClaim.Bytes + account.AvailableBytes);
         }
 
         _revisionClaim.Set(requiredBytes);
@@ -126,7 +126,7 @@ internal sealed class RepositoryMemory(
     /// in memory.
     /// </summary>
     /// <exception cref="OverBudgetException">The files exceed the budget.</exception>
-    public async Task ReadEarlierFilesAsync(Func<Action<long>, Task> read)
+    public async Task ReadEarlierStatusFilesAsync(Func<Action<long>, Task> read)
     {
         // Before the restart, these files were covered by the memory estimate for each cluster. Allow extra memory for the files, so that a
         // restart does not need a larger budget.

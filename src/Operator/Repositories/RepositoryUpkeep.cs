@@ -13,7 +13,7 @@ internal sealed partial class RepositoryUpkeep(
     ILogger<RepositoryUpkeep> logger
 )
 {
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task PruneGitDataAsync(CancellationToken cancellationToken)
     {
         await PruneAsync("local Git mirror", mirror.PruneAsync, cancellationToken);
         if (statusBranch is not null)

@@ -10,5 +10,5 @@ internal sealed class RepositoryUpkeepJob(IReadOnlyDictionary<string, Repository
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken) =>
-        await repositories[context.JobDetail.Key.Name].RunAsync(cancellationToken);
+        await repositories[context.JobDetail.Key.Name].PruneGitDataAsync(cancellationToken);
 }

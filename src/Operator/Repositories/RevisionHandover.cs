@@ -56,11 +56,11 @@ internal sealed class RevisionHandover(
     /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
     /// </param>
     /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
-    public async Task<ImmutableArray<Finding>> ApplyAsync(
+    public async Task<ImmutableArray<Finding>> ApplyRevisionAsync(
         string revision,
         RevisionFiles.Read files,
         RevisionManifests manifests,
-        RepositoryManifests documents,
+        RepositoryManifests manifestReader,
         RenderMode? previousMode,
         CancellationToken cancellationToken
     )
@@ -68,12 +68,12 @@ internal sealed class RevisionHandover(
         IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadBaselineManifests(string commit) =>
             commit == revision && previousMode is null
                 ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
-                : documents.ReadManifests(commit, previousMode);
+                : manifestReader.ReadManifests(commit, previousMode);
 
         var baseline = await _baseline.ReadAsync(ReadBaselineManifests, cancellationToken);
         var owners = clusters.Owners;
         var conflicts = FindConflicts(owners, manifests);
-        var input = CreateInput(revision, files, manifests, documents) with
+        var input = CreateInput(revision, files, manifests, manifestReader) with
         {
             Conflicts = conflicts.ToDictionary(conflict => conflict.Key, conflict => conflict.Value.Describe(conflict.Key, scope.Name)),
             PreviousManifests = baseline,
@@ -88,7 +88,7 @@ internal sealed class RevisionHandover(
         ImmutableArray<ClusterKey> invalidKeys = [.. assignments.Blockers.Keys.Where(assignments.WasAccepted)];
         ReportUnusedPatterns(assignments, manifests);
         HoldBulkChange(assignments, input, outcome);
-        var validManifests = outcome.SelectAccepted(manifests.Manifests);
+        var validManifests = outcome.SelectAcceptedManifests(manifests.Manifests);
         await UpdateBaselineAsync(revision, validManifests, outcome, cancellationToken);
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
@@ -97,16 +97,16 @@ internal sealed class RevisionHandover(
             validManifests,
             invalidKeys,
             IsComplete: assignments.AllFilesReadable && assignments.Blockers.Count == 0,
-            ReadRevision: commit => documents.ReadManifests(commit),
-            IsLive: clusters.IsChange,
+            ReadRevision: commit => manifestReader.ReadManifests(commit),
+            IsLive: clusters.WouldChangeCluster,
             ChangesInvalidFiles: new InvalidFiles(mirror, revision, assignments.Findings).HaveChanged
         );
-        var holds = await rollout.DecideAsync(target, cancellationToken);
+        var holds = await rollout.AdvanceAsync(target, cancellationToken);
         AssignManifests(assignments, validManifests, holds);
-        KeepBlockedClusters(assignments, revision, manifests, documents);
+        KeepBlockedClusters(assignments, revision, manifests, manifestReader);
         if (assignments.AllFilesReadable)
         {
-            await clusters.ReleaseOthersAsync(scope.Name, assignments.DefinedKeys.Concat(assignments.Blockers.Keys).ToHashSet());
+            await clusters.ReleaseUndefinedClustersAsync(scope.Name, assignments.DefinedKeys.Concat(assignments.Blockers.Keys).ToHashSet());
         }
 
         _conflicts = assignments.Conflicts;
@@ -127,9 +127,14 @@ internal sealed class RevisionHandover(
         return conflictsByCluster;
     }
 
-    private RevisionInput CreateInput(string revision, RevisionFiles.Read files, RevisionManifests manifests, RepositoryManifests documents)
+    private RevisionInput CreateInput(
+        string revision,
+        RevisionFiles.Read files,
+        RevisionManifests manifests,
+        RepositoryManifests manifestReader
+    )
     {
-        var managedPaths = clusters.ListByRepository(scope.Name);
+        var managedPaths = clusters.ListManifestPaths(scope.Name);
 
         // The status branch shows whether a cluster already received its manifest before the restart. Such a manifest is not a new
         // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
@@ -137,11 +142,13 @@ internal sealed class RevisionHandover(
             .Manifests.Where(manifest => manifest.Source.RecordedStatus?.Revision == manifest.Source.Commit)
             .Select(manifest => manifest.Cluster)
             .ToHashSet();
-        return manifests.CreateInput(clusters.ListRunning(scope.Name)) with
+        return manifests.CreateInput(clusters.ListRunningClusters(scope.Name)) with
         {
-            Findings = manifests.Findings.AddRange(_missingCheck.FindLost(revision, files, manifests, managedPaths, documents)),
+            Findings = manifests.Findings.AddRange(
+                _missingCheck.FindMissingManifestErrors(revision, files, manifests, managedPaths, manifestReader)
+            ),
             ManagedPaths = managedPaths,
-            ChangesExistingCluster = manifest => !assignedKeys.Contains(manifest.Key) && clusters.IsChange(manifest),
+            ChangesExistingCluster = manifest => !assignedKeys.Contains(manifest.Key) && clusters.WouldChangeCluster(manifest),
             Limit = limit,
         };
     }
@@ -159,7 +166,7 @@ internal sealed class RevisionHandover(
         {
             Findings = [.. input.Findings, .. outcome.ConflictErrors, .. outcome.BulkErrors, .. outcome.RenameWarnings],
         };
-        assignments.Blockers = KeptClusters.FromFindings(input.Findings, assignments.WasAccepted);
+        assignments.Blockers = KeptClusters.CreateBlockersFromErrors(input.Findings, assignments.WasAccepted);
         var unblockedKeys = assignments.Blockers.Keys.Where(key => definedKeys.Contains(key) || FindConflict(owners, key) is not null);
         foreach (var cluster in unblockedKeys.ToList())
         {
@@ -177,7 +184,7 @@ internal sealed class RevisionHandover(
         }
 
         var validManifests = manifests.Manifests.Select(manifest => manifest.Manifest).ToImmutableArray();
-        var warnings = UnusedPatterns.Find(rollout.Waves, windows, validManifests, invalidKeys: [.. assignments.Blockers.Keys]);
+        var warnings = UnusedPatterns.FindWarnings(rollout.Waves, windows, validManifests, invalidKeys: [.. assignments.Blockers.Keys]);
         assignments.Findings = assignments.Findings.AddRange(warnings);
     }
 
@@ -191,7 +198,7 @@ internal sealed class RevisionHandover(
         // With waves, a cluster may run a manifest that is older than the baseline.
         var uneditedManifests = rollout.Waves.IsEmpty ? input.Manifests.Where(manifest => IsManifestUnedited(manifest, input)) : [];
         var uneditedKeys = uneditedManifests.Select(manifest => manifest.Key).ToHashSet();
-        foreach (var (cluster, blocker) in KeptClusters.FromFindings(outcome.BulkErrors, assignments.WasAccepted))
+        foreach (var (cluster, blocker) in KeptClusters.CreateBlockersFromErrors(outcome.BulkErrors, assignments.WasAccepted))
         {
             assignments.Blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
         }
@@ -255,20 +262,29 @@ internal sealed class RevisionHandover(
         assignments.Findings = assignments.Findings.Add(RepositoryValidationRules.CreateOwnershipConflict(manifest.Manifest, reason));
     }
 
-    private void KeepBlockedClusters(Assignments assignments, string revision, RevisionManifests manifests, RepositoryManifests documents)
+    private void KeepBlockedClusters(
+        Assignments assignments,
+        string revision,
+        RevisionManifests manifests,
+        RepositoryManifests manifestReader
+    )
     {
         ImmutableArray<string> approvals = [.. manifests.Manifests.SelectMany(manifest => manifest.Manifest.Approvals)];
         foreach (var (cluster, blocker) in assignments.Blockers)
         {
             // Keeping a cluster makes this repository its owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
-            var source = documents.CreateSource(cluster, revision, approvals) with
+            var source = manifestReader.CreateSource(cluster, revision, approvals) with
             {
                 HoldReason = blocker,
             };
-            if (documents.MayDefine(cluster) || assignments.RunningKeys.Contains(cluster) || assignments.ManagedPaths.ContainsKey(cluster))
+            if (
+                manifestReader.MayDefine(cluster)
+                || assignments.RunningKeys.Contains(cluster)
+                || assignments.ManagedPaths.ContainsKey(cluster)
+            )
             {
-                clusters.KeepAccepted(cluster, scope.Name, source);
+                clusters.KeepAcceptedManifest(cluster, scope.Name, source);
             }
         }
     }
@@ -307,7 +323,7 @@ internal sealed class RevisionHandover(
             {
                 Commit = source.Commit,
                 ResourceCommits = source.ResourceCommits,
-                Reviewed = source.Reviewed,
+                ReviewedPlan = source.ReviewedPlan,
                 HoldReason = hold.Reason,
             }
         );
@@ -319,10 +335,10 @@ internal sealed class RevisionHandover(
         var origin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, source.Repository)
             ? new ClusterOrigin(source.Repository, clusterManifest.Entry.Path)
             : null;
-        return clusters.TrySetDesired(scope.Name, clusterManifest, source, origin);
+        return clusters.AssignManifestUnlessOwnedElsewhere(scope.Name, clusterManifest, source, origin);
     }
 
-    /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyAsync"/> refine.</summary>
+    /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyRevisionAsync"/> refine.</summary>
     private sealed record Assignments(
         ClusterOwners Owners,
         Dictionary<ClusterKey, OwnershipConflict> Conflicts,

@@ -33,7 +33,7 @@ internal sealed class SuspendedOrOrphanedClusters(RepositoryRecords records)
 
     /// <inheritdoc cref="ReadAsync"/>
     public Task WriteAsync(string repository, IEnumerable<ClusterKey> clusters, CancellationToken cancellationToken) =>
-        records.WriteAsync(GetRecordKey(repository), string.Join('\n', clusters), cancellationToken);
+        records.WriteOptionalAsync(GetRecordKey(repository), string.Join('\n', clusters), cancellationToken);
 
     private static string GetRecordKey(string repository) => $"{repository}.left-alone";
 }

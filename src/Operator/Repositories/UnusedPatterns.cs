@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class UnusedPatterns
 {
     /// <param name="manifests">The valid manifests.</param>
-    public static IEnumerable<Finding> Find(
+    public static IEnumerable<Finding> FindWarnings(
         Waves waves,
         MaintenanceWindows windows,
         ImmutableArray<ClusterManifest> manifests,

@@ -6,7 +6,10 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal static class ChangeLedger
 {
     /// <summary>Returns the rollout's changes with the edits of the newest revision and the current results.</summary>
-    public static ImmutableArray<RolloutChange> Update(RolloutInput input, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
+    public static ImmutableArray<RolloutChange> RecordEditsAndResults(
+        RolloutInput input,
+        IReadOnlyDictionary<ClusterKey, RolloutMember> members
+    )
     {
         var changes = input.Rollout.Changes;
 
@@ -26,7 +29,7 @@ internal static class ChangeLedger
     /// Returns the changes that must outlast a finished rollout, because a suspended, failed or invalid cluster has not passed them. Among
     /// the clusters that passed, one cluster for each wave and set of fields is enough evidence.
     /// </summary>
-    public static ImmutableArray<RolloutChange> ListUnfinished(
+    public static ImmutableArray<RolloutChange> ListUnfinishedChanges(
         ImmutableArray<RolloutChange> changes,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
     ) => [.. changes.Where(change => IsUnfinished(change, members)).Select(RemoveRedundantPassedParts)];
@@ -88,7 +91,7 @@ internal static class ChangeLedger
         }
 
         var newChange = new RolloutChange(ComputeChangeId(previousRevision, parts), parts);
-        return [.. openChanges, newChange, .. InheritedTests.List(newChange, openChanges, members)];
+        return [.. openChanges, newChange, .. InheritedTests.ListInheritedChanges(newChange, openChanges, members)];
     }
 
     private static string ComputeChangeId(string previousRevision, ImmutableSortedDictionary<ClusterKey, ChangePart> parts)
@@ -150,7 +153,7 @@ internal static class ChangeLedger
     }
 
     private static bool RestoresKnownGoodValue(RolloutMember member, FieldEdit edit) =>
-        member.RunsKnownGoodSpec && member.Running.Value is { } runningManifest && runningManifest.TestsEdit(edit);
+        member.RunsKnownGoodSpec && member.RunningManifest.Value is { } runningManifest && runningManifest.CanTestEdit(edit);
 
     /// <summary>
     /// Adds clusters to an earlier change if they now receive an identical edit. Splitting a change into several commits therefore does not
@@ -254,7 +257,7 @@ internal static class ChangeLedger
     private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit) =>
         member.Stage switch
         {
-            RolloutStage.Done when member.Desired!.TestsEdit(edit) => EditResult.Passed,
+            RolloutStage.Done when member.Desired!.CanTestEdit(edit) => EditResult.Passed,
             RolloutStage.Failed when MayHaveCausedFailure(member, edit) => EditResult.Failed,
             _ => edit.Result,
         };

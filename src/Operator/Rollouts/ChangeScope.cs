@@ -11,28 +11,28 @@ internal sealed class ChangeScope
     /// <summary>The other manifests that the cluster has had during the rollout. Empty if they are unknown.</summary>
     private readonly List<ManifestDigest> _earlierManifests;
 
-    /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public ChangeScope(RolloutMember member, ClusterManifest? before, ClusterManifest desired)
+    /// <param name="baseManifest">The cluster's manifest in the base revision, or null if it has none.</param>
+    public ChangeScope(RolloutMember member, ClusterManifest? baseManifest, ClusterManifest desired)
     {
         _desired = ManifestDigest.FromManifest(desired);
         _hasBaseConfig = desired.HasBaseResource;
 
         // The report of a cluster that is behind describes edits that the newest revision may have reverted.
-        var runningManifest = member.IsBehind ? member.Running.Value : _desired;
-        if (before is null || runningManifest is null)
+        var runningManifest = member.IsBehind ? member.RunningManifest.Value : _desired;
+        if (baseManifest is null || runningManifest is null)
         {
             _earlierManifests = [];
             return;
         }
 
-        ManifestDigest?[] manifests = [ManifestDigest.FromManifest(before), member.Settled, runningManifest];
+        ManifestDigest?[] manifests = [ManifestDigest.FromManifest(baseManifest), member.SettledManifest, runningManifest];
         _earlierManifests = [.. manifests.OfType<ManifestDigest>().Where(manifest => manifest.Spec != _desired.Spec)];
     }
 
     /// <summary>True if the change can alter the server's load, its series, or the alerts and notifications that it sends.</summary>
-    public bool ChangesWork => DiffersFromEarlierManifest(_desired.EqualsExceptForWording);
+    public bool CanAlterServerWorkload => DiffersFromEarlierManifest(_desired.EqualsExceptForWording);
 
-    public bool CanCause(HealthCheck check, HealthProblem problem)
+    public bool CanCauseProblem(HealthCheck check, HealthProblem problem)
     {
         var resource = problem.Resource ?? problem.ReceiverConfig;
         var editsResource = resource is not null && DiffersFromEarlierManifest(manifest => _desired.HasSameResource(resource, manifest));
@@ -41,7 +41,7 @@ internal sealed class ChangeScope
             return true;
         }
 
-        return DependsOnOtherResources(check, problem) && ChangesWork;
+        return DependsOnOtherResources(check, problem) && CanAlterServerWorkload;
     }
 
     /// <summary>

@@ -55,11 +55,12 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
 
     public bool WasWorking(HealthCheck check, HealthProblem problem) => problem.HasWorked(key => HasKey(check, WorkingPrefix + key));
 
-    public bool WasUnresolved(HealthCheck check, HealthProblem problem) => problem.IsKnown(key => HasKey(check, UnresolvedPrefix + key));
+    public bool WasUnresolved(HealthCheck check, HealthProblem problem) =>
+        problem.MatchesKeyOrParentKey(key => HasKey(check, UnresolvedPrefix + key));
 
     public bool MayHaveFailed(HealthCheck check, HealthProblem problem)
     {
-        if (problem.IsKnown(key => HasKey(check, key)))
+        if (problem.MatchesKeyOrParentKey(key => HasKey(check, key)))
         {
             return true;
         }

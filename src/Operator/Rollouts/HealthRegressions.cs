@@ -89,7 +89,9 @@ internal sealed class HealthRegressions
         {
             var check = result.Check;
             var unexcusedProblems = result.Problems.Where(problem => !_baseline.MayHaveFailed(check, problem));
-            var causedProblems = unexcusedProblems.Where(problem => CountsAgainstChange(check, problem) && _scope.CanCause(check, problem));
+            var causedProblems = unexcusedProblems.Where(problem =>
+                CountsAgainstChange(check, problem) && _scope.CanCauseProblem(check, problem)
+            );
             newProblems.AddRange(causedProblems.Select(problem => new CheckProblem(check, problem)));
         }
 
@@ -135,7 +137,7 @@ internal sealed class HealthRegressions
         foreach (var check in HealthCheck.All.Where(_baseline.WasObserved))
         {
             // A check has no result if the change has deleted its section of the manifest.
-            var checkResult = _scope.ChangesWork ? _comparableResults.Find(result => result.Check == check) : null;
+            var checkResult = _scope.CanAlterServerWorkload ? _comparableResults.Find(result => result.Check == check) : null;
             var lossMessage = checkResult?.FindUnreportedLoss(_hasServerChanged && _baseline.HadMoreWork(checkResult));
             if (lossMessage is not null)
             {
@@ -153,7 +155,7 @@ internal sealed class HealthRegressions
         {
             Outcome = ClusterOutcome.Failed,
             SoakEnd = failedAt + soak,
-            Regression = (failure.Message, HealthApproval.Describe(_desired, failure.Check)),
+            Regression = (failure.Message, HealthApproval.DescribeRemediation(_desired, failure.Check)),
         };
     }
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal static class InheritedTests
 {
     /// <summary>Returns copies of the earlier changes that contain only the inherited tests and the edits that wait for them.</summary>
-    public static IEnumerable<RolloutChange> List(
+    public static IEnumerable<RolloutChange> ListInheritedChanges(
         RolloutChange newChange,
         IEnumerable<RolloutChange> earlierChanges,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
@@ -42,9 +42,9 @@ internal static class InheritedTests
         foreach (var member in editedMembers.Where(member => !member.IsRollback && earlierChange.Parts.ContainsKey(member.Key)))
         {
             var earlierEdits = earlierChange.Parts[member.Key].Edits;
-            var droppedEdits = earlierEdits.Where(edit => !member.MayContainEdit(edit) && !member.BuildsOn(edit));
+            var droppedEdits = earlierEdits.Where(edit => !member.MayContainEdit(edit) && !member.BuildsOnUnreceivedEdit(edit));
             var droppedFields = string.Join(',', droppedEdits.Select(edit => edit.Field));
-            foreach (var edit in earlierEdits.Where(member.BuildsOn))
+            foreach (var edit in earlierEdits.Where(member.BuildsOnUnreceivedEdit))
             {
                 yield return new(
                     member.Key,

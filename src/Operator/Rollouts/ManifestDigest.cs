@@ -60,7 +60,7 @@ internal sealed class ManifestDigest
         edit.Value == (edit.IsEntireSpec ? Spec : ValueDigestsByField.GetValueOrDefault(edit.Field, Absent));
 
     /// <summary>Returns whether running the manifest tests an edit. A cluster without members can test only its hibernation.</summary>
-    public bool TestsEdit(FieldEdit edit)
+    public bool CanTestEdit(FieldEdit edit)
     {
         if (!HasEdit(edit))
         {
@@ -109,19 +109,19 @@ internal sealed class ManifestDigest
     public bool HasSameAuthorizations(ManifestDigest other) =>
         Tombstone == other.Tombstone && _manifest.Approvals.SequenceEqual(other._manifest.Approvals);
 
-    /// <param name="before">The previous manifest, or null if it is unknown. In that case, every field counts as edited.</param>
-    public ImmutableArray<FieldEdit> ListEditsSince(ManifestDigest? before)
+    /// <param name="previousManifest">The previous manifest, or null if it is unknown. In that case, every field counts as edited.</param>
+    public ImmutableArray<FieldEdit> ListEditsSince(ManifestDigest? previousManifest)
     {
-        if (before?.Spec == Spec)
+        if (previousManifest?.Spec == Spec)
         {
             return [];
         }
 
-        var previousFields = before?.ValueDigestsByField.Keys.AsEnumerable() ?? [];
+        var previousFields = previousManifest?.ValueDigestsByField.Keys.AsEnumerable() ?? [];
         var edits = ValueDigestsByField
             .Keys.Union(previousFields)
             .Select(name => new FieldEdit(name, ValueDigestsByField.GetValueOrDefault(name, Absent)))
-            .Where(edit => before is null || !before.HasEdit(edit))
+            .Where(edit => previousManifest is null || !previousManifest.HasEdit(edit))
             .ToImmutableArray();
         return edits.Length <= MaxEdits ? edits : [new(FieldEdit.EntireSpec, Spec)];
     }

@@ -42,16 +42,18 @@ internal sealed class RepositoryRollout(
 
     public bool HasOutcomeChanged =>
         _lastDecision.Outcomes.Any(entry => entry.Value != ClusterOutcomes.FromReport(FindReport(entry.Key)).Outcome)
-        || _lastDecision.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
-        || _lastDecision.Invalid.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
+        || _lastDecision.WaitingClusters.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
+        || _lastDecision.InvalidClusters.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
 
     public bool DependsOn(ClusterKey cluster) =>
-        _lastDecision.Outcomes.ContainsKey(cluster) || _lastDecision.Waiting.Contains(cluster) || _lastDecision.Invalid.Contains(cluster);
+        _lastDecision.Outcomes.ContainsKey(cluster)
+        || _lastDecision.WaitingClusters.Contains(cluster)
+        || _lastDecision.InvalidClusters.Contains(cluster);
 
     /// <summary>Decides which clusters receive a revision now, and persists the decision.</summary>
     /// <returns>The clusters that are held at an older revision.</returns>
     /// <exception cref="IOException">The decision cannot be persisted, so no cluster may start the change.</exception>
-    public async Task<IReadOnlyDictionary<ClusterKey, HeldCluster>> DecideAsync(RolloutTarget target, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<ClusterKey, HeldCluster>> AdvanceAsync(RolloutTarget target, CancellationToken cancellationToken)
     {
         if (waves.IsEmpty)
         {
@@ -65,7 +67,7 @@ internal sealed class RepositoryRollout(
         await _reviews.StorePlansAsync(ListUnappliedManifests(plan, target), cancellationToken);
         var writeResult = currentRollout is null
             ? RecordWrite.Denied
-            : await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
+            : await records.WriteRequiredAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
         var pauseHold = writeResult switch
         {
             RecordWrite.Denied => RolloutHold.CreateForUnwritableRecord(records.Location),
@@ -145,20 +147,21 @@ internal sealed class RepositoryRollout(
         if (!_isRecordCleared)
         {
             var record = await records.ReadAsync(_key, cancellationToken);
-            _isRecordCleared = string.IsNullOrEmpty(record) || await records.StoreAsync(_key, "", cancellationToken) == RecordWrite.Stored;
+            _isRecordCleared =
+                string.IsNullOrEmpty(record) || await records.WriteRequiredAsync(_key, "", cancellationToken) == RecordWrite.Stored;
         }
     }
 
     private ClusterReport? FindReport(ClusterKey cluster) => reports.IsPending(cluster) ? null : reports.Find(repository, cluster);
 
     /// <param name="Outcomes">The outcome of each cluster that has started a change, at the time of the decision.</param>
-    /// <param name="Waiting">The held clusters that become urgent if they report that they are blocked.</param>
-    /// <param name="Invalid">The clusters with invalid manifests, which leave their waves if they report that they are suspended.</param>
+    /// <param name="WaitingClusters">The held clusters that become urgent if they report that they are blocked.</param>
+    /// <param name="InvalidClusters">The clusters with invalid manifests, which leave their waves if they report that they are suspended.</param>
     private sealed record Decision(
         RolloutReport? Report,
         DateTimeOffset? DueAt,
         IReadOnlyDictionary<ClusterKey, ClusterOutcome> Outcomes,
-        HashSet<ClusterKey> Waiting,
-        HashSet<ClusterKey> Invalid
+        HashSet<ClusterKey> WaitingClusters,
+        HashSet<ClusterKey> InvalidClusters
     );
 }

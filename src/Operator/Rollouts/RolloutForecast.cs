@@ -45,7 +45,7 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
             .ToHashSet();
         if (immediateClusters.Count > 0)
         {
-            lines.Add($"immediately, without waiting for a wave: {RolloutHold.ListNames(immediateClusters, MaxNames)}");
+            lines.Add($"immediately, without waiting for a wave: {RolloutHold.FormatClusterNames(immediateClusters, MaxNames)}");
         }
 
         var blockingHolds = plan.Holds.Where(hold => hold.Value.NeedsPerson).ToList();
@@ -70,7 +70,7 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
             return null;
         }
 
-        var clusterNames = RolloutHold.ListNames(blockingHolds.Select(hold => hold.Key), MaxNames);
+        var clusterNames = RolloutHold.FormatClusterNames(blockingHolds.Select(hold => hold.Key), MaxNames);
         return $"{clusterNames} would be blocked: {blockingHolds[0].Value.Blocker.Reason}";
     }
 
@@ -88,7 +88,7 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
         {
             var wave = waves.All[members.Key];
             var startingClusters = members.Select(member => member.Key).Where(waveClusters.Contains).ToList();
-            var names = startingClusters.Count > 0 ? RolloutHold.ListNames(startingClusters, MaxNames) : "in progress";
+            var names = startingClusters.Count > 0 ? RolloutHold.FormatClusterNames(startingClusters, MaxNames) : "in progress";
             var limitSuffix = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
             var waitSuffix = members.Key == lastWaveIndex ? "" : DescribeWait(wave);
             yield return $"wave {index + 1} of {membersByWave.Count} ({wave.Name}): {names}{limitSuffix}{waitSuffix}";
@@ -102,7 +102,7 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     private static IEnumerable<string> DescribeHolds(string label, IEnumerable<KeyValuePair<ClusterKey, RolloutHold>> holds) =>
         holds
             .GroupBy(hold => hold.Value.Text, hold => hold.Key)
-            .Select(group => $"{label}: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}");
+            .Select(group => $"{label}: {RolloutHold.FormatClusterNames(group, MaxNames)}. Reason: {group.Key}");
 
     private static string DescribeWait(Wave wave) =>
         wave.Soak > TimeSpan.Zero

@@ -43,7 +43,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     /// <inheritdoc cref="CreateForSoak"/>
-    public static RolloutHold CreateForInvalid(string waveLabel, RolloutMember member)
+    public static RolloutHold CreateForInvalidMember(string waveLabel, RolloutMember member)
     {
         var isSkippingResource = member is { IsUnreadable: false, LostResource: not null };
         var cause = isSkippingResource ? $"{member.Key} skips {member.LostResource}" : DescribeInvalidMember(member);
@@ -63,25 +63,26 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             };
 
     /// <summary>Adds the approval that lets a broken cluster receive its fix, unless the hold already offers an approval.</summary>
-    public RolloutHold WithShortcut(List<MissingEvidence> missing) =>
+    public RolloutHold WithApprovalAdvice(List<MissingEvidence> missingEvidence) =>
         Blocker.Approval is null
             ? this with
             {
-                Blocker = Blocker with { Remediation = $"{Blocker.Remediation}. {DescribeShortcut(missing)}" },
+                Blocker = Blocker with { Remediation = $"{Blocker.Remediation}. {DescribeShortcut(missingEvidence)}" },
             }
             : this;
 
-    public static RolloutHold CreateForFailures(List<RolloutMember> failed, ImmutableArray<RolloutChange> changes)
+    public static RolloutHold CreateForFailures(List<RolloutMember> failedMembers, ImmutableArray<RolloutChange> changes)
     {
-        var reason = $"the rollout stopped because {ListNames(failed.Select(member => member.Key), MaxNames)} failed after being updated";
-        if (failed.Find(member => member.Desired is null) is { } invalidMember)
+        var reason =
+            $"the rollout stopped because {FormatClusterNames(failedMembers.Select(member => member.Key), MaxNames)} failed after being updated";
+        if (failedMembers.Find(member => member.Desired is null) is { } invalidMember)
         {
             return CreateStop($"{reason}, and {DescribeInvalidMember(invalidMember)}", "Correct the manifest in Git");
         }
 
-        var regression = failed.Select(member => member.Regression).FirstOrDefault(candidate => candidate is not null);
-        var commits = FormatCommits(failed.SelectMany(member => FindFailedCommits(member, changes)));
-        var recovery = failed.Count == 1 ? "cluster recovers" : "clusters recover";
+        var regression = failedMembers.Select(member => member.Regression).FirstOrDefault(candidate => candidate is not null);
+        var commits = FormatCommits(failedMembers.SelectMany(member => FindFailedCommits(member, changes)));
+        var recovery = failedMembers.Count == 1 ? "cluster recovers" : "clusters recover";
         var fix = $"Revert {commits} or commit a fix. The rollout resumes automatically if the failed {recovery}";
         if (regression is { Problem: var problem, Approval: var approval })
         {
@@ -92,24 +93,28 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     /// <summary>Returns the hold of a cluster whose change an earlier wave cannot pass without a new commit.</summary>
-    public static RolloutHold CreateForUntested(RolloutMember member, List<MissingEvidence> missing)
+    public static RolloutHold CreateForUntestedChange(RolloutMember member, List<MissingEvidence> missingEvidence)
     {
-        var firstEvidence = missing[0];
+        var firstEvidence = missingEvidence[0];
         var causes = firstEvidence.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {DescribeTestState(test.State)}");
         var omittedCount = firstEvidence.Tests.Length - MaxNames;
         var omittedSuffix = omittedCount > 0 ? $", and {omittedCount} more clusters did not pass it" : "";
-        var fix = DescribeFixForUntestedChange(firstEvidence, DescribeCommitsToRevert(member, missing));
+        var fix = DescribeFixForUntestedChange(firstEvidence, DescribeCommitsToRevert(member, missingEvidence));
         var hold = CreateStop(
             $"the change has not passed wave '{firstEvidence.Wave.Name}', because {string.Join(", ", causes)}{omittedSuffix}",
-            $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
+            $"{fix}. To roll out the change anyway, {DescribeApproval(missingEvidence)}"
         );
-        return hold with { Blocker = hold.Blocker with { Approval = FormatApprovals(missing) } };
+        return hold with { Blocker = hold.Blocker with { Approval = FormatApprovals(missingEvidence) } };
     }
 
-    private static string DescribeCommitsToRevert(RolloutMember member, List<MissingEvidence> missing)
+    private static string DescribeCommitsToRevert(RolloutMember member, List<MissingEvidence> missingEvidence)
     {
-        var memberCommits = missing.AsEnumerable().Reverse().SelectMany(evidence => evidence.Change.Parts[member.Key].Commits).ToList();
-        var firstEvidence = missing[0];
+        var memberCommits = missingEvidence
+            .AsEnumerable()
+            .Reverse()
+            .SelectMany(evidence => evidence.Change.Parts[member.Key].Commits)
+            .ToList();
+        var firstEvidence = missingEvidence[0];
         var testedCommits = firstEvidence.Tests.SelectMany(test => firstEvidence.Change.Parts[test.Cluster].Commits);
 
         // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
@@ -130,17 +135,17 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     /// <summary>Returns the hold of a broken cluster whose fix also changes an earlier wave.</summary>
-    public static RolloutHold CreateForUntestedFix(string waveLabel, List<MissingEvidence> missing) =>
+    public static RolloutHold CreateForUntestedFix(string waveLabel, List<MissingEvidence> missingEvidence) =>
         new(
             new(
                 ChangeControlBlockers.WaveNotStarted,
-                $"{waveLabel} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
-                $"The rollout continues automatically. {DescribeShortcut(missing)}"
+                $"{waveLabel} is waiting for wave '{missingEvidence[0].Wave.Name}' to test the same change",
+                $"The rollout continues automatically. {DescribeShortcut(missingEvidence)}"
             ),
             NeedsPerson: false
         );
 
-    public static string ListNames(IEnumerable<ClusterKey> clusters, int limit)
+    public static string FormatClusterNames(IEnumerable<ClusterKey> clusters, int limit)
     {
         var names = clusters.Order().ToList();
         return string.Join(", ", names.Take(limit)) + (names.Count > limit ? $" and {names.Count - limit} more" : "");
@@ -170,13 +175,14 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
     private static string FormatCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
 
-    private static string FormatApprovals(List<MissingEvidence> missing) =>
-        string.Join(',', missing.Select(evidence => evidence.Approval).Distinct());
+    private static string FormatApprovals(List<MissingEvidence> missingEvidence) =>
+        string.Join(',', missingEvidence.Select(evidence => evidence.Approval).Distinct());
 
-    private static string DescribeApproval(List<MissingEvidence> missing) => ApprovalAdvice.DescribeForRepository(FormatApprovals(missing));
+    private static string DescribeApproval(List<MissingEvidence> missingEvidence) =>
+        ApprovalAdvice.DescribeForRepository(FormatApprovals(missingEvidence));
 
-    private static string DescribeShortcut(List<MissingEvidence> missing) =>
-        $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";
+    private static string DescribeShortcut(List<MissingEvidence> missingEvidence) =>
+        $"To apply the change to the failed clusters now, {DescribeApproval(missingEvidence)}";
 
     private static string DescribeInvalidMember(RolloutMember member) =>
         $"{member.Key} has {(member.Desired is null ? "an invalid manifest" : "selected an invalid resource")}";

@@ -91,11 +91,16 @@ internal sealed class RolloutInput(
         if (member.IsBehind)
         {
             var undoneManifest = ReadRevision(member.Entry?.UndoneRevision).GetValueOrDefault(manifest.Key)?.Manifest;
-            member = member with { Undone = ComputeDigest(undoneManifest, baseManifest) };
+            member = member with { UndoneManifest = ComputeDigest(undoneManifest, baseManifest) };
         }
         else
         {
-            var lostResource = SkippedResources.FindCausedByChange(findReport(manifest.Key), member.Entry, baseManifest, effectiveManifest);
+            var lostResource = SkippedResources.FindResourceSkippedByChange(
+                findReport(manifest.Key),
+                member.Entry,
+                baseManifest,
+                effectiveManifest
+            );
             member = member with { LostResource = lostResource };
         }
 
@@ -126,7 +131,7 @@ internal sealed class RolloutInput(
         {
             IsSuspended = manifest.IsSuspended,
             StartsImmediately = isRetested || isNewAfterRename,
-            Settled = entry is null ? null : ComputeDigest(settledManifest, baseManifest),
+            SettledManifest = entry is null ? null : ComputeDigest(settledManifest, baseManifest),
             HasMoved = manifestBeforeRollout is not null && waves.IndexOf(manifestBeforeRollout) != waves.IndexOf(manifest),
             IsUnreadable = desired.Spec != ManifestDigest.FromManifest(manifest).Spec,
         };
@@ -184,11 +189,11 @@ internal sealed class RolloutInput(
         {
             Entry = entry,
             FormerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []),
-            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, baseManifest), LazyThreadSafetyMode.None),
+            RunningManifest = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, baseManifest), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
-            Skipped = SkippedResources.ListDigests(lastReport, desired),
-            Problems = HealthBaseline.ListDigests(lastReport, desired, target.Manifests.Count),
+            SkippedResourceDigests = SkippedResources.ListDigests(lastReport, desired),
+            ProblemDigests = HealthBaseline.ListDigests(lastReport, desired, target.Manifests.Count),
             SoakEnd = soakStart + waves.All[waveIndex].Soak,
             Now = now,
         };
@@ -210,7 +215,7 @@ internal sealed class RolloutInput(
         if (
             isFromEarlierRelease
             && baseline is not null
-            && member.Running.Value is { } runningManifest
+            && member.RunningManifest.Value is { } runningManifest
             && runningManifest.Spec != baseline.Spec
         )
         {
@@ -235,17 +240,20 @@ internal sealed class RolloutInput(
 
         return member with
         {
-            Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
+            Edits =
+            [
+                .. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.RunningManifest.Value) }),
+            ],
             HasUnreadableEdits = hasUnreadableEdits,
             IsReturning = previousManifest is null,
-            Previous = previousManifest is null ? null : baseline,
+            PreviousManifest = previousManifest is null ? null : baseline,
             Commits = ListCommits(sourced, previousManifest),
         };
     }
 
     private static ManifestDigest? FindRunningOrBaseDigest(RolloutMember member, ClusterManifest? baseManifest)
     {
-        if (member.Running.Value is { } runningManifest)
+        if (member.RunningManifest.Value is { } runningManifest)
         {
             return runningManifest;
         }
@@ -259,7 +267,7 @@ internal sealed class RolloutInput(
     /// </summary>
     private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedManifest sourced)
     {
-        if (!member.IsBehind || member.Running.Value is null)
+        if (!member.IsBehind || member.RunningManifest.Value is null)
         {
             return member;
         }
@@ -268,7 +276,7 @@ internal sealed class RolloutInput(
             .Changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? [])
             .Concat(member.Edits);
         var recordedValues = recordedEdits.Select(edit => (edit.Field, edit.Value)).ToHashSet();
-        var unappliedEdits = member.Desired!.ListEditsSince(member.Running.Value);
+        var unappliedEdits = member.Desired!.ListEditsSince(member.RunningManifest.Value);
         var unrecordedEdits = unappliedEdits.RemoveAll(edit => recordedValues.Contains((edit.Field, edit.Value)));
         if (unrecordedEdits.IsEmpty || recordedValues.Any(edit => edit.Field == FieldEdit.EntireSpec))
         {

@@ -52,13 +52,13 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public required ImmutableArray<string> FormerSpecs { get; init; }
 
     /// <summary>The manifest that the cluster has received, or null if it is unknown. Reading it may render an old revision.</summary>
-    public required Lazy<ManifestDigest?> Running { get; init; }
+    public required Lazy<ManifestDigest?> RunningManifest { get; init; }
 
     /// <summary>The manifest that the cluster last ran outside a rollout. Null if it is unknown or the cluster has no entry.</summary>
-    public ManifestDigest? Settled { get; init; }
+    public ManifestDigest? SettledManifest { get; init; }
 
     /// <summary>The manifest that the cluster's rollback undoes. Null if it is unknown or the cluster is not behind.</summary>
-    public ManifestDigest? Undone { get; init; }
+    public ManifestDigest? UndoneManifest { get; init; }
 
     public required ClusterOutcome Outcome { get; init; }
 
@@ -79,10 +79,10 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool HasMoved { get; init; }
 
     /// <summary>The digests of the resources in Git that the cluster skips now. Null if they are unknown.</summary>
-    public ImmutableArray<string>? Skipped { get; init; }
+    public ImmutableArray<string>? SkippedResourceDigests { get; init; }
 
     /// <summary>The digests of the health problems that the cluster has now. Null if they are unknown.</summary>
-    public ImmutableArray<string>? Problems { get; init; }
+    public ImmutableArray<string>? ProblemDigests { get; init; }
 
     /// <summary>A health problem that began with the change and the way to approve it, or null if there is no such problem.</summary>
     public (string Problem, string Approval)? Regression { get; init; }
@@ -109,7 +109,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool IsReturning { get; init; }
 
     /// <summary>The manifest to which the newest revision applied its edits, or null if it is unknown.</summary>
-    public ManifestDigest? Previous { get; init; }
+    public ManifestDigest? PreviousManifest { get; init; }
 
     /// <summary>The abbreviated commits that made <see cref="Edits"/>.</summary>
     public ImmutableArray<string> Commits { get; init; } = [];
@@ -156,7 +156,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// </summary>
     public bool IsWithdrawal => IsRollback || IsTombstoneWithdrawn;
 
-    private bool IsTombstoneWithdrawn => Running.Value?.Tombstone is { } tombstone && tombstone != Desired?.Tombstone;
+    private bool IsTombstoneWithdrawn => RunningManifest.Value?.Tombstone is { } tombstone && tombstone != Desired?.Tombstone;
 
     /// <summary>True if a pending cluster does not wait for its wave.</summary>
     public bool SkipsWaves => StartsImmediately || IsWithdrawal;
@@ -169,7 +169,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     {
         get
         {
-            var runningManifest = Running.Value;
+            var runningManifest = RunningManifest.Value;
             if (runningManifest is null || runningManifest.Tombstone is not null || runningManifest.HasApprovalMissingFrom(Desired!))
             {
                 return true;
@@ -177,7 +177,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
             return Entry?.Kind switch
             {
-                EntryKind.RollingBack => Undone is null || Undone.ListEditsSince(runningManifest).Any(MayContainEdit),
+                EntryKind.RollingBack => UndoneManifest is null || UndoneManifest.ListEditsSince(runningManifest).Any(MayContainEdit),
                 EntryKind.Started => LastAppliedManifest is null
                     || !runningManifest.ListEditsSince(LastAppliedManifest).All(Desired!.HasEdit),
                 _ => false,
@@ -190,13 +190,13 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     {
         get
         {
-            if (FormerSpecs.IsEmpty || Settled is null)
+            if (FormerSpecs.IsEmpty || SettledManifest is null)
             {
                 return null;
             }
 
             var newestFormerSpec = FormerSpecs[^1];
-            return Settled.Spec.StartsWith(newestFormerSpec, StringComparison.Ordinal) ? Settled : null;
+            return SettledManifest.Spec.StartsWith(newestFormerSpec, StringComparison.Ordinal) ? SettledManifest : null;
         }
     }
 
@@ -231,16 +231,16 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// Returns whether the newest revision edits a list again before the cluster has received an earlier edit of it. The new list may still
     /// contain the earlier edit, unless it returns to the value that the edit replaced.
     /// </summary>
-    public bool BuildsOn(FieldEdit edit)
+    public bool BuildsOnUnreceivedEdit(FieldEdit edit)
     {
         if (MayContainEdit(edit) || Desired!.UndoesEdit(edit))
         {
             return false;
         }
 
-        var wasReplacedEarlier = Previous is not null && !Previous.HasEdit(edit);
-        return !wasReplacedEarlier && !HasReceivedEdit(edit) && Desired.HasDifferentList(edit.Field, Running.Value);
+        var wasReplacedEarlier = PreviousManifest is not null && !PreviousManifest.HasEdit(edit);
+        return !wasReplacedEarlier && !HasReceivedEdit(edit) && Desired.HasDifferentList(edit.Field, RunningManifest.Value);
     }
 
-    public bool HasReceivedEdit(FieldEdit edit) => Running.Value is { } runningManifest && runningManifest.HasEdit(edit);
+    public bool HasReceivedEdit(FieldEdit edit) => RunningManifest.Value is { } runningManifest && runningManifest.HasEdit(edit);
 }

@@ -46,7 +46,7 @@ internal sealed class RolloutPlanner
     {
         _input = input;
         _members = input.ListMembers().ToDictionary(member => member.Key);
-        _changes = ChangeLedger.Update(input, _members);
+        _changes = ChangeLedger.RecordEditsAndResults(input, _members);
         _evidence = new(
             input.Waves,
             _changes,
@@ -70,14 +70,14 @@ internal sealed class RolloutPlanner
         ];
         if (activeMembers.All(member => IsFinished(member) || member is { Stage: RolloutStage.Invalid, RunsKnownGoodSpec: true }))
         {
-            return new(RolloutTransitions.End(_input, _members, _changes), Members: [], _holds, Report: null, NextSoakEnd: null);
+            return new(RolloutTransitions.EndRollout(_input, _members, _changes), Members: [], _holds, Report: null, NextSoakEnd: null);
         }
 
         var waves = activeMembers.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
         HoldMembersWaveByWave(waves);
 
         var stopHold = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
-        var rollout = RolloutTransitions.Continue(_input, _members, _changes, isHeld: _holds.ContainsKey);
+        var rollout = RolloutTransitions.ContinueRollout(_input, _members, _changes, isHeld: _holds.ContainsKey);
         var report = new RolloutReport(_input.Target.Revision, [.. waves.Select(SummarizeWave)]) { Stopped = stopHold?.Text };
         var nextSoakEnd = activeMembers.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd);
         return new(rollout, activeMembers, _holds, report, nextSoakEnd);
@@ -133,11 +133,11 @@ internal sealed class RolloutPlanner
             return _failureHold;
         }
 
-        var missingEvidence = _evidence.FindMissing(member);
+        var missingEvidence = _evidence.FindMissingEvidence(member);
         var unobtainableEvidence = missingEvidence.FindAll(evidence => !evidence.CanStillPass);
         if (unobtainableEvidence.Count > 0)
         {
-            return RolloutHold.CreateForUntested(member, unobtainableEvidence);
+            return RolloutHold.CreateForUntestedChange(member, unobtainableEvidence);
         }
 
         // A test that is still running belongs to an unfinished earlier wave.
@@ -153,7 +153,7 @@ internal sealed class RolloutPlanner
         }
 
         return earlierHold is { NeedsPerson: true }
-            ? earlierHold.WithShortcut(missingEvidence)
+            ? earlierHold.WithApprovalAdvice(missingEvidence)
             : RolloutHold.CreateForUntestedFix(waveLabel, missingEvidence);
     }
 
@@ -162,7 +162,7 @@ internal sealed class RolloutPlanner
     {
         if (members.FirstOrDefault(member => member.IsInvalid) is { } invalidMember)
         {
-            return RolloutHold.CreateForInvalid(waveLabel, invalidMember);
+            return RolloutHold.CreateForInvalidMember(waveLabel, invalidMember);
         }
 
         var stopHold = members

@@ -13,7 +13,7 @@ internal static class RolloutTransitions
     /// Returns the state of a rollout that is still in progress. Clusters that were removed from Git keep their entries, because a later
     /// commit may restore them.
     /// </summary>
-    public static Rollout Continue(
+    public static Rollout ContinueRollout(
         RolloutInput input,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members,
         ImmutableArray<RolloutChange> changes,
@@ -55,7 +55,7 @@ internal static class RolloutTransitions
     /// Returns the state after the last wave has finished. The revision becomes the new base unless a cluster still depends on the old
     /// base. Suspended and failed clusters keep their entries, because they have not passed the revision.
     /// </summary>
-    public static Rollout End(
+    public static Rollout EndRollout(
         RolloutInput input,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members,
         ImmutableArray<RolloutChange> changes
@@ -63,7 +63,7 @@ internal static class RolloutTransitions
     {
         var revision = input.Target.Revision;
         var isNewBase = input.Target.IsComplete && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
-        var continuedRollout = Continue(input, members, ChangeLedger.ListUnfinished(changes, members), isHeld: _ => false);
+        var continuedRollout = ContinueRollout(input, members, ChangeLedger.ListUnfinishedChanges(changes, members), isHeld: _ => false);
         var entries = continuedRollout.Entries.ToBuilder();
         foreach (var member in members.Values)
         {
@@ -105,8 +105,8 @@ internal static class RolloutTransitions
         {
             Origin = member.Entry?.SettledRevision,
             // The resources that an unfinished change made the cluster skip are not earlier problems.
-            Skipped = member.Entry is { Kind: EntryKind.Started } unfinishedEntry ? unfinishedEntry.Skipped : member.Skipped,
-            Problems = shouldKeepBaseline ? member.Entry!.Problems : member.Problems,
+            Skipped = member.Entry is { Kind: EntryKind.Started } unfinishedEntry ? unfinishedEntry.Skipped : member.SkippedResourceDigests,
+            Problems = shouldKeepBaseline ? member.Entry!.Problems : member.ProblemDigests,
         };
         if (!member.IsRollback)
         {
@@ -140,7 +140,7 @@ internal static class RolloutTransitions
         var hasNewAuthorizations =
             input.Rollout.SeenRevision != input.Target.Revision
             && member is { Desired: { } desired, IsBehind: false, IsSuspended: false }
-            && member.Running.Value is { } runningManifest
+            && member.RunningManifest.Value is { } runningManifest
             && !runningManifest.HasSameAuthorizations(desired);
         if (member.HasStarted)
         {

@@ -28,8 +28,13 @@ internal static class SkippedResources
     }
 
     /// <summary>Returns the name of a skipped resource that the change edits, or that the cluster did not skip before it started.</summary>
-    /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterManifest? before, ClusterManifest desired)
+    /// <param name="baseManifest">The cluster's manifest in the base revision, or null if it has none.</param>
+    public static string? FindResourceSkippedByChange(
+        ClusterReport? report,
+        RolloutEntry? entry,
+        ClusterManifest? baseManifest,
+        ClusterManifest desired
+    )
     {
         if (report is null || report.Skipped.IsEmpty)
         {
@@ -45,13 +50,13 @@ internal static class SkippedResources
             }
         }
 
-        if (before is null || before.Key != desired.Key)
+        if (baseManifest is null || baseManifest.Key != desired.Key)
         {
             return null;
         }
 
-        var fieldChanges = FieldChange.Compare(before.Fields, desired.Fields);
-        return SkippedByChange.FindEdited(fieldChanges, report.Skipped).FirstOrDefault()?.Name;
+        var fieldChanges = FieldChange.Compare(baseManifest.Fields, desired.Fields);
+        return SkippedByChange.FindEditedResources(fieldChanges, report.Skipped).FirstOrDefault()?.Name;
     }
 
     private static IEnumerable<string> ListNames(ClusterReport report, ManifestDigest desired) =>

@@ -40,7 +40,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         Dictionary<string, ReviewedPlan> plansByDigest = [];
         foreach (var manifest in manifests)
         {
-            if (RestorePlan(manifest).Source.Reviewed is { } plan)
+            if (RestorePlan(manifest).Source.ReviewedPlan is { } plan)
             {
                 plansByDigest.TryAdd(ComputeDigest(manifest.Manifest), plan);
             }
@@ -50,19 +50,19 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         var groups = _plansByManifestDigest
             .GroupBy(entry => entry.Value, entry => entry.Key)
             .Select(group => new PlanGroup(group.Key, [.. group]));
-        await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
+        await records.WriteRequiredAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
     public SourcedManifest RestorePlan(SourcedManifest manifest)
     {
-        if (manifest.Source.Reviewed is not null || _plansByManifestDigest.Count == 0)
+        if (manifest.Source.ReviewedPlan is not null || _plansByManifestDigest.Count == 0)
         {
             return manifest;
         }
 
         var storedPlan = _plansByManifestDigest.GetValueOrDefault(ComputeDigest(manifest.Manifest));
-        return storedPlan is null ? manifest : new(manifest.Manifest, manifest.Source with { Reviewed = storedPlan });
+        return storedPlan is null ? manifest : new(manifest.Manifest, manifest.Source with { ReviewedPlan = storedPlan });
     }
 
     /// <summary>The digest covers all fields, because any later edit of the manifest overrides the review.</summary>

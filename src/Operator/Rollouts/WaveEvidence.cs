@@ -50,7 +50,7 @@ internal sealed class WaveEvidence(
     /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
     private readonly Dictionary<(int Change, string Domain, int Wave, string Fields, bool IsRetry), List<MissingEvidence>> _cache = [];
 
-    public List<MissingEvidence> FindMissing(RolloutMember member)
+    public List<MissingEvidence> FindMissingEvidence(RolloutMember member)
     {
         List<MissingEvidence> missingEvidence = [];
         foreach (var (index, change) in changes.Index())
@@ -62,13 +62,21 @@ internal sealed class WaveEvidence(
 
             var awaitedFields = ListFields(part, edit => member.MayContainEdit(edit) && !member.HasReceivedEdit(edit));
             var droppedFields = ListFields(part, edit => !member.MayContainEdit(edit));
-            var restoredFields = ListFields(part, edit => member.Settled?.HasEdit(edit) == true);
+            var restoredFields = ListFields(part, edit => member.SettledManifest?.HasEdit(edit) == true);
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
             var fields = $"{string.Join(',', awaitedFields)} {string.Join(',', droppedFields)} {string.Join(',', restoredFields)}";
             var cacheKey = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
             if (!_cache.TryGetValue(cacheKey, out var evidence))
             {
-                evidence = FindMissing(change, member.Key.Domain, member.WaveIndex, awaitedFields, droppedFields, restoredFields, isRetry);
+                evidence = FindMissingEvidence(
+                    change,
+                    member.Key.Domain,
+                    member.WaveIndex,
+                    awaitedFields,
+                    droppedFields,
+                    restoredFields,
+                    isRetry
+                );
                 _cache[cacheKey] = evidence;
             }
 
@@ -86,7 +94,7 @@ internal sealed class WaveEvidence(
     /// <param name="droppedFields">The fields in which a later commit has replaced the change for the waiting cluster.</param>
     /// <param name="restoredFields">The fields that return to a value that the cluster has run. No other field stands for them.</param>
     /// <param name="isRetry">Whether the waiting cluster has failed itself. The failures of other clusters then do not hold it.</param>
-    private List<MissingEvidence> FindMissing(
+    private List<MissingEvidence> FindMissingEvidence(
         RolloutChange change,
         string domain,
         int ownWaveIndex,
@@ -184,7 +192,7 @@ internal sealed class WaveEvidence(
 
         var readableEdits = openEdits.Where(edit => edit != FieldEdit.Unreadable);
         var isDesired = member.Desired is null || readableEdits.All(member.Desired.HasEdit);
-        var isStopped = isDesired && member.Desired is not null && !readableEdits.All(member.Desired.TestsEdit);
+        var isStopped = isDesired && member.Desired is not null && !readableEdits.All(member.Desired.CanTestEdit);
         var isInProgress = member.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
         return member.Stage switch
         {

@@ -55,7 +55,7 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Returns the repository's managed clusters that do not have a report yet.</summary>
-    public HashSet<ClusterKey> ListUnobserved(string repository)
+    public HashSet<ClusterKey> ListUnobservedClusters(string repository)
     {
         lock (_lock)
         {
@@ -87,7 +87,7 @@ internal sealed class ClusterReportStore
                 snapshot.Add((report.Cluster, report, IsPending: _pendingClusters.Contains(report.Cluster)));
             }
 
-            foreach (var cluster in ListUnobserved(repository))
+            foreach (var cluster in ListUnobservedClusters(repository))
             {
                 snapshot.Add((cluster, Report: null, IsPending: _pendingClusters.Contains(cluster)));
             }
@@ -237,15 +237,19 @@ internal sealed class ClusterReportStore
     /// Records that the operator knows every cluster that the repository defines. In the same atomic update, running clusters that are no
     /// longer managed are marked as orphaned. Readers therefore never see a cluster that is neither managed nor orphaned.
     /// </summary>
-    /// <param name="released">The clusters that are no longer managed.</param>
+    /// <param name="releasedClusters">The clusters that are no longer managed.</param>
     /// <param name="orphans">The running clusters that were created from the repository but no longer have a manifest.</param>
-    public void MarkFullyListed(string repository, IReadOnlyCollection<ClusterKey> released, IReadOnlyCollection<ClusterKey> orphans)
+    public void MarkFullyListedAndUpdateOrphans(
+        string repository,
+        IReadOnlyCollection<ClusterKey> releasedClusters,
+        IReadOnlyCollection<ClusterKey> orphans
+    )
     {
         List<ClusterKey> changedClusters = [];
         lock (_lock)
         {
             _fullyListedRepositories.Add(repository);
-            foreach (var cluster in released)
+            foreach (var cluster in releasedClusters)
             {
                 _repositoriesByCluster.Remove(cluster);
                 _pendingClusters.Remove(cluster);

@@ -51,7 +51,7 @@ internal static class StandardWebhook
             return false;
         }
 
-        var digests = await WebhookDigest.ComputeAsync($"{id}.{timestamp}.", request.Body, keys, cancellationToken);
+        var digests = await WebhookDigest.ComputeHmacsAsync($"{id}.{timestamp}.", request.Body, keys, cancellationToken);
         var signatures = signatureHeader.Split(' ');
         var validSignatures = digests.Select(digest => SignatureVersionPrefix + Convert.ToBase64String(digest));
         return validSignatures.Any(expected => signatures.Any(actual => WebhookDigest.EqualsInFixedTime(expected, actual)));

@@ -10,7 +10,7 @@ internal static class WebhookDigest
     /// <summary>Computes the digests by streaming the whole body, without storing it.</summary>
     /// <param name="prefix">The signed text that precedes the body.</param>
     /// <returns>One digest for each key.</returns>
-    public static async Task<ImmutableArray<byte[]>> ComputeAsync(
+    public static async Task<ImmutableArray<byte[]>> ComputeHmacsAsync(
         string prefix,
         Stream body,
         ImmutableArray<byte[]> keys,

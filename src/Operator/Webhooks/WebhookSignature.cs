@@ -46,7 +46,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
         }
 
         var keys = secrets.Select(Encoding.UTF8.GetBytes).ToImmutableArray();
-        var digests = await WebhookDigest.ComputeAsync("", request.Body, keys, cancellationToken);
+        var digests = await WebhookDigest.ComputeHmacsAsync("", request.Body, keys, cancellationToken);
         return digests.Any(digest => WebhookDigest.EqualsInFixedTime(Prefix + Convert.ToHexStringLower(digest), signature));
     }
 

@@ -5,11 +5,11 @@ namespace GitOpsOperator.Reconcile.Approvals;
 /// <summary>Words the instruction for giving an approval, as part of a sentence. A second annotation would be a duplicate key.</summary>
 public static class ApprovalAdvice
 {
-    /// <param name="existing">The approvals that the manifest already has.</param>
+    /// <param name="existingApprovals">The approvals that the manifest already has.</param>
     /// <param name="manifestPhrase">A phrase such as "the manifest in orders.yaml", or null if the message has named the manifest.</param>
-    public static Remedy Describe(BlockerFix approval, ImmutableArray<string> existing, string? manifestPhrase = null)
+    public static Remedy Describe(BlockerFix approval, ImmutableArray<string> existingApprovals, string? manifestPhrase = null)
     {
-        if (existing.IsEmpty)
+        if (existingApprovals.IsEmpty)
         {
             var destinationSuffix = manifestPhrase is null ? "" : $" to {manifestPhrase}";
             return $"add the annotation {approval}{destinationSuffix}";

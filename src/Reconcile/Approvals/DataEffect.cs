@@ -21,8 +21,13 @@ public sealed record DataEffect(string Name, string Before, string Loss);
 public static class ApprovalDigest
 {
     /// <param name="storageUids">The UIDs of the Kubernetes objects that store the cluster's data.</param>
-    /// <param name="usedApprovals">The number of data loss approvals that the cluster has already used.</param>
-    public static string Compute(ClusterKey cluster, IEnumerable<string> storageUids, IEnumerable<DataEffect> effects, int usedApprovals)
+    /// <param name="usedApprovalCount">The number of data loss approvals that the cluster has already used.</param>
+    public static string Compute(
+        ClusterKey cluster,
+        IEnumerable<string> storageUids,
+        IEnumerable<DataEffect> effects,
+        int usedApprovalCount
+    )
     {
         List<string> digestParts = [cluster.ToString(), .. storageUids.Order(StringComparer.Ordinal)];
         foreach (var effect in effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))
@@ -31,7 +36,7 @@ public static class ApprovalDigest
             digestParts.Add(effect.Name);
         }
 
-        digestParts.Add(usedApprovals.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        digestParts.Add(usedApprovalCount.ToString(System.Globalization.CultureInfo.InvariantCulture));
         return ContentDigest.Compute(digestParts);
     }
 }

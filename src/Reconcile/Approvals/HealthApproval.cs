@@ -9,16 +9,16 @@ namespace GitOpsOperator.Reconcile.Approvals;
 public static class HealthApproval
 {
     public static bool IsApproved(ClusterManifest manifest) =>
-        !manifest.Approvals.IsEmpty && manifest.Approvals.Contains(Compute(manifest));
+        !manifest.Approvals.IsEmpty && manifest.Approvals.Contains(ComputeDigest(manifest));
 
-    public static string Compute(ClusterManifest manifest) =>
+    public static string ComputeDigest(ClusterManifest manifest) =>
         ContentDigest.Compute(["health", $"{manifest.Key}", .. manifest.DesiredFields.Select(field => $"{field.Key}={field.Value}")]);
 
     /// <summary>Returns the instructions for ending a check's failure and for giving the approval, without a trailing period.</summary>
-    public static string Describe(ClusterManifest manifest, HealthCheck? check = null)
+    public static string DescribeRemediation(ClusterManifest manifest, HealthCheck? check = null)
     {
         var hintPrefix = check?.RecoveryHint is { } hint ? $"{hint}. " : "";
-        var approvalAdvice = ApprovalAdvice.Describe(Compute(manifest), manifest, $"the manifest of {manifest.Key}");
+        var approvalAdvice = ApprovalAdvice.Describe(ComputeDigest(manifest), manifest, $"the manifest of {manifest.Key}");
         return $"{hintPrefix}If the problem is expected, {approvalAdvice}";
     }
 }

@@ -21,7 +21,7 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
     /// Returns the configured image, or else the image of the operator's pod. Returns null if no image is configured and the operator
     /// cannot read its own pod, for example because it runs outside Kubernetes.
     /// </summary>
-    public async Task<string?> ReadAsync(CancellationToken cancellationToken)
+    public async Task<string?> ResolveImageAsync(CancellationToken cancellationToken)
     {
         if (_image is not null || !File.Exists(NamespaceFile))
         {

@@ -11,8 +11,14 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
 
     /// <param name="requestAsync">Must have its own deadline.</param>
     /// <param name="maxWait">Counts from the start of the request, so that one request does not delay several calls in a row.</param>
-    /// <param name="pending">The value to return while there is no result.</param>
-    public async Task<T> GetAsync(string key, Func<Task<T>> requestAsync, TimeSpan maxWait, T pending, CancellationToken cancellationToken)
+    /// <param name="pendingValue">The value to return while there is no result.</param>
+    public async Task<T> GetAsync(
+        string key,
+        Func<Task<T>> requestAsync,
+        TimeSpan maxWait,
+        T pendingValue,
+        CancellationToken cancellationToken
+    )
     {
         var attempt = FindOrStartAttempt(key, requestAsync);
         var remainingWait = maxWait - time.GetElapsedTime(attempt.StartedAt);
@@ -27,11 +33,11 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
             // A server that is always slow must not make the status alternate. A server that has become slower may be failing.
             if (attempt.Previous is not { } previousResult)
             {
-                return pending;
+                return pendingValue;
             }
 
             var hasSlowedDown = time.GetElapsedTime(attempt.StartedAt) >= 2 * previousResult.Duration;
-            return hasSlowedDown ? pending : previousResult.Value;
+            return hasSlowedDown ? pendingValue : previousResult.Value;
         }
     }
 

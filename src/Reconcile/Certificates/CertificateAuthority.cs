@@ -30,14 +30,14 @@ public static class CertificateAuthority
         notBefore + ((notAfter - notBefore) * LifetimeFractionBeforeRenewal);
 
     /// <param name="product">The name of the software, with which the subject starts.</param>
-    /// <param name="name">
+    /// <param name="clusterName">
     /// The cluster's name. The subject also contains a timestamp, which distinguishes successive CAs of the same cluster.
     /// </param>
-    public static KeyPair Create(string product, string name, DateTimeOffset now)
+    public static KeyPair Create(string product, string clusterName, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var generation = now.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture);
-        var request = new CertificateRequest(BuildSubject($"{product} CA {generation} {name}"), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(BuildSubject($"{product} CA {generation} {clusterName}"), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
@@ -47,8 +47,8 @@ public static class CertificateAuthority
         return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    public static bool ContainsGeneratedCa(string? trustBundle, string product, string name) =>
-        TrustBundle.Read(trustBundle).Any(authority => HasGeneratedSubject(authority.Pem, product, name));
+    public static bool ContainsGeneratedCa(string? trustBundle, string product, string clusterName) =>
+        TrustBundle.Read(trustBundle).Any(authority => HasGeneratedSubject(authority.Pem, product, clusterName));
 
     private static bool HasGeneratedSubject(string authorityPem, string product, string clusterName)
     {
@@ -104,7 +104,7 @@ public static class CertificateAuthority
             );
     }
 
-    public static string? FindError(X509Certificate2 certificate)
+    public static string? FindUnusableCaReason(X509Certificate2 certificate)
     {
         if (!IsSelfSignedCa(certificate))
         {

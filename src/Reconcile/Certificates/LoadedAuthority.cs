@@ -41,7 +41,7 @@ public sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset No
                 return CreateUnusableAuthority(loadError);
             }
 
-            if (CertificateAuthority.FindError(certificate) is { } caError)
+            if (CertificateAuthority.FindUnusableCaReason(certificate) is { } caError)
             {
                 return CreateUnusableAuthority($"the certificate in Secret {secret.Metadata.Name} {caError}");
             }

@@ -9,9 +9,9 @@ namespace GitOpsOperator.Reconcile.Certificates;
 public static class TrustBundle
 {
     /// <summary>Returns the CAs in the bundle, or an empty list if the text is not a valid bundle.</summary>
-    public static IReadOnlyList<(string KeyId, string Pem)> Read(string? text)
+    public static IReadOnlyList<(string KeyId, string Pem)> Read(string? pemBundle)
     {
-        if (string.IsNullOrEmpty(text))
+        if (string.IsNullOrEmpty(pemBundle))
         {
             return [];
         }
@@ -19,7 +19,7 @@ public static class TrustBundle
         var certificates = new X509Certificate2Collection();
         try
         {
-            certificates.ImportFromPem(text);
+            certificates.ImportFromPem(pemBundle);
             return [.. certificates.Select(certificate => (GetKeyId(certificate), certificate.ExportCertificatePem()))];
         }
         catch (CryptographicException)

@@ -46,15 +46,15 @@ public static partial class SecretMask
     /// Truncates a long message at a word boundary where possible. <see cref="Redact"/> recognizes only complete URLs, so cutting through a
     /// URL could expose a secret.
     /// </summary>
-    public static string Shorten(string message, int length)
+    public static string Shorten(string message, int maxLength)
     {
-        if (message.Length <= length)
+        if (message.Length <= maxLength)
         {
             return message;
         }
 
-        var spaceIndex = message.LastIndexOf(' ', length);
-        var cutIndex = spaceIndex > length / 2 ? spaceIndex : length;
+        var spaceIndex = message.LastIndexOf(' ', maxLength);
+        var cutIndex = spaceIndex > maxLength / 2 ? spaceIndex : maxLength;
         return message[..cutIndex] + Ellipsis;
     }
 

@@ -23,7 +23,7 @@ public sealed class OperatorCommand : Command
 
     public ImmutableSortedDictionary<ExitCode, string> Exits { get; }
 
-    public static KeyValuePair<ExitCode, string> DescribeExit(ExitCode code, string meaning) => new(code, meaning);
+    public static KeyValuePair<ExitCode, string> DescribeExit(ExitCode exitCode, string meaning) => new(exitCode, meaning);
 
     /// <summary>Creates the terminal for one run of the command. By default, the terminal has no colors.</summary>
     public Func<ParseResult, Terminal> OpenTerminal { get; set; } = parseResult => new(parseResult.InvocationConfiguration);
@@ -36,9 +36,13 @@ public sealed class OperatorCommand : Command
             async (parseResult, cancellationToken) =>
             {
                 var terminal = OpenTerminal(parseResult);
-                var code = await RunAndReportErrorsAsync(() => run(parseResult, terminal, cancellationToken), terminal, cancellationToken);
-                Debug.Assert(Exits.ContainsKey(code), $"{Name} exited with {code}, which is not listed in its help text");
-                return (int)code;
+                var exitCode = await RunAndReportErrorsAsync(
+                    () => run(parseResult, terminal, cancellationToken),
+                    terminal,
+                    cancellationToken
+                );
+                Debug.Assert(Exits.ContainsKey(exitCode), $"{Name} exited with {exitCode}, which is not listed in its help text");
+                return (int)exitCode;
             }
         );
 

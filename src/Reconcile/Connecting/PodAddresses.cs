@@ -16,7 +16,7 @@ internal sealed class PodAddresses(IKubernetes client)
     public void Add(string host, ObjectKey pod) => _podsByHost[host] = pod;
 
     /// <returns>The pod and its port. Null if the address belongs to no known pod or Service.</returns>
-    public async Task<PodPort?> FindAsync(DnsEndPoint address, CancellationToken cancellationToken)
+    public async Task<PodPort?> FindPodPortAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
         if (_podsByHost.TryGetValue(address.Host, out var mappedPod))
         {
@@ -39,12 +39,17 @@ internal sealed class PodAddresses(IKubernetes client)
     /// <remarks>
     /// Connecting to the pod's IP address would not be a reliable check, because many networks use the same private address ranges.
     /// </remarks>
-    public async Task<bool?> CanResolveLocallyAsync(ObjectKey key, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<bool?> CanResolveLocallyAsync(
+        ObjectKey podKey,
+        TimeSpan timeout,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         V1Pod pod;
         try
         {
-            pod = await client.CoreV1.ReadNamespacedPodAsync(key.Name, key.Namespace, cancellationToken: cancellationToken);
+            pod = await client.CoreV1.ReadNamespacedPodAsync(podKey.Name, podKey.Namespace, cancellationToken: cancellationToken);
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
@@ -58,7 +63,7 @@ internal sealed class PodAddresses(IKubernetes client)
 
         try
         {
-            var resolvedAddresses = await Dns.GetHostAddressesAsync($"{host}.{service}.{key.Namespace}.svc", cancellationToken)
+            var resolvedAddresses = await Dns.GetHostAddressesAsync($"{host}.{service}.{podKey.Namespace}.svc", cancellationToken)
                 .WaitAsync(timeout, time, cancellationToken);
             return resolvedAddresses.Contains(IPAddress.Parse(podIp));
         }

@@ -81,7 +81,7 @@ public sealed class PodConnections
 
     public async ValueTask<Stream> OpenAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
-        if (await _addresses.FindAsync(address, cancellationToken) is not { } target)
+        if (await _addresses.FindPodPortAsync(address, cancellationToken) is not { } target)
         {
             return await ConnectDirectlyAsync(address, cancellationToken);
         }
@@ -128,7 +128,7 @@ public sealed class PodConnections
 
     /// <summary>
     /// Throws only if port forwarding is denied in the namespace or fails for all members. Long-running processes call this
-    /// method instead of <see cref="EnsureReached"/>.
+    /// method instead of <see cref="ThrowIfMembersUnreachable"/>.
     /// </summary>
     /// <exception cref="CommandException">The cause is not specific to one pod.</exception>
     public void EnsurePortForwardingWorks(string @namespace)
@@ -141,7 +141,7 @@ public sealed class PodConnections
         var hasForwardedRecently = _time.GetElapsedTime(Volatile.Read(ref _lastForwardAttemptAt)) < ErrorLifetime;
         if (hasForwardedRecently && _forwardErrorsByAddress.Values.All(failure => failure is { IsPodSpecific: false }))
         {
-            EnsureReached();
+            ThrowIfMembersUnreachable();
         }
     }
 
@@ -150,7 +150,7 @@ public sealed class PodConnections
     /// for an unresponsive member.
     /// </summary>
     /// <exception cref="CommandException">Some members could not be reached.</exception>
-    public void EnsureReached()
+    public void ThrowIfMembersUnreachable()
     {
         var isAnyPodReached = _forwardErrorsByAddress.Values.Any(error => error is null);
         var routeErrorsByAddress = new SortedDictionary<string, PortForwardException>(StringComparer.Ordinal);
@@ -178,15 +178,15 @@ public sealed class PodConnections
     /// Returns a message that names the members that did not respond through port forwarding. Returns null if <c>members</c> is empty or
     /// the connections were direct.
     /// </summary>
-    public string? DescribeUnresponsive(IReadOnlyCollection<string> members)
+    public string? DescribeUnresponsiveMembers(IReadOnlyCollection<string> memberNames)
     {
-        if (members.Count == 0 || !IsForwarding)
+        if (memberNames.Count == 0 || !IsForwarding)
         {
             return null;
         }
 
-        var verb = members.Count == 1 ? "is" : "are";
-        return $"{string.Join(", ", members)} {verb} not responding to requests forwarded through the API server";
+        var verb = memberNames.Count == 1 ? "is" : "are";
+        return $"{string.Join(", ", memberNames)} {verb} not responding to requests forwarded through the API server";
     }
 
     /// <summary>

@@ -167,7 +167,7 @@ public static class ReconcileBlockers
         };
     }
 
-    public static Blocker CreateNotAllowed(string description, Finding violation) =>
+    public static Blocker CreateNotAllowedBlocker(string description, Finding violation) =>
         new(
             AcceptedNotAllowed,
             $"{description} is blocked, because the last accepted manifest violates the repository's allow settings: "

@@ -29,7 +29,7 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     }
 
     /// <summary>Returns the decision of the first applicable rule after the specified rule, or null if no later rule applies.</summary>
-    public Decision<TStep>? DecideAfter(string ruleId, TContext context)
+    public Decision<TStep>? DecideAfterRule(string ruleId, TContext context)
     {
         var laterRules = rules.SkipWhile(rule => rule.Id != ruleId).Skip(1);
         foreach (var rule in laterRules)

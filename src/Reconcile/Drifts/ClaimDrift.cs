@@ -26,7 +26,7 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
         }
     }
 
-    public IEnumerable<DriftFact> FindDeleted(ExpectedPod expected)
+    public IEnumerable<DriftFact> FindDeletedClaims(ExpectedPod expected)
     {
         var pod = view.Pods.Find(cluster.Namespace, expected.Name);
         if (!expected.ReportsDeletedClaims || pod is null || pod.DeletionTimestamp() is not null)
@@ -41,7 +41,7 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
             var claim = view.Claims.Find(cluster.Namespace, claimName);
             if (claim?.DeletionTimestamp() is not null)
             {
-                var missingClaimFact = ObjectDrift.DescribeMissing($"PersistentVolumeClaim/{claimName}", action);
+                var missingClaimFact = ObjectDrift.CreateMissingObjectFact($"PersistentVolumeClaim/{claimName}", action);
                 yield return missingClaimFact with
                 {
                     Live = "being deleted",
@@ -50,14 +50,14 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
         }
     }
 
-    public IEnumerable<DriftFact> FindSurplus(MemberClaims expected)
+    public IEnumerable<DriftFact> FindSurplusClaims(MemberClaims expected)
     {
         foreach (var (_, claim) in view.Claims.Objects.ListByPrefix(cluster.Namespace, expected.Name))
         {
             var isFirstReplica = claim.Name().EndsWith("-0", StringComparison.Ordinal);
             if (!isFirstReplica && IsMemberClaim(claim, expected.Owner))
             {
-                var unusedClaimFact = DescribeUnused(claim.Name());
+                var unusedClaimFact = DescribeUnusedClaim(claim.Name());
                 yield return unusedClaimFact with
                 {
                     Class = DriftClass.Drift,
@@ -72,11 +72,12 @@ internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
         && claim.GetLabel(ObjectLabels.Cluster) == cluster.Name
         && Ownership.IsOwned(claim.Metadata, owner);
 
-    public DriftFact DescribeUnused(string name)
+    public DriftFact DescribeUnusedClaim(string claimName)
     {
-        var action = $"kept, although no member uses it. To delete it and its data, run: kubectl -n {cluster.Namespace} delete pvc {name}";
+        var action =
+            $"kept, although no member uses it. To delete it and its data, run: kubectl -n {cluster.Namespace} delete pvc {claimName}";
         return new(
-            $"PersistentVolumeClaim/{name}",
+            $"PersistentVolumeClaim/{claimName}",
             Path: "",
             DriftClass.Foreign,
             Git: null,

@@ -28,11 +28,11 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
                 ExpectedPod pod =>
                 [
                     .. await ComparePodAsync(pod, GetOrAddComparison(comparisonsByTarget, expected, pod.Workload), cancellationToken),
-                    .. claimDrift.FindDeleted(pod),
+                    .. claimDrift.FindDeletedClaims(pod),
                 ],
                 ExpectedClaim claim => claimDrift.CompareSize(claim),
-                UnusedClaim claim => [claimDrift.DescribeUnused(claim.Name)],
-                MemberClaims memberClaims => claimDrift.FindSurplus(memberClaims),
+                UnusedClaim claim => [claimDrift.DescribeUnusedClaim(claim.Name)],
+                MemberClaims memberClaims => claimDrift.FindSurplusClaims(memberClaims),
                 _ => throw new NotSupportedException($"Cannot compare {expectation.Target}"),
             };
             facts.AddRange(differences.Select(expectation.Interpret).OfType<DriftFact>());
@@ -55,7 +55,7 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
             return earlierComparison;
         }
 
-        var live = clusterObjects.FindLive(view, expected);
+        var live = clusterObjects.FindLiveObject(view, expected);
         var comparison = new ComparedObject(live, CompareObject(expected, live));
         comparisonsByTarget[expected.Target] = comparison;
         return comparison;
@@ -65,10 +65,10 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
     {
         if (live is null || expected.IsIncomplete)
         {
-            return expected.WhenMissing is { } action ? [ObjectDrift.DescribeMissing(expected.Target, action)] : [];
+            return expected.ActionWhenMissing is { } action ? [ObjectDrift.CreateMissingObjectFact(expected.Target, action)] : [];
         }
 
-        if (expected.Inputs is null)
+        if (expected.CacheInputs is null)
         {
             return CompareContent(expected, live);
         }
@@ -77,11 +77,11 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         if (expected.HoldsFiles)
         {
             // Only a match is reused. A difference can come from files that are newer than the observation.
-            var filesMatch = cache.GetOrCompute(expected.Target, expected.Inputs, () => CompareContent(expected, live).IsEmpty);
+            var filesMatch = cache.GetOrCompute(expected.Target, expected.CacheInputs, () => CompareContent(expected, live).IsEmpty);
             return filesMatch ? [] : CompareContent(expected, live);
         }
 
-        return cache.GetOrCompute(expected.Target, expected.Inputs, () => CompareContent(expected, live));
+        return cache.GetOrCompute(expected.Target, expected.CacheInputs, () => CompareContent(expected, live));
     }
 
     private static ImmutableArray<DriftFact> CompareContent(ExpectedObject expected, IKubernetesObject<V1ObjectMeta> live)
@@ -135,11 +135,11 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
             return [DriftFact.CreateNotChecked(expected.Target, "", Reason) with { Workload = expected.Workload.Target }];
         }
 
-        var facts = ComparePodWithTemplate(expected, workload, revision, _templates.Find(revision));
+        var facts = ComparePodWithTemplate(expected, workload, revision, _templates.GetAndCacheKnownTemplate(revision));
         var needsStoredTemplate = facts.Any(fact => fact is { IsNotChecked: true, Path: "spec" });
         if (needsStoredTemplate)
         {
-            var storedTemplate = await _templates.ReadAsync(revision, cancellationToken);
+            var storedTemplate = await _templates.ReadTemplateAsync(revision, cancellationToken);
             facts = ComparePodWithTemplate(expected, workload, revision, storedTemplate);
         }
 
@@ -157,15 +157,22 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         {
             var renderedWorkload = expected.Workload.Render(revision.Workload)!;
             var specDrift = new PodDrift(PodRevision.FindTemplate(renderedWorkload)!.Spec, revision, sourceTemplate, workload.Facts);
-            return [.. CompareLabels(expected, renderedWorkload, revision), .. specDrift.Compare(startedAt, expected.MayRestart)];
+            return [.. CompareLabels(expected, renderedWorkload, revision), .. specDrift.FindDrift(startedAt, expected.MayRestart)];
         }
 
-        if (expected.Workload.Inputs is null)
+        if (expected.Workload.CacheInputs is null)
         {
             return CompareLabelsAndSpec();
         }
 
-        var cacheInputs = (expected.Workload.Inputs, expected.MayRestart, expected.IsBeingReplaced, workload, sourceTemplate, startedAt);
+        var cacheInputs = (
+            expected.Workload.CacheInputs,
+            expected.MayRestart,
+            expected.IsBeingReplaced,
+            workload,
+            sourceTemplate,
+            startedAt
+        );
         return ResultCache.For(revision.Pod).GetOrCompute(expected.Target, cacheInputs, CompareLabelsAndSpec);
     }
 
@@ -181,7 +188,7 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         }
 
         return ObjectDrift
-            .Compare(ExpectedObjects.RenderLabels(expected.Name, rendered, revision.Workload), revision.Pod)
+            .Compare(ExpectedObjects.RenderPodWithAgreedLabels(expected.Name, rendered, revision.Workload), revision.Pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" });
     }
 

@@ -27,10 +27,10 @@ public sealed record ExpectedObject(
 ) : Expectation(Kind, Name)
 {
     /// <summary>Everything besides the live object that the comparison depends on. If null, the result is not cached.</summary>
-    public object? Inputs { get; init; }
+    public object? CacheInputs { get; init; }
 
     /// <summary>The action to report if the object is missing. Null if the object is optional.</summary>
-    public string? WhenMissing { get; init; } = "reapplied";
+    public string? ActionWhenMissing { get; init; } = "reapplied";
 
     /// <summary>True if the object counts as missing even if it exists.</summary>
     public bool IsIncomplete { get; init; }

@@ -10,44 +10,48 @@ public sealed record ExpectedObjects(ClusterKey Cluster, ImmutableArray<Expectat
 {
     /// <summary>Renders the state to which an object is reverted. Returns null if the object is missing or no longer expected.</summary>
     /// <param name="target">The kind and name, as in <see cref="DriftFact.Target"/>.</param>
-    public IKubernetesObject<V1ObjectMeta>? Render(KubernetesView view, string target)
+    public IKubernetesObject<V1ObjectMeta>? RenderRevertTarget(KubernetesView view, string target)
     {
         var expectation = Items.FirstOrDefault(candidate => candidate.Target == target && candidate.SkipReason is null);
-        if (expectation is ExpectedObject expectedObject && FindLive(view, expectedObject) is { } liveObject)
+        if (expectation is ExpectedObject expectedObject && FindLiveObject(view, expectedObject) is { } liveObject)
         {
             return expectedObject.Render(liveObject);
         }
 
-        if (expectation is ExpectedPod pod && FindLive(view, pod.Workload) is { } liveWorkload)
+        if (expectation is ExpectedPod pod && FindLiveObject(view, pod.Workload) is { } liveWorkload)
         {
-            return RenderLabels(pod.Name, pod.Workload.Render(liveWorkload)!, liveWorkload);
+            return RenderPodWithAgreedLabels(pod.Name, pod.Workload.Render(liveWorkload)!, liveWorkload);
         }
 
         return null;
     }
 
-    internal IKubernetesObject<V1ObjectMeta>? FindLive(KubernetesView view, ExpectedObject item) =>
-        item.Kind switch
+    internal IKubernetesObject<V1ObjectMeta>? FindLiveObject(KubernetesView view, ExpectedObject expected) =>
+        expected.Kind switch
         {
-            V1StatefulSet.KubeKind => view.StatefulSets.Find(Cluster.Namespace, item.Name),
-            V1DaemonSet.KubeKind => view.DaemonSets?.Find(Cluster.Namespace, item.Name),
-            V1Service.KubeKind => view.Services.Find(Cluster.Namespace, item.Name),
-            V1ConfigMap.KubeKind => view.ConfigMaps.Find(Cluster.Namespace, item.Name),
-            V1Secret.KubeKind => view.Secrets?.Find(Cluster.Namespace, item.Name),
-            V1PodDisruptionBudget.KubeKind => view.DisruptionBudgets.Find(Cluster.Namespace, item.Name),
-            V1NetworkPolicy.KubeKind => view.NetworkPolicies?.Find(Cluster.Namespace, item.Name),
-            _ => throw new NotSupportedException($"Cannot detect drift in objects of kind {item.Kind}"),
+            V1StatefulSet.KubeKind => view.StatefulSets.Find(Cluster.Namespace, expected.Name),
+            V1DaemonSet.KubeKind => view.DaemonSets?.Find(Cluster.Namespace, expected.Name),
+            V1Service.KubeKind => view.Services.Find(Cluster.Namespace, expected.Name),
+            V1ConfigMap.KubeKind => view.ConfigMaps.Find(Cluster.Namespace, expected.Name),
+            V1Secret.KubeKind => view.Secrets?.Find(Cluster.Namespace, expected.Name),
+            V1PodDisruptionBudget.KubeKind => view.DisruptionBudgets.Find(Cluster.Namespace, expected.Name),
+            V1NetworkPolicy.KubeKind => view.NetworkPolicies?.Find(Cluster.Namespace, expected.Name),
+            _ => throw new NotSupportedException($"Cannot detect drift in objects of kind {expected.Kind}"),
         };
 
     /// <summary>
     /// Returns a pod with only the labels on which Git and the live template agree. Any other label is reported for the workload, as either
     /// drift or a pending change.
     /// </summary>
-    internal static V1Pod RenderLabels(string name, IKubernetesObject<V1ObjectMeta> renderedWorkload, IKubernetesObject<V1ObjectMeta> live)
+    internal static V1Pod RenderPodWithAgreedLabels(
+        string podName,
+        IKubernetesObject<V1ObjectMeta> renderedWorkload,
+        IKubernetesObject<V1ObjectMeta> liveWorkload
+    )
     {
-        var liveLabels = PodRevision.FindTemplate(live)?.Metadata.Labels;
+        var liveLabels = PodRevision.FindTemplate(liveWorkload)?.Metadata.Labels;
         var agreedLabels = PodRevision.FindTemplate(renderedWorkload)!.Metadata.Labels.Where(label => liveLabels?.Contains(label) == true);
-        var pod = ObjectDrift.CreateExpectedPod(renderedWorkload, name);
+        var pod = ObjectDrift.CreateExpectedPod(renderedWorkload, podName);
         pod.Metadata.Labels = agreedLabels.ToDictionary();
         return pod;
     }

@@ -24,7 +24,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
     private readonly ConcurrentDictionary<ObjectKey, Entry> _entriesByPod = [];
 
     /// <summary>Returns what is known without an API call, and remembers the live template of a current pod.</summary>
-    public SourceTemplate Find(PodRevision revision)
+    public SourceTemplate GetAndCacheKnownTemplate(PodRevision revision)
     {
         if (revision.IsCurrent)
         {
@@ -36,7 +36,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
         return FindCacheEntry(revision)?.Template ?? default;
     }
 
-    public async Task<SourceTemplate> ReadAsync(PodRevision revision, CancellationToken cancellationToken)
+    public async Task<SourceTemplate> ReadTemplateAsync(PodRevision revision, CancellationToken cancellationToken)
     {
         if (FindCacheEntry(revision) is { } cacheEntry && time.GetElapsedTime(cacheEntry.StoredAt) < RetryDelay)
         {

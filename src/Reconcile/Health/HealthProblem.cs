@@ -45,8 +45,9 @@ public sealed record HealthProblem(string Key, string Reason, string Text)
     public string? Cause { get; init; }
 
     /// <summary>Returns whether the failing item is among the <see cref="HealthResult.Working"/> items of an earlier result.</summary>
-    public bool HasWorked(Func<string, bool> wasWorking) => IsKnown(wasWorking) || (Resource is { } resource && wasWorking(resource));
+    public bool HasWorked(Func<string, bool> wasWorking) =>
+        MatchesKeyOrParentKey(wasWorking) || (Resource is { } resource && wasWorking(resource));
 
     /// <summary>Returns whether this problem, or the broader problem that includes it, is already known.</summary>
-    public bool IsKnown(Func<string, bool> hasKey) => hasKey(Key) || (ParentKey is { } parent && hasKey(parent));
+    public bool MatchesKeyOrParentKey(Func<string, bool> hasKey) => hasKey(Key) || (ParentKey is { } parent && hasKey(parent));
 }

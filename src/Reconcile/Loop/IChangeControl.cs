@@ -41,7 +41,7 @@ public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgen
     /// <summary>
     /// The answer for a step that would begin a disruptive change, if Git may have withdrawn that change. Null for all other manifests.
     /// </summary>
-    public Denied? Superseded { get; init; }
+    public Denied? SupersededDenial { get; init; }
 }
 
 /// <param name="Remediation">The action that would unblock the step, or null if the step resumes automatically.</param>

@@ -3,14 +3,14 @@ using GitOpsOperator.Drift.Cache;
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>Schedules a cluster's next reconcile pass. The pass starts after a delay, or earlier if a change is signaled.</summary>
-/// <param name="requests">Signaled when a new manifest arrives or an immediate pass is requested.</param>
-/// <param name="cluster">Signaled when one of the cluster's Kubernetes objects changes.</param>
+/// <param name="requestSignal">Signaled when a new manifest arrives or an immediate pass is requested.</param>
+/// <param name="clusterSignal">Signaled when one of the cluster's Kubernetes objects changes.</param>
 /// <param name="changeControlSignal">Signaled when a postponed step may be able to run.</param>
 internal sealed class PassSchedule(
     ReconcileTiming timing,
     TimeProvider time,
-    ChangeSignal requests,
-    ChangeSignal cluster,
+    ChangeSignal requestSignal,
+    ChangeSignal clusterSignal,
     ChangeSignal changeControlSignal
 )
 {
@@ -21,9 +21,9 @@ internal sealed class PassSchedule(
     private (long Requests, long Cluster, long ChangeControl) _signalCounts;
 
     /// <summary>The number of consecutive failed reconcile passes.</summary>
-    public int Failures { get; private set; }
+    public int FailureCount { get; private set; }
 
-    public bool HasReachedMaxBackoff => Failures > 0 && Delay >= timing.Failure.Max;
+    public bool HasReachedMaxBackoff => FailureCount > 0 && Delay >= timing.Failure.Max;
 
     /// <summary>The maximum delay before the next reconcile pass.</summary>
     public TimeSpan Delay { get; private set; }
@@ -32,13 +32,14 @@ internal sealed class PassSchedule(
     /// Marks the start of a reconcile pass. Call this method before reading any state, so that every change after the read triggers another
     /// pass.
     /// </summary>
-    public void BeginPass() => _signalCounts = (requests.Count, cluster.Count, changeControlSignal.Count);
+    public void BeginPass() => _signalCounts = (requestSignal.Count, clusterSignal.Count, changeControlSignal.Count);
 
     /// <summary>
     /// Waits until a new manifest arrives or a reconcile pass is requested. Only events after the last call to <see cref="BeginPass"/>
     /// count.
     /// </summary>
-    public Task WaitForRequestAsync(CancellationToken cancellationToken) => requests.WaitAsync(_signalCounts.Requests, cancellationToken);
+    public Task WaitForRequestAsync(CancellationToken cancellationToken) =>
+        requestSignal.WaitAsync(_signalCounts.Requests, cancellationToken);
 
     public void ScheduleAfterStep() => SetDelay(TimeSpan.Zero, waitCount: 0, isPostponed: false);
 
@@ -71,9 +72,9 @@ internal sealed class PassSchedule(
 
     public void ScheduleRetry()
     {
-        Failures++;
+        FailureCount++;
         _isPostponed = false;
-        Delay = timing.Failure.GetDelay(Failures);
+        Delay = timing.Failure.GetDelay(FailureCount);
     }
 
     public async Task WaitAsync(CancellationToken cancellationToken)
@@ -85,13 +86,13 @@ internal sealed class PassSchedule(
 
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var delay = Task.Delay(Delay, time, cancellation.Token);
-        List<Task> triggers = [delay, requests.WaitAsync(_signalCounts.Requests, cancellation.Token)];
+        List<Task> triggers = [delay, requestSignal.WaitAsync(_signalCounts.Requests, cancellation.Token)];
 
         // Ignore changes to Kubernetes objects after a failed pass. Otherwise, a pass that changes an object and then fails would trigger
         // its own retry and bypass the backoff.
-        if (Failures == 0)
+        if (FailureCount == 0)
         {
-            triggers.Add(cluster.WaitAsync(_signalCounts.Cluster, cancellation.Token));
+            triggers.Add(clusterSignal.WaitAsync(_signalCounts.Cluster, cancellation.Token));
         }
 
         // Wake this cluster on a signal from IChangeControl only if the cluster has a postponed step. Otherwise, each signal would wake
@@ -114,7 +115,7 @@ internal sealed class PassSchedule(
 
     private void SetDelay(TimeSpan delay, int waitCount, bool isPostponed)
     {
-        Failures = 0;
+        FailureCount = 0;
         Delay = delay;
         _waitCount = waitCount;
         _isPostponed = isPostponed;

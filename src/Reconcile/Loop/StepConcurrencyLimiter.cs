@@ -26,7 +26,7 @@ public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = nu
     private readonly SemaphoreSlim _semaphore = new(maxSteps);
     private int _waitingCount;
 
-    internal int Waiting => Volatile.Read(ref _waitingCount);
+    internal int WaitingCount => Volatile.Read(ref _waitingCount);
 
     /// <summary>
     /// Waits for permission to execute a step. Callers are served in the order of arrival. Dispose of the result when the step has

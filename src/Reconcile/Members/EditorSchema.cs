@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Members;
 /// <summary>Derives the JSON Schema for editors from the field table of a kind.</summary>
 public static class EditorSchema
 {
-    public static string Write(ManifestKind kind, FieldTable table, string specType) =>
+    public static string RenderJsonSchema(ManifestKind kind, FieldTable table, string specType) =>
         new JsonObject
         {
             ["$schema"] = "http://json-schema.org/draft-07/schema#",

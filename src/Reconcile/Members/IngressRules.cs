@@ -8,7 +8,7 @@ namespace GitOpsOperator.Reconcile.Members;
 /// <summary>Builds the rules of a cluster's NetworkPolicy.</summary>
 public static class IngressRules
 {
-    public static V1NetworkPolicyPeer SelectOperator(string? operatorNamespace)
+    public static V1NetworkPolicyPeer CreateOperatorPeer(string? operatorNamespace)
     {
         var operatorPods = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
         operatorPods.NamespaceSelector = new();

@@ -13,7 +13,7 @@ internal static class KubernetesValue
 {
     /// <summary>Reports each field that cannot be deserialized, because rendering would fail on that field.</summary>
     /// <param name="json">The fields as JSON. They are not checked if the manifest already has validation errors.</param>
-    public static void Check<T>(Fields fields, string json)
+    public static void ValidateFieldsAs<T>(Fields fields, string json)
     {
         if (fields.Findings.HasErrors)
         {

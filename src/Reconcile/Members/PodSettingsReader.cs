@@ -23,21 +23,21 @@ public static class PodSettingsReader
     {
         var (template, images) = templateReader.Read(spec);
         var podFieldsJson = ReadPodFields(spec, table);
-        KubernetesValue.Check<V1PodSpec>(spec, podFieldsJson);
+        KubernetesValue.ValidateFieldsAs<V1PodSpec>(spec, podFieldsJson);
         var labels = ReadMetadata(spec, Labels, isLabel: true);
         var annotations = ReadMetadata(spec, Annotations, isLabel: false);
         return new(podFieldsJson, labels, annotations) { Template = template, AdditionalImages = images };
     }
 
     /// <summary>Validates labels or annotations by the Kubernetes rules and returns them as a JSON object.</summary>
-    public static string ReadMetadata(SpecSection spec, string name, bool isLabel)
+    public static string ReadMetadata(SpecSection spec, string fieldName, bool isLabel)
     {
-        if (spec.Mapping[name] is YamlMapping mapping)
+        if (spec.Mapping[fieldName] is YamlMapping mapping)
         {
-            ValidateMetadataEntries(spec, name, mapping, isLabel);
+            ValidateMetadataEntries(spec, fieldName, mapping, isLabel);
         }
 
-        return spec[name] is { IsMapping: true } metadata ? metadata.ToString() : PodSettings.EmptyJson;
+        return spec[fieldName] is { IsMapping: true } metadata ? metadata.ToString() : PodSettings.EmptyJson;
     }
 
     /// <summary>Returns a JSON object with the <c>spec</c> fields that are copied unchanged to each member's pod.</summary>
@@ -50,9 +50,9 @@ public static class PodSettingsReader
         return $"{{{string.Join(',', jsonProperties)}}}";
     }
 
-    private static void ValidateMetadataEntries(Fields spec, string name, YamlMapping mapping, bool isLabel)
+    private static void ValidateMetadataEntries(Fields spec, string fieldName, YamlMapping mapping, bool isLabel)
     {
-        var fields = new Fields(mapping, spec.GetPath(name), spec.Findings);
+        var fields = new Fields(mapping, spec.GetPath(fieldName), spec.Findings);
         foreach (var (key, value) in mapping.Entries)
         {
             if (ReservedLabels.Contains(key.Text))
@@ -66,7 +66,7 @@ public static class PodSettingsReader
             }
             else if (value is YamlScalar { Type: ScalarType.Text } text)
             {
-                MetadataReader.CheckPair(fields, key, text.Text, isLabel);
+                MetadataReader.ValidateLabelOrAnnotation(fields, key, text.Text, isLabel);
             }
         }
     }

@@ -41,7 +41,7 @@ public sealed class PodTemplateReader(
         var json = template["spec"].ToString();
         RejectReservedFields(pod);
         ValidateAddedContainers(pod);
-        KubernetesValue.Check<V1PodSpec>(pod, json);
+        KubernetesValue.ValidateFieldsAs<V1PodSpec>(pod, json);
         return (json, [.. ListImages(pod, "containers"), .. ListImages(pod, "initContainers")]);
     }
 

@@ -10,13 +10,13 @@ namespace GitOpsOperator.Reconcile.Members;
 /// <summary>Writes a cluster's record with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
 public sealed class RecordStore(IKubernetes client)
 {
-    /// <param name="version">The resourceVersion of the record to replace, or null to create the record.</param>
+    /// <param name="resourceVersion">The resourceVersion of the record to replace, or null to create the record.</param>
     /// <returns>The written ConfigMap, or null if another writer changed the record first.</returns>
-    public async Task<V1ConfigMap?> TryWriteAsync(V1ConfigMap configMap, string? version, CancellationToken cancellationToken)
+    public async Task<V1ConfigMap?> TryWriteAsync(V1ConfigMap configMap, string? resourceVersion, CancellationToken cancellationToken)
     {
         try
         {
-            if (version is null)
+            if (resourceVersion is null)
             {
                 return await client.CoreV1.CreateNamespacedConfigMapAsync(
                     configMap,
@@ -26,7 +26,7 @@ public sealed class RecordStore(IKubernetes client)
                 );
             }
 
-            configMap.Metadata.ResourceVersion = version;
+            configMap.Metadata.ResourceVersion = resourceVersion;
             return await client.CoreV1.ReplaceNamespacedConfigMapAsync(
                 configMap,
                 configMap.Metadata.Name,
@@ -35,7 +35,8 @@ public sealed class RecordStore(IKubernetes client)
                 cancellationToken: cancellationToken
             );
         }
-        catch (HttpOperationException exception) when (IsWriteConflict(exception.Response.StatusCode, isUpdate: version is not null))
+        catch (HttpOperationException exception)
+            when (IsWriteConflict(exception.Response.StatusCode, isUpdate: resourceVersion is not null))
         {
             return null;
         }

@@ -83,7 +83,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     public abstract string Domain { get; }
 
-    public virtual ViewAge? Stale => View.Stale;
+    public virtual ViewAge? StaleView => View.Stale;
 
     public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
@@ -94,12 +94,12 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     protected internal DomainServices Services { get; } = services;
 
-    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time, services.Proposed);
+    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time, services.ProposedObjects);
 
-    /// <param name="before">
+    /// <param name="previousDesired">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
     /// </param>
-    protected internal abstract TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before);
+    protected internal abstract TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? previousDesired);
 
     /// <summary>Adds the spec to a desired state whose manifest takes it from Kubernetes. Runs before each observation.</summary>
     /// <exception cref="MissingSpecException">No usable spec is known.</exception>
@@ -124,10 +124,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// null if no manifest is stored.
     /// </summary>
     /// <param name="source">The information about the cluster that is available without the manifest.</param>
-    protected internal virtual TDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source) => null;
+    protected internal virtual TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source) => null;
 
     /// <summary>
-    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAccepted"/>. Returns the violation,
+    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAcceptedDesired"/>. Returns the violation,
     /// or null if the step may run.
     /// </summary>
     protected internal virtual Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, TStep step) => null;
@@ -260,7 +260,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual TLive AssumeStable(TLive live) => live;
 
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
-    protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];
+    protected virtual IEnumerable<string> ListUnresponsiveMembers(TLive live) => [];
 
     /// <summary>
     /// Returns the inputs of a decision, so that they can be saved in the file that records reconcile passes. The result must not contain
@@ -278,7 +278,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     internal PassPacer Pacer { get; } = new();
 
-    internal StepTimes Times { get; } = new(services.Time);
+    internal StepTimes StepTimes { get; } = new(services.Time);
 
     internal PlanGuard Guard { get; } = new(services.Loggers.CreateLogger<PlanGuard>());
 
@@ -294,19 +294,19 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the objects of this workload type.</summary>
     protected virtual string Application => Domain;
 
-    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => Origins.Running;
+    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => Origins.RunningClusterOrigins;
 
-    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => Origins.All;
+    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => Origins.AllClusterOrigins;
 
     public virtual Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken) =>
-        Origins.WriteAsync(cluster, origin, cancellationToken);
+        Origins.WriteOriginWithRetryAsync(cluster, origin, cancellationToken);
 
     public virtual Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
         ClusterKey cluster,
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
-    public abstract bool IsChange(ClusterManifest manifest);
+    public abstract bool DiffersFromAcceptedSpec(ClusterManifest manifest);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged)
     {
@@ -336,7 +336,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
         Queries.ObserveProposalAsync(manifest, new(Repository: "", Commit: "") { IsProposal = true }, cancellationToken);
 
-    protected internal string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
+    protected internal string? DescribeUnresponsiveMembers(TLive live) =>
+        Services.Connections?.DescribeUnresponsiveMembers([.. ListUnresponsiveMembers(live)]);
 
     /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>
     public virtual ValueTask DisposeAsync()

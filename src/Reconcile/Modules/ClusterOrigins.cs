@@ -16,10 +16,11 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     private readonly ILogger _logger = services.Loggers.CreateLogger<ClusterOrigins>();
 
     /// <summary>The manifest location of each cluster that has a StatefulSet or a DaemonSet.</summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => ReadOrigins(view.Sets);
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> RunningClusterOrigins => ReadOrigins(view.OwnedWorkloads);
 
     /// <summary>The manifest location of each cluster that has at least one Kubernetes object.</summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> All => ReadOrigins(view.Sets.Concat(view.ServicesAndConfigMaps));
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> AllClusterOrigins =>
+        ReadOrigins(view.OwnedWorkloads.Concat(view.ServicesAndConfigMaps));
 
     private Dictionary<ClusterKey, ClusterOrigin> ReadOrigins(IEnumerable<IKubernetesObject<V1ObjectMeta>> liveObjects)
     {
@@ -46,7 +47,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     /// stopped all changes, this method waits. Without this write, the annotations would keep the old location until the objects were next
     /// updated. After a restart, the operator would therefore assume that the cluster still belongs to its previous repository.
     /// </summary>
-    public async Task WriteAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
+    public async Task WriteOriginWithRetryAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {
         var failureCount = 0;
         while (true)
@@ -55,7 +56,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
             try
             {
                 var outdatedObjects = view
-                    .Sets.Concat(view.ServicesAndConfigMaps)
+                    .OwnedWorkloads.Concat(view.ServicesAndConfigMaps)
                     .Where(liveObject => HasOutdatedOrigin(liveObject, cluster, origin))
                     .ToList();
                 foreach (var outdatedObject in outdatedObjects)

@@ -8,17 +8,17 @@ public sealed record DomainOptions(string Section, object Values)
     /// <summary>
     /// Returns the validation errors of the bound values. Each error starts with the option's name, as in <c>image: …</c>.
     /// </summary>
-    public Func<IEnumerable<string>> Errors { get; init; } = () => [];
+    public Func<IEnumerable<string>> ListErrors { get; init; } = () => [];
 
     /// <summary>
     /// Returns the RBAC files in <c>deploy/</c> that are needed for the configured options. These files grant additional permissions.
     /// </summary>
-    public Func<IEnumerable<string>> AdditionalRoles { get; init; } = () => [];
+    public Func<IEnumerable<string>> ListAdditionalRoles { get; init; } = () => [];
 
     /// <summary>
     /// The Boolean options that a plan treats as enabled if the operator's configuration is unknown. The configuration is unknown if
     /// neither a configuration file nor a running operator is available. In that case, the plan assumes that the user intends to apply
     /// every manifest.
     /// </summary>
-    public ImmutableArray<string> AssumedEnabled { get; init; } = [];
+    public ImmutableArray<string> OptionsAssumedEnabled { get; init; } = [];
 }

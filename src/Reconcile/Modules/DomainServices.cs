@@ -23,10 +23,10 @@ public sealed record DomainServices(
 )
 {
     /// <summary>How long a member may be unresponsive before it is considered lost and may be replaced. Default: 60 s.</summary>
-    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>How long a cluster must be stable before the operator runs the next disruptive step. Default: 10 s.</summary>
-    public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(10);
 
     public IChangeControl ChangeControl { get; init; } = UnrestrictedChangeControl.Instance;
 
@@ -49,10 +49,10 @@ public sealed record DomainServices(
     /// <summary>
     /// The reason why this process cannot read Secrets, as a sentence without a period. Null if the process has permission to read Secrets.
     /// </summary>
-    public string? SecretsDenied { get; init; }
+    public string? SecretsDeniedReason { get; init; }
 
     /// <summary>The objects that <c>plan --chart-output</c> assumes to be applied.</summary>
-    public ProposedObjects Proposed { get; init; } = ProposedObjects.None;
+    public ProposedObjects ProposedObjects { get; init; } = ProposedObjects.None;
 
     /// <summary>Records each reconcile pass in a file. Null if recording is off.</summary>
     public PassRecorder? Recorder { get; init; }

@@ -24,7 +24,7 @@ public interface IClusterDomain
     ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
     /// <summary>Identifies the part of the watch cache that is too stale for making decisions. Null if the entire cache is fresh.</summary>
-    ViewAge? Stale { get; }
+    ViewAge? StaleView { get; }
 
     /// <param name="onChanged">Called from any thread when the cluster's report may have changed.</param>
     IClusterControl CreateControl(ClusterKey cluster, Action onChanged);
@@ -53,7 +53,7 @@ public interface IClusterDomain
     /// Returns true if the manifest's spec differs from the spec that the operator last accepted for the cluster. Returns false if this
     /// workload type does not store the accepted spec.
     /// </summary>
-    bool IsChange(ClusterManifest manifest) => false;
+    bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
     /// <summary>Observes the cluster once, without changing it, and returns its drift and the plan for applying a manifest.</summary>
     Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
@@ -112,7 +112,7 @@ public interface IClusterControl
     /// The revision that contains the unusable manifest. <see cref="ManifestRevision.HoldReason"/> contains the reason.
     /// </param>
     /// <returns>False if no valid manifest is known, in which case the cluster cannot be reconciled.</returns>
-    bool KeepAccepted(ManifestRevision source);
+    bool TryKeepAcceptedManifest(ManifestRevision source);
 
     /// <summary>
     /// Runs reconcile passes until canceled. On cancellation, a running step normally finishes first. However, a step that defines its own
@@ -149,7 +149,7 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
     public ManifestPolicy Policy { get; init; } = ManifestPolicy.Everything;
 
     /// <summary>The plan that reviewers saw for this change. Null if the change was not reviewed.</summary>
-    public ReviewedPlan? Reviewed { get; init; }
+    public ReviewedPlan? ReviewedPlan { get; init; }
 
     /// <summary>
     /// The cluster's UID and related identifiers, read from the cluster's last status in Git. Null if the status does not record them.

@@ -14,7 +14,7 @@ public interface IManifestCheck
     Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,
-        ParseResult parsed,
+        ParseResult parseResult,
         CancellationToken cancellationToken
     );
 }

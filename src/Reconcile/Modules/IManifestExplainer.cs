@@ -7,7 +7,7 @@ public interface IManifestExplainer
 {
     ImmutableArray<Option> Options { get; }
 
-    Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken);
+    Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parseResult, CancellationToken cancellationToken);
 }
 
 /// <param name="Text">The explanation, without a trailing newline.</param>

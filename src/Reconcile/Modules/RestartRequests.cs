@@ -13,7 +13,7 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
     /// <summary>Returns whether a pod needs a restart. A request with a future timestamp takes effect at that time.</summary>
     /// <param name="restartBefore">The restart time from the cluster's manifest, or null if the manifest does not specify one.</param>
     /// <param name="createdAt">The pod's creation time according to the API server's clock.</param>
-    public bool IsDue(ClusterKey cluster, DateTimeOffset? restartBefore, DateTime? createdAt)
+    public bool IsRestartDue(ClusterKey cluster, DateTimeOffset? restartBefore, DateTime? createdAt)
     {
         if (createdAt is not { } creationTime)
         {

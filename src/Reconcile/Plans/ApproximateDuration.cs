@@ -23,7 +23,7 @@ public static class ApproximateDuration
     ];
 
     /// <returns>The total duration of the steps, such as <c>about 2 min</c>. Null if the duration of any step is unknown.</returns>
-    public static string? Describe(IEnumerable<PlannedStep> steps)
+    public static string? DescribeTotal(IEnumerable<PlannedStep> steps)
     {
         var totalDuration = TimeSpan.Zero;
         foreach (var step in steps)

@@ -47,7 +47,7 @@ public static class Forecast
     /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
     /// </param>
     /// <param name="computeFigures">Returns the values to show before and after a step, such as the quorum size.</param>
-    /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
+    /// <param name="memberCount">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
         ClusterKey cluster,
@@ -56,7 +56,7 @@ public static class Forecast
         Func<TLive, TStep, TLive> apply,
         Func<TLive, TLive> advance,
         Func<TLive, TLive, ImmutableArray<PlanFigure>> computeFigures,
-        int size = 0,
+        int memberCount = 0,
         bool isSuspended = false
     )
         where TLive : class
@@ -65,7 +65,7 @@ public static class Forecast
         var plannedSteps = ImmutableArray.CreateBuilder<PlannedStep>();
         var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
         string? firstAwaitedEvent = null;
-        var decisionLimit = MaxDecisions + (MaxDecisionsPerMember * size);
+        var decisionLimit = MaxDecisions + (MaxDecisionsPerMember * memberCount);
         for (var decisionCount = 0; decisionCount < decisionLimit; decisionCount++)
         {
             var decision = decide(live);

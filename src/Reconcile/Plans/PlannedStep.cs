@@ -37,9 +37,9 @@ public sealed record PlannedStep(
     /// <summary>True if the step deletes data or cannot be undone.</summary>
     public bool IsPermanent => !Reversible || Risk == RiskClass.Data;
 
-    public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive before, ImmutableArray<PlanFigure> figures)
+    public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive liveBeforeStep, ImmutableArray<PlanFigure> figures)
     {
-        var description = step.Describe(before);
+        var description = step.Describe(liveBeforeStep);
         var symbol = description.Symbol switch
         {
             StepSymbol.Add => '+',

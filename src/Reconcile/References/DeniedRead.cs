@@ -6,11 +6,11 @@ namespace GitOpsOperator.Reconcile.References;
 public static class DeniedRead
 {
     /// <param name="secretsRole">The ClusterRole in <c>deploy/</c> that grants access to Secrets.</param>
-    public static string Describe(ReferencedObject item, string secretsRole)
+    public static string Describe(ReferencedObject referencedObject, string secretsRole)
     {
         var account = Impersonation.Account is { } impersonated ? $"service account {impersonated}" : "the operator";
-        var (resource, role) = item.IsSecret ? ("secrets", secretsRole) : ("configmaps", "gitops-operator");
-        return $"cannot read {item}: {account} needs permission to get {resource} in namespace {item.Namespace}. "
+        var (resource, role) = referencedObject.IsSecret ? ("secrets", secretsRole) : ("configmaps", "gitops-operator");
+        return $"cannot read {referencedObject}: {account} needs permission to get {resource} in namespace {referencedObject.Namespace}. "
             + $"ClusterRole {role} grants this permission";
     }
 }

@@ -19,7 +19,7 @@ namespace GitOpsOperator.Reconcile.References;
 public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string MarkerAnnotation)
 {
     /// <summary>Returns whether the other operator created or adopted an object.</summary>
-    public bool IsCreator(V1ObjectMeta metadata)
+    public bool HasCreatedOrAdopted(V1ObjectMeta metadata)
     {
         var owners = metadata.OwnerReferences ?? [];
         var isOwner = owners.Any(owner => owner.Kind == Kind && owner.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal));
@@ -31,18 +31,18 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     /// <summary>
     /// Reads a StatefulSet of the other operator, including its pods. Returns null if the other operator has no such StatefulSet.
     /// </summary>
-    /// <param name="read">Reads the StatefulSet, or a DaemonSet converted to a StatefulSet.</param>
-    /// <param name="name">The name of the custom resource that would own the StatefulSet.</param>
+    /// <param name="readWorkload">Reads the StatefulSet, or a DaemonSet converted to a StatefulSet.</param>
+    /// <param name="resourceName">The name of the custom resource that would own the StatefulSet.</param>
     public async Task<OperatedSet?> ReadStatefulSetAsync(
         IKubernetes client,
         string @namespace,
-        Func<Task<V1StatefulSet>> read,
-        string name,
+        Func<Task<V1StatefulSet>> readWorkload,
+        string resourceName,
         CancellationToken cancellationToken
     )
     {
-        var statefulSet = await ReadIfExistsAsync(read);
-        if (statefulSet is null || !IsCreator(statefulSet.Metadata))
+        var statefulSet = await ReadIfExistsAsync(readWorkload);
+        if (statefulSet is null || !HasCreatedOrAdopted(statefulSet.Metadata))
         {
             return null;
         }
@@ -50,7 +50,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         var selector = string.Join(',', statefulSet.Spec.Selector.MatchLabels.Select(label => $"{label.Key}={label.Value}"));
         var pods = await client.CoreV1.ListNamespacedPodAsync(@namespace, labelSelector: selector, cancellationToken: cancellationToken);
         var ownedPods = pods.Items.Where(pod => HasOwner(pod, statefulSet.Metadata.Uid));
-        return new(statefulSet, [.. ownedPods], await ReadManagementStateAsync(client, @namespace, name, cancellationToken));
+        return new(statefulSet, [.. ownedPods], await ReadManagementStateAsync(client, @namespace, resourceName, cancellationToken));
     }
 
     private static bool HasOwner(V1Pod pod, string ownerUid) => (pod.Metadata.OwnerReferences ?? []).Any(owner => owner.Uid == ownerUid);
@@ -66,7 +66,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         var secret = await ReadIfExistsAsync(() =>
             client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)
         );
-        return secret is not null && IsCreator(secret.Metadata);
+        return secret is not null && HasCreatedOrAdopted(secret.Metadata);
     }
 
     /// <summary>

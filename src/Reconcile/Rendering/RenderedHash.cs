@@ -16,7 +16,7 @@ public static class RenderedHash
 {
     private const int HashBytes = 8;
 
-    public static T WithHash<T>(T rendered)
+    public static T AddHashAnnotation<T>(T rendered)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = ComputeHash(rendered);

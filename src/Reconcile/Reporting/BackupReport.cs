@@ -1,19 +1,19 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <param name="Kept">The start time of the newest verified backup, or null if no verified backup exists.</param>
-/// <param name="Due">When the next backup is due. Until a backup succeeds, this is the time of the first attempt, if any.</param>
-public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
+/// <param name="LastBackupAt">The start time of the newest verified backup, or null if no verified backup exists.</param>
+/// <param name="NextBackupAt">When the next backup is due. Until a backup succeeds, this is the time of the first attempt, if any.</param>
+public sealed record BackupReport(DateTimeOffset? LastBackupAt, DateTimeOffset? NextBackupAt)
 {
     /// <summary>Describes the state of the backups. The text has no trailing period.</summary>
     public string Describe(DateTimeOffset now)
     {
-        if (Kept is not { } takenAt)
+        if (LastBackupAt is not { } takenAt)
         {
             return "no backup yet";
         }
 
         var lastBackup = $"last taken {AgeText.Format(now - takenAt)} ago";
-        if (Due is not { } dueAt)
+        if (NextBackupAt is not { } dueAt)
         {
             return lastBackup;
         }

@@ -200,11 +200,13 @@ public sealed record ClusterReport
                 return Activity;
             }
 
-            return Activity.Length == 0 ? DescribeSkipped(Skipped.Length) : $"{Activity} ({DescribeSkipped(Skipped.Length)})";
+            return Activity.Length == 0
+                ? DescribeSkippedResources(Skipped.Length)
+                : $"{Activity} ({DescribeSkippedResources(Skipped.Length)})";
         }
     }
 
-    public static string DescribeSkipped(int count) => $"{Plural.Format(count, "selected resource")} rejected or skipped";
+    public static string DescribeSkippedResources(int count) => $"{Plural.Format(count, "selected resource")} rejected or skipped";
 
     /// <summary>
     /// Returns whether two reports are equal. Ignores the members' measured values, such as the data size, which differ at each

@@ -92,7 +92,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     public void Publish(ClusterReport report)
     {
         var previousReport = _report ?? _storedReport;
-        report = HealthFailures.Update(report);
+        report = HealthFailures.TrackFailures(report);
         report = ReportTimes.CarryOver(report, previousReport, _disruptedMemberNames, time.GetUtcNow());
         if (report.LastIncident is { } incident && incident != previousReport?.LastIncident)
         {

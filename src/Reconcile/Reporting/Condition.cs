@@ -14,7 +14,7 @@ public sealed record Condition(string Type, bool? Status, string Reason, string 
     public const string Unavailable = "Unavailable";
 
     /// <summary>Derives the <see cref="Unavailable"/> condition from the Ready condition.</summary>
-    public static Condition[] ReportOutage(Condition ready, bool shouldServe) =>
+    public static Condition[] CreateOutageConditions(Condition ready, bool shouldServe) =>
         shouldServe && ready.Status == false ? [ready with { Type = Unavailable, Status = true }] : [];
 
     /// <summary>When the status last changed.</summary>

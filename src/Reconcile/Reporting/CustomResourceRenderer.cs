@@ -40,18 +40,18 @@ public static class CustomResourceRenderer
     }
 
     /// <summary>Renders the status. The conditions follow "Typical status properties" in the Kubernetes API conventions.</summary>
-    /// <param name="before">The live object, which provides the previous transition times of the conditions.</param>
-    public static JsonObject RenderStatus(ClusterReport report, CustomObject before, DateTimeOffset now)
+    /// <param name="liveObject">The live object, which provides the previous transition times of the conditions.</param>
+    public static JsonObject RenderStatus(ClusterReport report, CustomObject liveObject, DateTimeOffset now)
     {
         var status = new JsonObject
         {
-            ["observedGeneration"] = before.Metadata.Generation ?? 0,
+            ["observedGeneration"] = liveObject.Metadata.Generation ?? 0,
             ["phase"] = report.Phase.ToString(),
             ["summary"] = report.Summary,
             ["headline"] = report.Summary,
             ["ready"] = report.Members.Count(member => member is { Healthy: true, Role: not "learner" }),
             ["members"] = new JsonArray([.. report.Members.Select(RenderMember)]),
-            ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, before, now))]),
+            ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, liveObject, now))]),
         };
         var versions = report.Members.Select(member => member.Version).Where(version => version is not ("" or "unknown")).Distinct();
         SetIfNotEmpty(status, "version", string.Join(", ", versions.Order(StringComparer.Ordinal)));
@@ -64,7 +64,7 @@ public static class CustomResourceRenderer
             status["lastIncident"] = RenderIncident(incident);
         }
 
-        if (report.Backup?.Kept is { } lastBackup)
+        if (report.Backup?.LastBackupAt is { } lastBackup)
         {
             status["lastBackup"] = DriftTime.ToText(lastBackup);
         }

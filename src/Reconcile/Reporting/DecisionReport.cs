@@ -4,10 +4,10 @@ namespace GitOpsOperator.Reconcile.Reporting;
 
 public static class DecisionReport
 {
-    public static ClusterPhase GetPhase<TStep>(Decision<TStep> decision, bool suspended) =>
+    public static ClusterPhase GetPhase<TStep>(Decision<TStep> decision, bool isSuspended) =>
         decision switch
         {
-            _ when suspended => ClusterPhase.Suspended,
+            _ when isSuspended => ClusterPhase.Suspended,
             Decision<TStep>.Converged => ClusterPhase.Converged,
             Decision<TStep>.Blocked => ClusterPhase.Blocked,
             Decision<TStep>.Refused => ClusterPhase.Refused,

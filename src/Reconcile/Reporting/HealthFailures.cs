@@ -18,7 +18,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     /// <summary>The digests of the items that failed in a previous operator process, and have not succeeded since.</summary>
     private readonly Dictionary<HealthCheck, HashSet<string>> _restoredDigestsByCheck = [];
 
-    public static IEnumerable<HealthCheck> ListUnrecovered(ClusterReport report)
+    public static IEnumerable<HealthCheck> ListUnrecoveredChecks(ClusterReport report)
     {
         foreach (var (check, condition) in report.Checks)
         {
@@ -33,7 +33,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     /// <summary>Restores the failures that a previous operator process has already reported.</summary>
     public void Restore(ClusterReport storedReport)
     {
-        foreach (var check in ListUnrecovered(storedReport))
+        foreach (var check in ListUnrecoveredChecks(storedReport))
         {
             var condition = storedReport.Conditions.First(candidate => candidate.Type == check.Type);
             _openProblemsByCheck[check] = [];
@@ -42,7 +42,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     }
 
     /// <summary>Returns the report with an unknown condition for each failure that has disappeared without a success.</summary>
-    public ClusterReport Update(ClusterReport report)
+    public ClusterReport TrackFailures(ClusterReport report)
     {
         if (!report.Checks.Any())
         {
@@ -85,7 +85,8 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         }
 
         var isStatusUnknown = condition is { Status: null };
-        if (isStatusUnknown || !_openProblemsByCheck.ContainsKey(check))
+        var openProblems = _openProblemsByCheck.GetValueOrDefault(check);
+        if (isStatusUnknown || openProblems is null)
         {
             return report;
         }
@@ -97,7 +98,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         }
 
         _checksAwaitingSuccess.Add(check);
-        _openProblemsByCheck[check].RemoveAll(problem => !IsProblemOpen(problem, checkResult));
+        openProblems.RemoveAll(problem => !IsProblemOpen(problem, checkResult));
         var conditions = report.Conditions.Replace(condition, CreateAwaitingSuccessCondition(check));
         return WithOpenProblems(report, checkResult) with { Conditions = conditions };
     }

@@ -20,13 +20,13 @@ public enum ChangeImportance
 /// <param name="Text">The change, without a period. Null if there is no change beyond the report's summary and drift.</param>
 public sealed record ReportChange(ChangeImportance Importance, string? Text)
 {
-    /// <param name="before">The previous report, or null if this is the first report.</param>
-    public static ReportChange Find(ClusterReport? before, ClusterReport report)
+    /// <param name="previousReport">The previous report, or null if this is the first report.</param>
+    public static ReportChange FindMostImportant(ClusterReport? previousReport, ClusterReport report)
     {
-        var changes = ListNewProblems(before, report);
-        if (before is not null)
+        var changes = ListNewProblems(previousReport, report);
+        if (previousReport is not null)
         {
-            changes = changes.Concat(ListRecoveries(before, report)).Concat(ListProgress(before, report));
+            changes = changes.Concat(ListRecoveries(previousReport, report)).Concat(ListProgress(previousReport, report));
         }
 
         return changes.MaxBy(change => change.Importance) ?? new(ChangeImportance.None, Text: null);
@@ -91,7 +91,7 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
         }
 
         var passedChecks = report.Checks.Where(outcome => outcome.Condition.Status == true).Select(outcome => outcome.Check);
-        foreach (var check in passedChecks.Intersect(HealthFailures.ListUnrecovered(previousReport)))
+        foreach (var check in passedChecks.Intersect(HealthFailures.ListUnrecoveredChecks(previousReport)))
         {
             yield return new(ChangeImportance.Recovery, $"{check.Type} passes again");
         }

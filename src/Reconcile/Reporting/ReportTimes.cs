@@ -6,35 +6,38 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public static class ReportTimes
 {
-    /// <param name="before">
+    /// <param name="previousReport">
     /// The cluster's last report, which may come from a previous operator process. Null if this is the first report.
     /// </param>
     /// <param name="disruptedMemberNames">The members that the operator has deliberately stopped during the current change.</param>
     public static ClusterReport CarryOver(
         ClusterReport report,
-        ClusterReport? before,
+        ClusterReport? previousReport,
         IReadOnlySet<string> disruptedMemberNames,
         DateTimeOffset now
     )
     {
         var nowInWholeSeconds = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
-        var stabilizer = new TextStabilizer(IsEnabled: report.Revision == before?.Revision);
+        var stabilizer = new TextStabilizer(IsEnabled: report.Revision == previousReport?.Revision);
         var members = report
             .Members.Select(member =>
-                CarryOverMember(member, before, stabilizer, disruptedMemberNames.Contains(member.Name), nowInWholeSeconds)
+                CarryOverMember(member, previousReport, stabilizer, disruptedMemberNames.Contains(member.Name), nowInWholeSeconds)
             )
             .ToImmutableArray();
-        var phaseSince = report.Phase == before?.Phase ? before.Since : null;
+        var phaseSince = report.Phase == previousReport?.Phase ? previousReport.Since : null;
         var isConverged = report.Phase == ClusterPhase.Converged;
-        var updatedReport = CarryOverBlocker(report, before, stabilizer, nowInWholeSeconds);
-        updatedReport = CarryOverStep(updatedReport, before, stabilizer, nowInWholeSeconds);
+        var updatedReport = CarryOverBlocker(report, previousReport, stabilizer, nowInWholeSeconds);
+        updatedReport = CarryOverStep(updatedReport, previousReport, stabilizer, nowInWholeSeconds);
         return updatedReport with
         {
             Since = phaseSince ?? nowInWholeSeconds,
-            Conditions = [.. report.Conditions.Select(condition => CarryOverCondition(condition, before, stabilizer, nowInWholeSeconds))],
+            Conditions =
+            [
+                .. report.Conditions.Select(condition => CarryOverCondition(condition, previousReport, stabilizer, nowInWholeSeconds)),
+            ],
             Members = members,
-            Progress = StepProgress.Compute(before, report),
-            LastIncident = Incident.Update(before?.LastIncident, members, isConverged, nowInWholeSeconds),
+            Progress = StepProgress.Compute(previousReport, report),
+            LastIncident = Incident.Update(previousReport?.LastIncident, members, isConverged, nowInWholeSeconds),
         };
     }
 

@@ -9,7 +9,7 @@ public sealed record StepProgress(int Done, int Total)
     public override string ToString() => $"step {Done + 1} of {Total}";
 
     /// <returns>Null if no change is in progress or the report lists no remaining steps.</returns>
-    internal static StepProgress? Compute(ClusterReport? before, ClusterReport report)
+    internal static StepProgress? Compute(ClusterReport? previousReport, ClusterReport report)
     {
         if (report.Phase != ClusterPhase.Progressing || report.Remaining.IsEmpty)
         {
@@ -17,9 +17,9 @@ public sealed record StepProgress(int Done, int Total)
         }
 
         var doneCount = 0;
-        if (before is { Phase: ClusterPhase.Progressing, Progress: { } previousProgress })
+        if (previousReport is { Phase: ClusterPhase.Progressing, Progress: { } previousProgress })
         {
-            var newlyDoneCount = Math.Max(0, before.Remaining.Length - report.Remaining.Length);
+            var newlyDoneCount = Math.Max(0, previousReport.Remaining.Length - report.Remaining.Length);
             doneCount = previousProgress.Done + newlyDoneCount;
         }
         return new(doneCount, doneCount + report.Remaining.Length);

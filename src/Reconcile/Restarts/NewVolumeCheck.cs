@@ -13,9 +13,9 @@ internal sealed class NewVolumeCheck(IKubernetes client)
 {
     private const string Subject = "the StorageClass of the new volume";
 
-    public async Task<PodProblem?> CheckAsync(V1StatefulSet next, V1PodSpec current)
+    public async Task<PodProblem?> FindStorageClassProblemAsync(V1StatefulSet newSet, V1PodSpec currentPod)
     {
-        var newClassNames = ListNewStorageClassNames(next, current);
+        var newClassNames = ListNewStorageClassNames(newSet, currentPod);
         if (newClassNames.Count == 0)
         {
             return null;

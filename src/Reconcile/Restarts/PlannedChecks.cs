@@ -8,7 +8,7 @@ internal static class PlannedChecks
 {
     /// <param name="replacements">The replacements in the order of the plan.</param>
     /// <param name="problems">The result of the preflight for the first replacement, or null if the plan could not run it.</param>
-    public static PlanForecast AddTo(PlanForecast plan, List<PodReplacement> replacements, List<PodProblem>? problems)
+    public static PlanForecast AddToForecast(PlanForecast plan, List<PodReplacement> replacements, List<PodProblem>? problems)
     {
         if (replacements.Count == 0)
         {
@@ -17,7 +17,7 @@ internal static class PlannedChecks
 
         var firstReplacement = replacements[0];
         var rejections = (problems ?? []).Where(problem => problem.Rule == ReconcileBlockers.WriteRefused);
-        if (firstReplacement.FindObstacle(rejections) is { } rejection)
+        if (firstReplacement.FindBlockingProblem(rejections) is { } rejection)
         {
             return plan with { Verdict = PlanVerdict.Waits, Stop = firstReplacement.CreateBlocker(rejection) };
         }
@@ -28,7 +28,7 @@ internal static class PlannedChecks
             return planWithChecks;
         }
 
-        var warning = PodPreflight.Summarize(problems);
+        var warning = PodPreflight.SummarizeProblems(problems);
         return planWithChecks with { Warnings = [.. plan.Warnings.Union([warning])] };
     }
 

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
 {
     /// <summary>Returns null if the API server accepts the pod.</summary>
-    public async Task<PodProblem?> CheckAsync(V1Pod pod)
+    public async Task<PodProblem?> FindAdmissionProblemAsync(V1Pod pod)
     {
         try
         {

@@ -45,7 +45,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
             ContentDigest.Compute([cacheInputs]),
             () => RunManifestChecksAsync(newPod, currentPod),
             maxWait ?? DefaultWait,
-            pending: PodCheck.CreatePending("the API server or an admission webhook did not respond"),
+            pendingValue: PodCheck.CreatePending("the API server or an admission webhook did not respond"),
             cancellationToken
         );
     }
@@ -53,13 +53,16 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
     internal async Task<List<PodProblem>> ListProblemsAsync(NewPod newPod, V1Pod? currentPod)
     {
         var problems = new List<PodProblem>();
-        if (await _dryRun.CheckAsync(NewPod.Render(newPod.Set)) is { } dryRunProblem)
+        if (await _dryRun.FindAdmissionProblemAsync(NewPod.Render(newPod.Set)) is { } dryRunProblem)
         {
             problems.Add(dryRunProblem);
         }
 
-        problems.AddRange(await _requiredObjects.CheckAsync(newPod, currentPod));
-        if (currentPod?.Spec is not null && await _volumeCheck.CheckAsync(newPod.Set, currentPod.Spec) is { } volumeProblem)
+        problems.AddRange(await _requiredObjects.FindMissingObjectsAsync(newPod, currentPod));
+        if (
+            currentPod?.Spec is not null
+            && await _volumeCheck.FindStorageClassProblemAsync(newPod.Set, currentPod.Spec) is { } volumeProblem
+        )
         {
             problems.Add(volumeProblem);
         }
@@ -67,7 +70,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
         return problems;
     }
 
-    internal static string Summarize(IEnumerable<PodProblem> problems) =>
+    internal static string SummarizeProblems(IEnumerable<PodProblem> problems) =>
         string.Join(". In addition, ", problems.Select(problem => problem.Reason));
 
     private async Task<PodCheck?> RunManifestChecksAsync(NewPod newPod, V1Pod? currentPod)
@@ -88,7 +91,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
         }
 
         var isPending = problems.Exists(problem => problem.Verdict == PodVerdict.Pending);
-        return new(Rejection: null, Warning: Summarize(problems), isPending);
+        return new(Rejection: null, Warning: SummarizeProblems(problems), isPending);
     }
 
     /// <summary>A policy that admits the current pod from this account must object to the change itself.</summary>
@@ -99,7 +102,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
             return false;
         }
 
-        var problem = await _dryRun.CheckAsync(currentPod);
+        var problem = await _dryRun.FindAdmissionProblemAsync(currentPod);
         return problem is null || problem.Verdict == PodVerdict.Skipped;
     }
 }

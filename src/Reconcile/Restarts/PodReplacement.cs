@@ -32,7 +32,7 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
 
     public bool IsApproved => Approvals.Contains(Approval);
 
-    internal PodProblem? FindObstacle(IEnumerable<PodProblem> problems)
+    internal PodProblem? FindBlockingProblem(IEnumerable<PodProblem> problems)
     {
         var mildestBlockingVerdict = IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
         return problems.Where(problem => problem.Verdict <= mildestBlockingVerdict).MinBy(problem => problem.Verdict);

@@ -27,18 +27,18 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     /// <param name="shouldStartAgain">Whether to discard an existing result.</param>
     public async Task<PodProblem?> AdvanceAsync(
         PodReplacement replacement,
-        V1Pod? current,
+        V1Pod? currentPod,
         bool shouldStartAgain,
         CancellationToken cancellationToken
     )
     {
         var trialKey = new ObjectKey(replacement.Cluster.Namespace, TrialPod.GetName(replacement));
         var trialPod = await OwnedObjects.FindAsync(objects.Kinds.Pods, trialKey, cancellationToken);
-        if (trialPod is null || shouldStartAgain || IsOutdated(trialPod, replacement, current))
+        if (trialPod is null || shouldStartAgain || IsOutdated(trialPod, replacement, currentPod))
         {
             await DeleteTrialPodAsync(trialPod, cancellationToken);
-            var nodes = await ChooseInitialNodesAsync(current, cancellationToken);
-            return await CreateTrialPodAsync(replacement, current, nodes, cancellationToken);
+            var nodes = await ChooseInitialNodesAsync(currentPod, cancellationToken);
+            return await CreateTrialPodAsync(replacement, currentPod, nodes, cancellationToken);
         }
 
         if (_lastPod?.Uid != trialPod.Uid())
@@ -48,10 +48,10 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
 
         var isUnschedulable = TrialResult.FindSchedulingError(trialPod) is not null;
         var isPinnedToCurrentNode = trialPod.GetAnnotation(MovedAnnotation) is null;
-        if (isUnschedulable && isPinnedToCurrentNode && await FindNodesForVolumesAsync(current, cancellationToken) is { } otherNodes)
+        if (isUnschedulable && isPinnedToCurrentNode && await FindNodesForVolumesAsync(currentPod, cancellationToken) is { } otherNodes)
         {
             await DeleteTrialPodAsync(trialPod, cancellationToken);
-            return await CreateTrialPodAsync(replacement, current, otherNodes, cancellationToken);
+            return await CreateTrialPodAsync(replacement, currentPod, otherNodes, cancellationToken);
         }
 
         return await ReadResultAsync(trialPod, replacement, cancellationToken);
@@ -81,14 +81,14 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     }
 
     /// <summary>Includes the images, because the live template can contain a container that was added outside Git.</summary>
-    private static string ComputeTrialDigest(PodReplacement replacement, V1Pod? current)
+    private static string ComputeTrialDigest(PodReplacement replacement, V1Pod? currentPod)
     {
         var template = replacement.Next.Set.Spec.Template.Spec;
         var images = template.Containers.Concat(template.InitContainers ?? []).Select(container => container.Image);
         return ContentDigest.Compute([
             replacement.SpecHash,
             $"{replacement.Test?.FilesDigest}",
-            $"{current?.Uid()} {current?.Spec.NodeName}",
+            $"{currentPod?.Uid()} {currentPod?.Spec.NodeName}",
             .. images,
         ]);
     }
@@ -99,7 +99,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
 
     private async Task<PodProblem?> ReadResultAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
     {
-        var problem = TrialResult.Read(trialPod, replacement);
+        var problem = TrialResult.FindProblem(trialPod, replacement);
         if (problem is null)
         {
             var skippedCheck = trialPod.GetAnnotation(MovedAnnotation);
@@ -112,13 +112,13 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         }
 
         // The kubelet reports a volume that it cannot mount only in an Event.
-        var mountError = await _mountErrors.ReadAsync(trialPod.Namespace(), trialPod.Uid(), cancellationToken);
+        var mountError = await _mountErrors.ReadLastErrorAsync(trialPod.Namespace(), trialPod.Uid(), cancellationToken);
         return mountError is null ? problem : problem with { Reason = $"{problem.Reason}: {mountError}" };
     }
 
     private async Task<PodProblem> CreateTrialPodAsync(
         PodReplacement replacement,
-        V1Pod? current,
+        V1Pod? currentPod,
         NodeChoice nodes,
         CancellationToken cancellationToken
     )
@@ -126,13 +126,13 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         string? firstRefusal = null;
         foreach (var trialResources in TrialResources.Sizes)
         {
-            var pod = RenderTrialPod(replacement, current, nodes);
-            var releasedPod = nodes.IsCurrentNode ? current?.Spec : null;
+            var pod = RenderTrialPod(replacement, currentPod, nodes);
+            var releasedPod = nodes.IsCurrentNode ? currentPod?.Spec : null;
             trialResources.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, releasedPod);
             var refusal = await ApplyOrGetRefusalAsync(pod, cancellationToken);
             if (refusal is null)
             {
-                return TrialResult.DescribePending(pod);
+                return TrialResult.CreatePendingProblem(pod);
             }
 
             firstRefusal ??= refusal;
@@ -146,10 +146,10 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         );
     }
 
-    private static V1Pod RenderTrialPod(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
+    private static V1Pod RenderTrialPod(PodReplacement replacement, V1Pod? currentPod, NodeChoice nodes)
     {
-        var pod = TrialPod.Render(replacement, current);
-        pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, ComputeTrialDigest(replacement, current));
+        var pod = TrialPod.Render(replacement, currentPod);
+        pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, ComputeTrialDigest(replacement, currentPod));
         pod.SetAnnotation(MovedAnnotation, nodes.IsCurrentNode ? null : nodes.SkippedCheck);
         TrialPlacement.IgnoreCurrentPod(pod.Spec, replacement.PodName);
         nodes.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));

@@ -10,14 +10,14 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <summary>Checks that the objects that a new pod references exist. The operator does not watch their content, so it reads each.</summary>
 internal sealed class RequiredObjects(IKubernetes client, ProposedObjects proposed)
 {
-    /// <param name="current">The pod to replace, or null if there is none.</param>
-    public async Task<List<PodProblem>> CheckAsync(NewPod next, V1Pod? current)
+    /// <param name="currentPod">The pod to replace, or null if there is none.</param>
+    public async Task<List<PodProblem>> FindMissingObjectsAsync(NewPod newPod, V1Pod? currentPod)
     {
-        var podSpec = next.Set.Spec.Template.Spec;
-        var requiredReferences = PodReference.List(podSpec).Where(reference => !next.IsGenerated(reference.Name)).ToList();
+        var podSpec = newPod.Set.Spec.Template.Spec;
+        var requiredReferences = PodReference.List(podSpec).Where(reference => !newPod.IsGenerated(reference.Name)).ToList();
 
         // The kubelet ignores a missing pull Secret, so only a new one is suspect.
-        var newPullSecrets = ListPullSecrets(podSpec).Except(ListPullSecrets(current?.Spec));
+        var newPullSecrets = ListPullSecrets(podSpec).Except(ListPullSecrets(currentPod?.Spec));
         var referencesByObject = requiredReferences.Concat(newPullSecrets).GroupBy(reference => (reference.Kind, reference.Name));
 
         // The Secrets Store CSI driver creates a Secret only when a pod mounts its volume.
@@ -28,7 +28,7 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
             var isRequired = objectReferences.Any(requiredReferences.Contains);
             var mayBeCreatedByCsiDriver = hasCsiVolume && objectReferences.Key.Kind == PodReference.Secret;
             var verdictIfMissing = isRequired && !mayBeCreatedByCsiDriver ? PodVerdict.Fails : PodVerdict.MayFail;
-            if (await FindObjectProblemAsync(next.Set.Namespace(), [.. objectReferences], verdictIfMissing) is { } problem)
+            if (await FindObjectProblemAsync(newPod.Set.Namespace(), [.. objectReferences], verdictIfMissing) is { } problem)
             {
                 problems.Add(problem);
             }

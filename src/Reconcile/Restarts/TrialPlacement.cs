@@ -26,13 +26,13 @@ internal static class TrialPlacement
         }
     }
 
-    public static V1NodeSelector SelectNode(string name)
+    public static V1NodeSelector SelectNode(string nodeName)
     {
         var nameRequirement = new V1NodeSelectorRequirement
         {
             Key = "metadata.name",
             OperatorProperty = "In",
-            Values = [name],
+            Values = [nodeName],
         };
         return new() { NodeSelectorTerms = [new() { MatchFields = [nameRequirement] }] };
     }

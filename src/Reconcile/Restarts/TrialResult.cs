@@ -10,7 +10,7 @@ internal static class TrialResult
     private const int MaxErrorLength = 1000;
 
     /// <summary>Returns null if the trial has passed. Ignores injected sidecars, which never exit.</summary>
-    public static PodProblem? Read(V1Pod pod, PodReplacement replacement)
+    public static PodProblem? FindProblem(V1Pod pod, PodReplacement replacement)
     {
         if (FindSchedulingError(pod) is { } error)
         {
@@ -36,7 +36,7 @@ internal static class TrialResult
             )
             ?.Message;
 
-    public static PodProblem DescribePending(V1Pod pod) =>
+    public static PodProblem CreatePendingProblem(V1Pod pod) =>
         new(PodVerdict.Pending, $"trial pod {pod.Name()} has not finished", SuggestInspection(pod));
 
     private static PodProblem? FindContainerProblem(V1Pod pod, V1Container container, ConfigurationTest? test)
@@ -61,7 +61,7 @@ internal static class TrialResult
                 $"container {container.Name} cannot start in trial pod {pod.Name()}: {PodMessages.FindNotReadyReason(pod, status)}",
                 $"Correct the manifest. {SuggestInspection(pod)}"
             ),
-            _ => DescribePending(pod),
+            _ => CreatePendingProblem(pod),
         };
     }
 

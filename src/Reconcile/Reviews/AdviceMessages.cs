@@ -9,16 +9,16 @@ internal static class AdviceMessages
     private const int MaxErrorLength = 500;
     private const string RecomputesPlanPhrase = "recomputes the plan from the live state and runs one step at a time.";
 
-    /// <param name="overall">The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.</param>
-    public static string Describe(ClusterReview cluster, ReviewVerdict overall)
+    /// <param name="overallVerdict">The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.</param>
+    public static string DescribeNextSteps(ClusterReview cluster, ReviewVerdict overallVerdict)
     {
-        var canFollowClusterVerdict = overall.AllowsMerge() || cluster.Verdict == overall;
-        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overall);
+        var canFollowClusterVerdict = overallVerdict.AllowsMerge() || cluster.Verdict == overallVerdict;
+        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overallVerdict);
         return $"{advice} {ExplainConsequenceOrFix(cluster)}".Trim();
     }
 
-    private static string AdviseOnPullRequest(ReviewVerdict overall) =>
-        overall.ToAdvice() == MergeAdvice.DoNotMerge
+    private static string AdviseOnPullRequest(ReviewVerdict overallVerdict) =>
+        overallVerdict.ToAdvice() == MergeAdvice.DoNotMerge
             ? "Do not merge this pull request in its current form. The verdict at the top of this comment states the reason."
             : "This pull request is not ready to merge. The verdict at the top of this comment states the reason.";
 

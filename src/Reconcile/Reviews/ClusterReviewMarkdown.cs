@@ -20,8 +20,8 @@ internal static class ClusterReviewMarkdown
     public static string RenderRow(IdenticalChangeGroup clusters, ReviewLinks links) =>
         $"| {RenderNames(clusters, links)} | {DescribeChange(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
 
-    /// <param name="overall">The verdict on the whole pull request.</param>
-    public static string RenderDetails(IdenticalChangeGroup clusters, ReviewVerdict overall)
+    /// <param name="overallVerdict">The verdict on the whole pull request.</param>
+    public static string RenderDetails(IdenticalChangeGroup clusters, ReviewVerdict overallVerdict)
     {
         var review = clusters.First;
         var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {Plural.Format(clusters.Others.Length, "other")}";
@@ -51,7 +51,7 @@ internal static class ClusterReviewMarkdown
             WriteDrift(text, review.Drift);
         }
 
-        return text.Append($"\n**Next steps**\n\n{AdviceMessages.Describe(review, overall)}\n\n</details>\n").ToString();
+        return text.Append($"\n**Next steps**\n\n{AdviceMessages.DescribeNextSteps(review, overallVerdict)}\n\n</details>\n").ToString();
     }
 
     private static string RenderNames(IdenticalChangeGroup clusters, ReviewLinks links)
@@ -70,7 +70,7 @@ internal static class ClusterReviewMarkdown
     private static string RenderLinkedName(ClusterReview review, ReviewLinks links)
     {
         var name = Escape(review.Cluster.ToString());
-        var manifestUrl = review.Location is { } location ? links.File(location) : null;
+        var manifestUrl = review.Location is { } location ? links.GetFileUrl(location) : null;
         return manifestUrl is null ? name : $"[{name}]({manifestUrl})";
     }
 
@@ -94,7 +94,7 @@ internal static class ClusterReviewMarkdown
         review switch
         {
             { Change: ManifestChangeKind.Removed } => "removed from Git",
-            { Skipped.IsEmpty: false } => ReviewMessages.DescribeSkipped(review.Skipped.Length),
+            { Skipped.IsEmpty: false } => ReviewMessages.DescribeSkippedManifests(review.Skipped.Length),
             { Error: not null } => "cannot compute the plan",
             { Plan: { } plan } => PlanText.FormatSummary(plan),
             _ => "not planned",
@@ -211,7 +211,7 @@ internal static class ClusterReviewMarkdown
             text.Append($"- client impact: {Escape(impact)}\n");
         }
 
-        if (ApproximateDuration.Describe(majorSteps) is { } duration)
+        if (ApproximateDuration.DescribeTotal(majorSteps) is { } duration)
         {
             text.Append($"- estimated duration: {duration}, based on similar recent steps\n");
         }
@@ -243,7 +243,7 @@ internal static class ClusterReviewMarkdown
 
     private static void WriteApprovedPlan(StringBuilder text, ClusterReview review)
     {
-        if (review.Approved is not { } approvedPlan)
+        if (review.PlanAfterApproval is not { } approvedPlan)
         {
             return;
         }

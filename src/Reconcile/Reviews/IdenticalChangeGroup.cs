@@ -42,7 +42,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 
     private static string ComputeExactKey(ClusterReview review)
     {
-        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
+        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { PlanAfterApproval: not null };
         if (needsOwnSection)
         {
             return $"alone {review.Cluster}";

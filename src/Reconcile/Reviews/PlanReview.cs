@@ -10,16 +10,16 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class PlanReview
 {
     /// <summary>The label of the plan figure that shows how many more member failures the cluster can tolerate.</summary>
-    internal const string Tolerates = "tolerates";
+    internal const string ToleranceFigureName = "tolerates";
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
     public static ReviewedPlan Summarize(PlanForecast plan, string reviewedIn) =>
         new(
             reviewedIn,
             Completes: ReachesDesiredState(plan),
-            Tolerates: GetLowestTolerance(plan),
+            ToleratedFailureCount: GetLowestTolerance(plan),
             LosesData: plan.Steps.Any(step => step.Risk == RiskClass.Data),
-            Irreversible: plan.Steps.Count(step => !step.Reversible),
+            IrreversibleStepCount: plan.Steps.Count(step => !step.Reversible),
             plan.Summary.Remove,
             plan.Summary.Replace,
             plan.Summary.Restart
@@ -32,11 +32,11 @@ public static class PlanReview
     /// Computes the current plan and compares it with the reviewed plan. A plan that cannot be computed counts as worse. The change is
     /// therefore held, and the planner can still decide on repairs.
     /// </summary>
-    public static string? FindRegression(ReviewedPlan reviewed, Func<PlanForecast> computePlan)
+    public static string? FindRegression(ReviewedPlan reviewedPlan, Func<PlanForecast> computePlan)
     {
         try
         {
-            return FindRegression(reviewed, computePlan());
+            return FindRegression(reviewedPlan, computePlan());
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
@@ -49,15 +49,19 @@ public static class PlanReview
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
     /// trailing period.
     /// </summary>
-    public static string? FindRegression(ReviewedPlan reviewed, PlanForecast plan)
+    public static string? FindRegression(ReviewedPlan reviewedPlan, PlanForecast plan)
     {
-        var currentPlan = Summarize(plan, reviewed.ReviewedIn);
+        var currentPlan = Summarize(plan, reviewedPlan.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            currentPlan = IgnoreRestartsOnNewNodes(currentPlan, reviewed);
+            currentPlan = IgnoreRestartsOnNewNodes(currentPlan, reviewedPlan);
         }
 
-        string[] regressions = [.. ListOutcomeRegressions(reviewed, currentPlan, plan), .. ListCountRegressions(reviewed, currentPlan)];
+        string[] regressions =
+        [
+            .. ListOutcomeRegressions(reviewedPlan, currentPlan, plan),
+            .. ListCountRegressions(reviewedPlan, currentPlan),
+        ];
         return regressions.Length == 0 ? null : string.Join("; ", regressions);
     }
 
@@ -67,11 +71,15 @@ public static class PlanReview
     /// </summary>
     private static ReviewedPlan IgnoreRestartsOnNewNodes(ReviewedPlan currentPlan, ReviewedPlan reviewedPlan)
     {
-        var hadIrreversibleSteps = reviewedPlan.Irreversible != 0;
+        var hadIrreversibleSteps = reviewedPlan.IrreversibleStepCount != 0;
         var irreversibleCount = hadIrreversibleSteps
-            ? Math.Min(currentPlan.Irreversible, reviewedPlan.Irreversible)
-            : currentPlan.Irreversible;
-        return currentPlan with { Restart = Math.Min(currentPlan.Restart, reviewedPlan.Restart), Irreversible = irreversibleCount };
+            ? Math.Min(currentPlan.IrreversibleStepCount, reviewedPlan.IrreversibleStepCount)
+            : currentPlan.IrreversibleStepCount;
+        return currentPlan with
+        {
+            RestartCount = Math.Min(currentPlan.RestartCount, reviewedPlan.RestartCount),
+            IrreversibleStepCount = irreversibleCount,
+        };
     }
 
     private static IEnumerable<string> ListOutcomeRegressions(
@@ -101,36 +109,36 @@ public static class PlanReview
             yield return "clients would have an outage";
         }
 
-        if (currentPlan.Tolerates < reviewedPlan.Tolerates)
+        if (currentPlan.ToleratedFailureCount < reviewedPlan.ToleratedFailureCount)
         {
-            var toleratedFailures = Plural.Format(currentPlan.Tolerates.Value, "member failure");
-            yield return $"the cluster would tolerate {toleratedFailures} instead of {reviewedPlan.Tolerates}";
+            var toleratedFailures = Plural.Format(currentPlan.ToleratedFailureCount.Value, "member failure");
+            yield return $"the cluster would tolerate {toleratedFailures} instead of {reviewedPlan.ToleratedFailureCount}";
         }
     }
 
     private static IEnumerable<string> ListCountRegressions(ReviewedPlan reviewedPlan, ReviewedPlan currentPlan)
     {
-        if (currentPlan.Remove > reviewedPlan.Remove)
+        if (currentPlan.RemovalCount > reviewedPlan.RemovalCount)
         {
-            yield return $"{Plural.Format(currentPlan.Remove, "removal")} instead of {reviewedPlan.Remove}";
+            yield return $"{Plural.Format(currentPlan.RemovalCount, "removal")} instead of {reviewedPlan.RemovalCount}";
         }
 
         // Reviews by earlier releases counted most replacements as removals.
         var isFromEarlierRelease = reviewedPlan.HasOutage is null;
-        var uncountedReplacements = isFromEarlierRelease ? Math.Max(0, reviewedPlan.Remove - currentPlan.Remove) : 0;
-        if (currentPlan.Replace > reviewedPlan.Replace + uncountedReplacements)
+        var uncountedReplacements = isFromEarlierRelease ? Math.Max(0, reviewedPlan.RemovalCount - currentPlan.RemovalCount) : 0;
+        if (currentPlan.ReplacementCount > reviewedPlan.ReplacementCount + uncountedReplacements)
         {
-            yield return $"{Plural.Format(currentPlan.Replace, "replacement")} instead of {reviewedPlan.Replace}";
+            yield return $"{Plural.Format(currentPlan.ReplacementCount, "replacement")} instead of {reviewedPlan.ReplacementCount}";
         }
 
-        if (currentPlan.Restart > reviewedPlan.Restart)
+        if (currentPlan.RestartCount > reviewedPlan.RestartCount)
         {
-            yield return $"{Plural.Format(currentPlan.Restart, "restart")} instead of {reviewedPlan.Restart}";
+            yield return $"{Plural.Format(currentPlan.RestartCount, "restart")} instead of {reviewedPlan.RestartCount}";
         }
 
-        if (currentPlan.Irreversible > reviewedPlan.Irreversible)
+        if (currentPlan.IrreversibleStepCount > reviewedPlan.IrreversibleStepCount)
         {
-            yield return $"{Plural.Format(currentPlan.Irreversible, "irreversible step")} instead of {reviewedPlan.Irreversible}";
+            yield return $"{Plural.Format(currentPlan.IrreversibleStepCount, "irreversible step")} instead of {reviewedPlan.IrreversibleStepCount}";
         }
     }
 
@@ -140,6 +148,6 @@ public static class PlanReview
     private static int? GetLowestTolerance(PlanForecast plan) =>
         plan
             .Steps.SelectMany(step => step.Figures)
-            .Where(figure => figure.Name == Tolerates)
+            .Where(figure => figure.Name == ToleranceFigureName)
             .Min(figure => (int?)Math.Min(figure.Before, figure.After));
 }

@@ -66,17 +66,17 @@ public static class ProgressMarkdown
     /// <summary>
     /// Extracts the reviewed plan from a pull request comment by the operator. Returns null if the comment contains no plan.
     /// </summary>
-    public static string? ExtractReviewedPlan(string text)
+    public static string? ExtractReviewedPlan(string commentText)
     {
-        var detailsStartIndex = text.IndexOf(DetailsStart, StringComparison.Ordinal);
-        var detailsEndIndex = text.LastIndexOf(DetailsEnd, StringComparison.Ordinal);
+        var detailsStartIndex = commentText.IndexOf(DetailsStart, StringComparison.Ordinal);
+        var detailsEndIndex = commentText.LastIndexOf(DetailsEnd, StringComparison.Ordinal);
         if (detailsStartIndex >= 0 && detailsEndIndex >= detailsStartIndex + DetailsStart.Length)
         {
-            return text[(detailsStartIndex + DetailsStart.Length)..detailsEndIndex];
+            return commentText[(detailsStartIndex + DetailsStart.Length)..detailsEndIndex];
         }
 
-        var isProgressComment = text.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
-        return isProgressComment ? null : text;
+        var isProgressComment = commentText.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
+        return isProgressComment ? null : commentText;
     }
 
     private static string RenderRow(ClusterProgress cluster) =>

@@ -14,7 +14,7 @@ public sealed record Review
     public required string Head { get; init; }
 
     /// <summary>The number of clusters that the manifests define before or after the merge.</summary>
-    public required int TotalClusters { get; init; }
+    public required int TotalClusterCount { get; init; }
 
     /// <summary>The changed clusters, ordered by key.</summary>
     public required ImmutableArray<ClusterReview> Clusters { get; init; }
@@ -23,7 +23,7 @@ public sealed record Review
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
     /// <summary>The number of validation errors that already exist on the target branch.</summary>
-    public int ErrorsBefore { get; init; }
+    public int ExistingErrorCount { get; init; }
 
     /// <summary>The reason why the merge result could not be read, such as a conflict. Null if it was read successfully.</summary>
     public ReviewBlocker? Blocker { get; init; }
@@ -41,7 +41,7 @@ public sealed record Review
     public ImmutableArray<string> Waves { get; init; } = [];
 
     /// <summary>The checks that the review could not perform, as sentences without periods.</summary>
-    public ImmutableArray<string> NotChecked { get; init; } = [];
+    public ImmutableArray<string> SkippedChecks { get; init; } = [];
 
     /// <summary>The effect of the merge on alerts. It has no influence on the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
@@ -50,7 +50,7 @@ public sealed record Review
     public DateTimeOffset? AsOf { get; init; }
 
     /// <summary>The reason why the review was computed without the live state of the clusters. Null if the live state was used.</summary>
-    public string? WithoutLiveState { get; init; }
+    public string? MissingLiveStateReason { get; init; }
 
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
@@ -106,7 +106,7 @@ public sealed record ClusterReview(
     public SourceLocation? Location { get; init; }
 
     /// <summary>The plan that would run if the manifest contained the approval. Null if no approval is needed.</summary>
-    public PlanForecast? Approved { get; init; }
+    public PlanForecast? PlanAfterApproval { get; init; }
 
     /// <summary>The most severe verdict that applies to this cluster.</summary>
     public ReviewVerdict Verdict =>

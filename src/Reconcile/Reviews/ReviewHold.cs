@@ -19,14 +19,14 @@ public sealed record ReviewHold(ReviewedPlan Reviewed, string Regressions)
         );
 
     /// <summary>Returns null if the change was not reviewed or its current plan is no riskier.</summary>
-    public static ReviewHold? Decide(ReviewedPlan? reviewed, Func<PlanForecast> computePlan)
+    public static ReviewHold? Decide(ReviewedPlan? reviewedPlan, Func<PlanForecast> computePlan)
     {
-        if (reviewed is null)
+        if (reviewedPlan is null)
         {
             return null;
         }
 
-        var regressions = PlanReview.FindRegression(reviewed, computePlan);
-        return regressions is null ? null : new(reviewed, regressions);
+        var regressions = PlanReview.FindRegression(reviewedPlan, computePlan);
+        return regressions is null ? null : new(reviewedPlan, regressions);
     }
 }

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <param name="File">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
+/// <param name="GetFileUrl">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
 /// <param name="Page">The URL of the operator's web UI, or null if it is not configured.</param>
-public sealed record ReviewLinks(Func<SourceLocation, string?> File, string? Page = null)
+public sealed record ReviewLinks(Func<SourceLocation, string?> GetFileUrl, string? Page = null)
 {
     /// <summary>An instance without links, for text that is displayed outside a Git provider.</summary>
     public static readonly ReviewLinks None = new(_ => null);
@@ -11,6 +11,6 @@ public sealed record ReviewLinks(Func<SourceLocation, string?> File, string? Pag
     internal string RenderLink(SourceLocation location)
     {
         var label = $"{MarkdownText.Escape(location.Path, 300)}:{location.Line}:{location.Column}";
-        return File(location) is { } address ? $"[{label}]({address})" : label;
+        return GetFileUrl(location) is { } address ? $"[{label}]({address})" : label;
     }
 }

@@ -17,7 +17,7 @@ public static class ReviewMarkdown
     /// <summary>
     /// The prefix of the line that shows the observation time. The operator does not update a comment if only this line has changed.
     /// </summary>
-    public const string AsOf = "Live state as of ";
+    public const string ObservationTimePrefix = "Live state as of ";
 
     /// <summary>The number of characters reserved for the note about omitted content.</summary>
     private const int ReservedLength = 600;
@@ -28,12 +28,12 @@ public static class ReviewMarkdown
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
         text.Append($"**{Escape(ReviewMessages.DescribeVerdict(review))}** (at {PlanText.ShortenCommit(review.Head)})\n");
-        if (review.WithoutLiveState is { } reason && review.Blocker is null)
+        if (review.MissingLiveStateReason is { } reason && review.Blocker is null)
         {
             text.Append($"\nLive state is not shown: {Escape(reason)}.\n");
         }
 
-        foreach (var skippedCheck in review.NotChecked)
+        foreach (var skippedCheck in review.SkippedChecks)
         {
             text.Append($"\nNot checked: {Escape(skippedCheck, MaxMessageLength)}.\n");
         }
@@ -53,13 +53,13 @@ public static class ReviewMarkdown
 
         // The advisory preview gets at most a third of the remaining space.
         var maxPreviewLength = (maxLength - text.Length) / 3;
-        text.Append(PreviewMarkdown.Write(review.Alerts, maxPreviewLength, links.File));
+        text.Append(PreviewMarkdown.Write(review.Alerts, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
         if (review.AsOf is { } observedAt && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
             var observedAtText = observedAt.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
             var statusLink = links.Page is { } webUiUrl ? $" [Current status of all clusters]({webUiUrl})" : "";
-            text.Append($"\n{AsOf}{observedAtText} UTC. This comment is updated when the plan changes.{statusLink}\n");
+            text.Append($"\n{ObservationTimePrefix}{observedAtText} UTC. This comment is updated when the plan changes.{statusLink}\n");
         }
 
         return text.ToString();
@@ -135,10 +135,11 @@ public static class ReviewMarkdown
             }
         }
 
-        if (review.ErrorsBefore > 0)
+        if (review.ExistingErrorCount > 0)
         {
             text.Append(
-                $"\nThe target branch already has {Plural.Format(review.ErrorsBefore, "error")}. " + "See the status branch for details.\n"
+                $"\nThe target branch already has {Plural.Format(review.ExistingErrorCount, "error")}. "
+                    + "See the status branch for details.\n"
             );
         }
     }

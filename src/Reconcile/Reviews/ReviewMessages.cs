@@ -25,14 +25,14 @@ public static class ReviewMessages
             ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
                 $"Refused: the change is not allowed for {review.Clusters.Count(cluster => cluster.IsForbidden)} of {changedClustersText}",
-            ReviewVerdict.Refused => $"Refused: {DescribeSkipped(review.Skipped.Length)}",
+            ReviewVerdict.Refused => $"Refused: {DescribeSkippedManifests(review.Skipped.Length)}",
             ReviewVerdict.Unknown => $"Unknown: cannot compute the plan for {affectedCount} of {changedClustersText}",
             ReviewVerdict.Waits => $"Waiting: {affectedCount} of {changedClustersText} cannot be fully updated yet",
             ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affectedCount} of {changedClustersText}",
             ReviewVerdict.Suspended => $"Suspended: {affectedCount} of {changedClustersText} will not be updated until resumed"
                 + DescribeOtherSteps(review),
             ReviewVerdict.LetsGo =>
-                $"Stops managing {affectedCount} of {Plural.Format(review.TotalClusters, "cluster")}, which will keep running"
+                $"Stops managing {affectedCount} of {Plural.Format(review.TotalClusterCount, "cluster")}, which will keep running"
                     + DescribeOtherSteps(review),
             ReviewVerdict.NeedsApproval => "Needs approval: "
                 + (
@@ -47,7 +47,7 @@ public static class ReviewMessages
         };
     }
 
-    internal static string DescribeSkipped(int count) => $"{Plural.Format(count, "manifest")} would be skipped because of errors";
+    internal static string DescribeSkippedManifests(int count) => $"{Plural.Format(count, "manifest")} would be skipped because of errors";
 
     private static string DescribeOtherSteps(Review review)
     {
@@ -71,7 +71,7 @@ public static class ReviewMessages
         };
 
     private static string FormatClusterCount(Review review) =>
-        $"{review.Clusters.Length} of {Plural.Format(review.TotalClusters, "cluster")}";
+        $"{review.Clusters.Length} of {Plural.Format(review.TotalClusterCount, "cluster")}";
 
     private static string SummarizeSteps(IEnumerable<PlannedStep> steps) =>
         steps.ToArray() switch

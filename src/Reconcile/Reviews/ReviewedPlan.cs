@@ -8,21 +8,21 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// </summary>
 /// <param name="ReviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
 /// <param name="Completes">Whether the plan reached the desired state.</param>
-/// <param name="Tolerates">
+/// <param name="ToleratedFailureCount">
 /// The lowest number of additional member failures that the cluster could tolerate during any step. Null if the plan did not include this
 /// figure.
 /// </param>
 /// <param name="LosesData">Whether any step permanently lost data.</param>
-/// <param name="Irreversible">The number of steps that could not be undone.</param>
+/// <param name="IrreversibleStepCount">The number of steps that could not be undone.</param>
 public sealed record ReviewedPlan(
     [property: JsonPropertyName("ReviewedIn")] string ReviewedIn,
     [property: JsonPropertyName("Completes")] bool Completes,
-    [property: JsonPropertyName("Tolerates")] int? Tolerates,
+    [property: JsonPropertyName("Tolerates")] int? ToleratedFailureCount,
     [property: JsonPropertyName("LosesData")] bool LosesData,
-    [property: JsonPropertyName("Irreversible")] int Irreversible,
-    [property: JsonPropertyName("Remove")] int Remove,
-    [property: JsonPropertyName("Replace")] int Replace,
-    [property: JsonPropertyName("Restart")] int Restart
+    [property: JsonPropertyName("Irreversible")] int IrreversibleStepCount,
+    [property: JsonPropertyName("Remove")] int RemovalCount,
+    [property: JsonPropertyName("Replace")] int ReplacementCount,
+    [property: JsonPropertyName("Restart")] int RestartCount
 )
 {
     /// <summary>Whether any step stopped serving clients. Null in the reviews of earlier releases.</summary>

@@ -73,7 +73,7 @@ internal static class RiskMessages
         if (lowestTolerance < Math.Min(initialTolerance, finalTolerance))
         {
             var riskySteps = plan.MajorSteps.Where(step => ReducesToleranceBelow(step, initialTolerance)).ToList();
-            var period = ApproximateDuration.Describe(riskySteps) is { } duration
+            var period = ApproximateDuration.DescribeTotal(riskySteps) is { } duration
                 ? $"for {duration}"
                 : $"during {riskySteps.Count} of {Plural.Format(toleranceFigures.Length, "step")}";
             yield return $"tolerates {DescribeReduction(initialTolerance, lowestTolerance)} {period}";
@@ -86,7 +86,7 @@ internal static class RiskMessages
     }
 
     private static IEnumerable<PlanFigure> ListToleranceFigures(PlannedStep step) =>
-        step.Figures.Where(figure => figure.Name == PlanReview.Tolerates);
+        step.Figures.Where(figure => figure.Name == PlanReview.ToleranceFigureName);
 
     private static bool ReducesToleranceBelow(PlannedStep step, int tolerance) =>
         ListToleranceFigures(step).Any(figure => figure.After < tolerance);

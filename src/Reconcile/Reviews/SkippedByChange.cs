@@ -9,19 +9,19 @@ public static class SkippedByChange
     /// Returns the resources that the operator would skip because of a change. The result also includes skipped resources that the change
     /// edits but does not fix.
     /// </summary>
-    /// <param name="before">The resources that are skipped without the change.</param>
-    public static ImmutableArray<SkippedResource> FindIntroduced(
+    /// <param name="resourcesSkippedBefore">The resources that are skipped without the change.</param>
+    public static ImmutableArray<SkippedResource> FindNewlySkippedResources(
         ImmutableArray<FieldChange> changes,
-        IEnumerable<SkippedResource> before,
-        ImmutableArray<SkippedResource> after
+        IEnumerable<SkippedResource> resourcesSkippedBefore,
+        ImmutableArray<SkippedResource> resourcesSkippedAfter
     )
     {
-        var previousKeys = before.Select(GetKeyWithoutLocation).ToHashSet();
-        var newlySkippedResources = after.Where(resource => !previousKeys.Contains(GetKeyWithoutLocation(resource)));
-        return [.. newlySkippedResources.Union(FindEdited(changes, after))];
+        var previousKeys = resourcesSkippedBefore.Select(GetKeyWithoutLocation).ToHashSet();
+        var newlySkippedResources = resourcesSkippedAfter.Where(resource => !previousKeys.Contains(GetKeyWithoutLocation(resource)));
+        return [.. newlySkippedResources.Union(FindEditedResources(changes, resourcesSkippedAfter))];
     }
 
-    public static ImmutableArray<SkippedResource> FindEdited(
+    public static ImmutableArray<SkippedResource> FindEditedResources(
         ImmutableArray<FieldChange> changes,
         ImmutableArray<SkippedResource> skippedResources
     )

@@ -25,7 +25,7 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var newAnnotation = AdmissionChanges.Find(written, stored, patchedPaths).Annotation;
+        var newAnnotation = AdmissionChanges.FindInWriteResponse(written, stored, patchedPaths).Annotation;
         var isAlreadyRecorded = newAnnotation == AdmissionChanges.Read(stored).Annotation;
         if (isAlreadyRecorded)
         {

@@ -25,14 +25,14 @@ public sealed partial class OwnedObjects
     /// so other pods do not need the protection. They must not be patched either, because a mutating webhook can change the image during
     /// any update of a pod, which restarts the container.
     /// </summary>
-    public async Task ProtectPodAsync(ObjectKey key, OwnerId owner, CancellationToken cancellationToken)
+    public async Task ProtectPodFromPruningAsync(ObjectKey key, OwnerId owner, CancellationToken cancellationToken)
     {
         if (!Kinds.Pods.Cache.Objects.TryGetValue(key, out var pod) || !Ownership.IsOwned(pod.Metadata, owner))
         {
             return;
         }
 
-        if (PruneProtection.FindMissing(pod.Metadata.Annotations) is { Count: > 0 } missingAnnotations)
+        if (PruneProtection.FindMissingAnnotations(pod.Metadata.Annotations) is { Count: > 0 } missingAnnotations)
         {
             await PatchAsync(Kinds.Pods, key, owner, new { metadata = new { annotations = missingAnnotations } }, cancellationToken);
         }
@@ -51,7 +51,7 @@ public sealed partial class OwnedObjects
     {
         try
         {
-            return await PatchNewestAsync(
+            return await PatchLatestVersionAsync(
                 $"patch {kind.Kind}/{key}",
                 kind,
                 key,
@@ -70,7 +70,7 @@ public sealed partial class OwnedObjects
 
     /// <summary>Patches an object and waits for the watch cache to catch up. Has no effect if the object does not exist.</summary>
     /// <returns>The patched object, or null if the object does not exist.</returns>
-    private async Task<T?> PatchNewestAsync<T>(
+    private async Task<T?> PatchLatestVersionAsync<T>(
         string operation,
         WritableKind<T> kind,
         ObjectKey key,
@@ -102,12 +102,12 @@ public sealed partial class OwnedObjects
     }
 
     /// <summary>Adds the object's resource version to a patch, so that a concurrent update causes a conflict.</summary>
-    private static string WithResourceVersion<T>(T existing, object patch)
+    private static string WithResourceVersion<T>(T liveObject, object patch)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var patchJson = JsonNode.Parse(KubernetesJson.Serialize(patch))!;
         var metadata = patchJson["metadata"] as JsonObject ?? [];
-        metadata["resourceVersion"] = existing.Metadata.ResourceVersion;
+        metadata["resourceVersion"] = liveObject.Metadata.ResourceVersion;
         patchJson["metadata"] = metadata;
         return patchJson.ToJsonString();
     }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>Makes the operator the only manager of its fields in a <see cref="RestoredObject"/>. No value changes.</summary>
-    public Task ReclaimAsync(IKubernetesObject<V1ObjectMeta> rendered, CancellationToken cancellationToken) =>
+    public Task ReclaimFieldOwnershipAsync(IKubernetesObject<V1ObjectMeta> rendered, CancellationToken cancellationToken) =>
         rendered switch
         {
             V1Service service => ReclaimWithRetryAsync(Kinds.Services, service, cancellationToken),

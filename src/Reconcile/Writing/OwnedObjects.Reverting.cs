@@ -66,7 +66,7 @@ public sealed partial class OwnedObjects
         }
 
         var isFromOlderRelease = differences.Any(fact => fact.IsOlderRendering);
-        var objectToApply = live is not null && isFromOlderRelease ? LastApplied.Revert(desired, live) : desired;
+        var objectToApply = live is not null && isFromOlderRelease ? LastApplied.BuildRevertedObject(desired, live) : desired;
         if (live is not null && ApplyPreparation.BuildPatch(objectToApply, live) is { } preparationPatch)
         {
             await SendPatchAsync(kind, key, new V1Patch(preparationPatch.ToJsonString(), V1Patch.PatchType.JsonPatch), cancellationToken);
@@ -115,8 +115,8 @@ public sealed partial class OwnedObjects
         }
     }
 
-    private static IEnumerable<string> ListDataKeys<T>(T? item) =>
-        item switch
+    private static IEnumerable<string> ListDataKeys<T>(T? secretOrConfigMap) =>
+        secretOrConfigMap switch
         {
             V1ConfigMap { Data: { } data } => data.Keys,
             V1Secret { Data: { } data } => data.Keys,

@@ -21,7 +21,7 @@ public sealed partial class OwnedObjects
         await DryRunReplacementAsync(replacement, cancellationToken);
         for (var ordinal = 0; ordinal < replacement.Spec.Replicas; ordinal++)
         {
-            await ProtectPodAsync(new(key.Namespace, $"{key.Name}-{ordinal}"), owner, cancellationToken);
+            await ProtectPodFromPruningAsync(new(key.Namespace, $"{key.Name}-{ordinal}"), owner, cancellationToken);
         }
 
         await DeleteAsync(Kinds.StatefulSets, key, owner, uid, cancellationToken, orphanDependents: true);

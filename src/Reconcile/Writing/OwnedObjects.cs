@@ -36,7 +36,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var annotatedObject = await RecordAdmissionAsync(kind, desired, appliedObject, patchedPaths: null, cancellationToken);
         var hasAdmissionChangedAgain =
             annotatedObject is not null
-            && AdmissionChanges.Find(desired, annotatedObject).Annotation != AdmissionChanges.Find(desired, appliedObject).Annotation;
+            && AdmissionChanges.FindInWriteResponse(desired, annotatedObject).Annotation
+                != AdmissionChanges.FindInWriteResponse(desired, appliedObject).Annotation;
         if (hasAdmissionChangedAgain)
         {
             // A webhook that is not idempotent has changed its own result, for example by adding a second registry prefix to an image.
@@ -52,7 +53,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var key = ObjectKey.From(desired);
         var liveObject = await ReadAndReclaimAsync(kind, desired, cancellationToken);
         desired.Metadata.ResourceVersion = liveObject?.Metadata.ResourceVersion;
-        var payload = liveObject is null ? desired : AdmissionChanges.KeepImmutable(desired, liveObject);
+        var payload = liveObject is null ? desired : AdmissionChanges.KeepImmutableFields(desired, liveObject);
         return await SendWriteAsync(
             $"apply {kind.Kind}/{key}",
             () => kind.PatchAsync(key, ApplyPatch.Create(payload), force: liveObject is not null, cancellationToken)
@@ -126,7 +127,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
         var operation = $"{RefusedWrite.ExpandClaimPrefix}{key}";
         var patch = new { spec = new { resources = new { requests = new { storage = size.ToString() } } } };
-        return PatchNewestAsync(
+        return PatchLatestVersionAsync(
             operation,
             Kinds.Claims,
             key,

@@ -40,7 +40,7 @@ public static class CopiedFields
         }
     }
 
-    public static void CopyLower(this ConfigMapping target, string key, SpecNode value)
+    public static void CopyAsLowercase(this ConfigMapping target, string key, SpecNode value)
     {
         if (value.Text is { } text)
         {

@@ -40,7 +40,7 @@ internal static class ClaimValidator
     public static IEnumerable<StructureError> ValidateEphemeralTemplate(YamlMapping template) =>
         ValidateClaimSize(template).Concat(ValidateAccessModes(template));
 
-    private static bool IsBlank(YamlNode node) => node is YamlMapping && node.GetSetEntries().All(entry => IsBlank(entry.Value));
+    private static bool IsBlank(YamlNode node) => node is YamlMapping && node.GetNonNullEntries().All(entry => IsBlank(entry.Value));
 
     private static IEnumerable<StructureError> WithParent(string parent, IEnumerable<StructureError> errors) =>
         errors.Select(error => error with { Parent = parent });
@@ -58,7 +58,7 @@ internal static class ClaimValidator
             ? [StructureError.ForValue(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
             : [];
 
-    public static IEnumerable<StructureError> ValidateEphemeralMetadata(YamlMapping metadata)
+    public static IEnumerable<StructureError> ValidateEphemeralClaimMetadata(YamlMapping metadata)
     {
         string[] derivedFields = ["name", "namespace"];
         foreach (var field in derivedFields.Where(field => metadata[field].GetText() is { Length: > 0 }))
@@ -78,7 +78,7 @@ internal static class ClaimValidator
 
     private static IEnumerable<StructureError> ValidateLabelsAndAnnotations(YamlMapping metadata)
     {
-        foreach (var (key, value) in metadata["labels"].GetSetEntries())
+        foreach (var (key, value) in metadata["labels"].GetNonNullEntries())
         {
             if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.GetText() ?? ""))
             {
@@ -91,7 +91,7 @@ internal static class ClaimValidator
             }
         }
 
-        var annotations = metadata["annotations"].GetSetEntries();
+        var annotations = metadata["annotations"].GetNonNullEntries();
         foreach (var (key, _) in annotations.Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant())))
         {
             yield return new(

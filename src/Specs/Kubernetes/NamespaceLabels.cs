@@ -8,12 +8,12 @@ public static class NamespaceLabels
 {
     public const string Name = "kubernetes.io/metadata.name";
 
-    public static IReadOnlyDictionary<string, string> GetBuiltIn(string @namespace) =>
+    public static IReadOnlyDictionary<string, string> GetBuiltInLabels(string @namespace) =>
         new Dictionary<string, string> { [Name] = @namespace };
 
     public static bool UsesOnlyName(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
-    public static IEnumerable<string> ListNamed(SpecNode selector)
+    public static IEnumerable<string> ListNamespacesSelectedByName(SpecNode selector)
     {
         if (selector["matchLabels"][Name].Text is { } matchedNamespace)
         {

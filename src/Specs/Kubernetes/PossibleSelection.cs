@@ -6,13 +6,18 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// </summary>
 public static class PossibleSelection
 {
-    /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
+    /// <param name="resourceSelectorNode">The label selector for resources. An absent selector matches no resources.</param>
     /// <param name="namespaceSelectorNode">
     /// The label selector for namespaces. An absent selector matches only <paramref name="clusterNamespace"/>.
     /// </param>
-    public static bool Includes(SpecNode selector, SpecNode namespaceSelectorNode, string clusterNamespace, ClusterManifest manifest)
+    public static bool MaySelect(
+        SpecNode resourceSelectorNode,
+        SpecNode namespaceSelectorNode,
+        string clusterNamespace,
+        ClusterManifest manifest
+    )
     {
-        if (!selector.Exists || new LabelSelector(selector).FindMismatch(manifest.Labels) is not null)
+        if (!resourceSelectorNode.Exists || new LabelSelector(resourceSelectorNode).FindMismatch(manifest.Labels) is not null)
         {
             return false;
         }
@@ -24,7 +29,7 @@ public static class PossibleSelection
 
         var namespaceSelector = new LabelSelector(namespaceSelectorNode);
         return !NamespaceLabels.UsesOnlyName(namespaceSelector)
-            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltIn(manifest.Key.Namespace)) is null;
+            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltInLabels(manifest.Key.Namespace)) is null;
     }
 
     /// <summary>

@@ -38,7 +38,10 @@ public static class ResourcesReader
         var limits = ReadQuantities(resources, "limits");
         foreach (var (name, request) in requests)
         {
-            if (limits.TryGetValue(name, out var limit) && QuantityValidator.ValidateRequest(name, request, limit) is var (message, rule))
+            if (
+                limits.TryGetValue(name, out var limit)
+                && QuantityValidator.FindRequestAboveLimitError(name, request, limit) is var (message, rule)
+            )
             {
                 resources.AddError("requests", message, rule);
             }

@@ -11,7 +11,7 @@ internal static class ScalarValidator
     /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported as an error but
     /// is still written. Cross-field validation rules can therefore detect that the field is set.
     /// </summary>
-    public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
+    public static void ValidateAndWriteField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {
         switch (field.Type)
         {

@@ -102,7 +102,7 @@ internal static class SchedulingValidator
 
     public static IEnumerable<StructureError> ValidateLabels(string field, YamlNode? map)
     {
-        var labels = map.GetSetEntries().ToList();
+        var labels = map.GetNonNullEntries().ToList();
         return ValidateLabelKeys(field, labels.Select(label => label.Key))
             .Concat(ValidateLabelValues(field, labels.Select(label => label.Value)));
     }
@@ -137,7 +137,7 @@ internal static class SchedulingValidator
 
     private static IEnumerable<StructureError> ValidatePeer(YamlMapping peer)
     {
-        var fieldCount = peer.GetSetEntries().Count();
+        var fieldCount = peer.GetNonNullEntries().Count();
         if (fieldCount == 0)
         {
             return

@@ -102,7 +102,7 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
         return new(document.RootElement.Clone());
     }
 
-    public SpecNode With(JsonObject fields)
+    public SpecNode WithFields(JsonObject fields)
     {
         var copy = JsonNode.Parse(ToString())!.AsObject();
         foreach (var (field, value) in fields)

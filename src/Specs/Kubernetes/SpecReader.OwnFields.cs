@@ -16,7 +16,7 @@ public sealed partial class SpecReader
     /// <summary>
     /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access. A
     /// validation rule can therefore check whether the fields that were already accessed have errors. Call
-    /// <see cref="ValidateRemaining"/> for the other fields.
+    /// <see cref="ValidateRemainingFields"/> for the other fields.
     /// </summary>
     public SpecSection OpenSection(Fields spec, string type)
     {
@@ -42,17 +42,17 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Reads the fields that were not accessed, and reports unknown fields.</summary>
-    public void ValidateRemaining(SpecSection spec)
+    public void ValidateRemainingFields(SpecSection spec)
     {
         foreach (var field in table.GetFields(spec.Type))
         {
             _ = spec[field.Name];
         }
 
-        ReportUnknown(spec, spec.Type);
+        ReportUnknownFields(spec, spec.Type);
     }
 
-    private void ReportUnknown(Fields fields, string type)
+    private void ReportUnknownFields(Fields fields, string type)
     {
         fields.Ignore(table.GetFields(type).Select(field => field.Name));
         fields.ReportUnknownFields(name => FindOwnFieldHint?.Invoke(type, name));
@@ -61,14 +61,14 @@ public sealed partial class SpecReader
     private void WriteOwnStructure(Utf8JsonWriter json, Fields fields, string type, Rule rule)
     {
         json.WriteStartObject();
-        foreach (var field in table.GetFields(type).Where(field => !IsOverruled(fields, field)))
+        foreach (var field in table.GetFields(type).Where(field => !IsDisabledByOtherField(fields, field)))
         {
             json.WritePropertyName(field.Name);
             WriteOwnField(json, fields, field, rule);
         }
 
         json.WriteEndObject();
-        ReportUnknown(fields, type);
+        ReportUnknownFields(fields, type);
     }
 
     /// <summary>Writes exactly one JSON value for the field. Writes null if the field is absent or unusable.</summary>
@@ -112,7 +112,7 @@ public sealed partial class SpecReader
                 WriteOwnList(json, fields, field, list.Item, rule);
                 break;
             default:
-                ScalarValidator.Write(json, fields, field, rule);
+                ScalarValidator.ValidateAndWriteField(json, fields, field, rule);
                 break;
         }
     }
@@ -197,7 +197,7 @@ public sealed partial class SpecReader
         return [];
     }
 
-    private static bool IsOverruled(Fields fields, FieldDefinition field)
+    private static bool IsDisabledByOtherField(Fields fields, FieldDefinition field)
     {
         if (field.Details.Unless is not { } condition)
         {

@@ -56,7 +56,7 @@ public sealed partial class SpecReader(
             if (field is null)
             {
                 var hint = FindFieldHint?.Invoke(fieldPath) ?? SuggestField(key.Text, fields);
-                findings.ReportUnknown(unknownSeverity, new(key, value), fieldPath, hint);
+                findings.ReportUnknownField(unknownSeverity, new(key, value), fieldPath, hint);
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
             {

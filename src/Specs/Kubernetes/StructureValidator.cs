@@ -34,7 +34,7 @@ internal static class StructureValidator
     public static string? GetText(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
     /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
-    public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
+    public static IEnumerable<YamlEntry> GetNonNullEntries(this YamlNode? node) =>
         ((node as YamlMapping)?.Entries ?? []).Where(entry => entry.Value is not YamlScalar { Type: ScalarType.Null });
 
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
@@ -122,7 +122,7 @@ internal static class StructureValidator
             if (
                 Quantity.TryParse(requestNode.GetText(), out var request)
                 && Quantity.TryParse(limits[resourceKey.Text].GetText(), out var limit)
-                && QuantityValidator.ValidateRequest(resourceKey.Text, request, limit) is var (message, rule)
+                && QuantityValidator.FindRequestAboveLimitError(resourceKey.Text, request, limit) is var (message, rule)
             )
             {
                 yield return new("requests", requestNode, message, rule);

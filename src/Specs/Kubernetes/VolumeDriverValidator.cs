@@ -78,7 +78,7 @@ internal static partial class VolumeDriverValidator
 
     private static IEnumerable<StructureError> ValidateFlexOptions(YamlMapping volume)
     {
-        var optionKeys = volume["options"].GetSetEntries().Select(option => option.Key);
+        var optionKeys = volume["options"].GetNonNullEntries().Select(option => option.Key);
         foreach (var reservedKey in optionKeys.Where(key => ReservedOptionRegex().IsMatch(key.Text)))
         {
             var message =

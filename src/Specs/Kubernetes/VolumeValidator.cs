@@ -40,7 +40,7 @@ internal static class VolumeValidator
             "ConfigMap" or "ConfigMap2" => ValidateName(source).Concat(VolumeFileValidator.Validate(type, source)),
             "Source" => ValidateSingleSource(source),
             "VolumeClaimTemplate" => ClaimValidator.ValidateEphemeralTemplate(source),
-            "VolumeClaimMetadata" => ClaimValidator.ValidateEphemeralMetadata(source),
+            "VolumeClaimMetadata" => ClaimValidator.ValidateEphemeralClaimMetadata(source),
             "Spec" => ClaimValidator.ValidateSpec(source),
             "DataSource" or "DataSourceRef" => ClaimValidator.ValidateDataSource(source),
             _ => VolumeFileValidator.Validate(type, source).Concat(VolumeDriverValidator.Validate(type, source)),

@@ -12,10 +12,10 @@ namespace GitOpsOperator.Specs.Processes;
 /// This class measures actual usage instead of reserving memory. If each Git call reserved the most memory that the call could need, a few
 /// unresponsive servers could block all other repositories.
 /// </remarks>
-/// <param name="bytes">The combined limit for the operator and its child processes.</param>
-/// <param name="share">The number of bytes guaranteed to the child processes of each repository.</param>
-/// <param name="option">The name of the option that sets the limit, for use in messages.</param>
-public sealed class ChildMemory(long bytes, long share, string option)
+/// <param name="limitBytes">The combined limit for the operator and its child processes.</param>
+/// <param name="shareBytes">The number of bytes guaranteed to the child processes of each repository.</param>
+/// <param name="optionName">The name of the option that sets the limit, for use in messages.</param>
+public sealed class ChildMemory(long limitBytes, long shareBytes, string optionName)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
 
@@ -84,7 +84,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
     {
         lock (_children)
         {
-            return _children.Count > 0 && GetTotalBytes(MeasureChildren()) + neededBytes > bytes;
+            return _children.Count > 0 && GetTotalBytes(MeasureChildren()) + neededBytes > limitBytes;
         }
     }
 
@@ -92,15 +92,15 @@ public sealed class ChildMemory(long bytes, long share, string option)
     {
         var usages = MeasureChildren();
         var victim = FindRestartableChild(usages) ?? FindChildOverShare(usages);
-        if (victim is null || GetTotalBytes(usages) <= bytes)
+        if (victim is null || GetTotalBytes(usages) <= limitBytes)
         {
             return;
         }
 
         _children.Remove(victim);
         victim.Terminate(
-            $"{victim.Claim.Program} was terminated because total memory use exceeded {option}. This repository is guaranteed only "
-                + ByteCount.Format(share)
+            $"{victim.Claim.Program} was terminated because total memory use exceeded {optionName}. This repository is guaranteed only "
+                + ByteCount.Format(shareBytes)
         );
     }
 
@@ -114,7 +114,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
             .Where(usage => usage.Child.Claim.Repository is not null)
             .GroupBy(usage => usage.Child.Claim.Repository)
             .MaxBy(SumBytes);
-        if (largestRepository is null || SumBytes(largestRepository) <= share)
+        if (largestRepository is null || SumBytes(largestRepository) <= shareBytes)
         {
             return null;
         }

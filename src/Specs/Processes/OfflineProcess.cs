@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace GitOpsOperator.Specs.Processes;
 
@@ -57,6 +58,7 @@ public static class OfflineProcess
         return process!;
     }
 
+    [SupportedOSPlatform("linux")]
     private static void EnsureSignalThreadStarted() => PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
 
     private static void DenySocketsOnThisThread()

@@ -34,23 +34,23 @@ public static class ProcessLimits
     /// <param name="maxMemoryBytes">The number of bytes that each process can allocate.</param>
     /// <param name="maxFileBytes">The maximum size of a file that the processes can write, in bytes.</param>
     /// <exception cref="IOException">The kernel rejected the limits.</exception>
-    public static void Set(int process, long maxMemoryBytes, long maxFileBytes)
+    public static void Set(int processId, long maxMemoryBytes, long maxFileBytes)
     {
-        LowerLimit(process, DataSizeResource, (ulong)maxMemoryBytes);
-        LowerLimit(process, FileSizeResource, (ulong)maxFileBytes);
+        LowerLimit(processId, DataSizeResource, (ulong)maxMemoryBytes);
+        LowerLimit(processId, FileSizeResource, (ulong)maxFileBytes);
 
         // Disable core dumps. A process that exceeds the file size limit would otherwise leave a core file in the repository.
-        LowerLimit(process, CoreSizeResource, maxValue: 0);
+        LowerLimit(processId, CoreSizeResource, maxValue: 0);
     }
 
-    private static void LowerLimit(int process, int resource, ulong maxValue)
+    private static void LowerLimit(int processId, int resource, ulong maxValue)
     {
-        var hasSucceeded = GetLimit(process, resource, limit: 0, out var oldLimit) == 0;
+        var hasSucceeded = GetLimit(processId, resource, limit: 0, out var oldLimit) == 0;
         if (hasSucceeded)
         {
             // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
             var newValue = Math.Min(maxValue, oldLimit.Hard);
-            hasSucceeded = SetLimit(process, resource, new() { Soft = newValue, Hard = newValue }, oldLimit: 0) == 0;
+            hasSucceeded = SetLimit(processId, resource, new() { Soft = newValue, Hard = newValue }, oldLimit: 0) == 0;
         }
 
         var errno = Marshal.GetLastPInvokeError();
@@ -65,11 +65,11 @@ public static class ProcessLimits
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int GetLimit(int process, int resource, nint limit, out Limit oldLimit);
+    private static extern int GetLimit(int processId, int resource, nint limit, out Limit oldLimit);
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int SetLimit(int process, int resource, in Limit limit, nint oldLimit);
+    private static extern int SetLimit(int processId, int resource, in Limit limit, nint oldLimit);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Limit

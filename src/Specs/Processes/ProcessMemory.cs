@@ -4,17 +4,17 @@ namespace GitOpsOperator.Specs.Processes;
 internal static class ProcessMemory
 {
     /// <summary>Returns the memory usage of one process in bytes, or 0 if the process has exited.</summary>
-    public static long Measure(int process)
+    public static long Measure(int processId)
     {
         // The second field counts resident pages, and the third counts resident file-backed pages. See proc_pid_statm(5).
-        return ReadNumbers($"/proc/{process}/statm") is [_, var residentPages, var fileBackedPages, ..]
+        return ReadNumbers($"/proc/{processId}/statm") is [_, var residentPages, var fileBackedPages, ..]
             ? (residentPages - fileBackedPages) * Environment.SystemPageSize
             : 0;
     }
 
     /// <summary>Returns bytes. A child process is counted only if the main thread of its parent started it.</summary>
-    public static long MeasureTree(int process) =>
-        Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(childId => MeasureTree((int)childId));
+    public static long MeasureTree(int processId) =>
+        Measure(processId) + ReadNumbers($"/proc/{processId}/task/{processId}/children").Sum(childId => MeasureTree((int)childId));
 
     private static long[] ReadNumbers(string path)
     {

@@ -12,7 +12,7 @@ internal static class DeliverySemantics
         ("kustomize.toolkit.fluxcd.io/reconcile", "disabled", "Flux"),
     ];
 
-    public static IEnumerable<Finding> WarnOfSkipAnnotations(ClusterManifest manifest)
+    public static IEnumerable<Finding> FindSkipAnnotationWarnings(ClusterManifest manifest)
     {
         foreach (var (annotationName, skipValue, toolName) in SkipAnnotations)
         {
@@ -38,7 +38,7 @@ internal static class DeliverySemantics
 
     /// <summary>Keeps only the last definition of each resource within an Application.</summary>
     /// <param name="contents">The content of each file. The method replaces entries of this array.</param>
-    public static FileContent[] RemoveOverridden(SourceFile[] files, FileContent[] contents)
+    public static FileContent[] RemoveOverriddenManifests(SourceFile[] files, FileContent[] contents)
     {
         var argoFilesLastFirst = ListArgoFiles(files)
             .OrderByDescending(argoFile => argoFile.SourceIndex)

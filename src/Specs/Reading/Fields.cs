@@ -102,7 +102,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         foreach (var entry in mapping.Entries.Where(entry => !_knownNames.Contains(entry.Key.Text)))
         {
             var hint = findHint?.Invoke(entry.Key.Text) ?? NearestName.FormatHint(entry.Key.Text, _knownNames);
-            findings.ReportUnknown(FindingSeverity.Error, entry, GetPath(entry.Key.Text), hint);
+            findings.ReportUnknownField(FindingSeverity.Error, entry, GetPath(entry.Key.Text), hint);
         }
     }
 

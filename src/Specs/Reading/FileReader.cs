@@ -80,7 +80,7 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
     private FileContent DecodeAndRead(SourceFile file, Action<long>? trackMemory)
     {
         var fileStart = new SourceLocation(file.Path, Line: 1, Column: 1);
-        if (YamlText.Decode(file.Content.Span, out var badOffset) is not { } text)
+        if (YamlText.DecodeUtf8(file.Content.Span, out var badOffset) is not { } text)
         {
             var position = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
             return CreateRejection(
@@ -190,7 +190,7 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
     private IEnumerable<Finding> ListForeignManifestWarnings(YamlDocument document)
     {
-        if (document.Root is YamlMapping root && _recognizer.FindWarning(root) is { } warning)
+        if (document.Root is YamlMapping root && _recognizer.FindIgnoredManifestWarning(root) is { } warning)
         {
             var kindNode = root["kind"] ?? root;
             return [new(FindingSeverity.Warning, kindNode.Location, "kind", warning.Message, warning.Rule.Id)];

@@ -66,7 +66,7 @@ public sealed partial class ManifestFilter
     {
         if (_recognizer.IsForeign(root, needsKind: true))
         {
-            return _recognizer.FindWarning(root) is not null;
+            return _recognizer.FindIgnoredManifestWarning(root) is not null;
         }
 
         if (_recognizer.IsList(root) && root["items"] is YamlSequence list && isDocumentComplete)

@@ -64,7 +64,7 @@ public sealed class ManifestInterpreter(
         foreach (var (index, item) in items.Index())
         {
             var nextItem = items.ElementAtOrDefault(index + 1);
-            var itemFindings = findings.Extract(item.Location, nextItem?.Location);
+            var itemFindings = findings.ExtractFindingsInRange(item.Location, nextItem?.Location);
             if (item is YamlMapping itemRoot && !recognizer.IsForeign(itemRoot, needsKind: false))
             {
                 manifests.Add((ParseManifest(itemRoot, itemFindings, blobId), itemFindings));
@@ -228,7 +228,7 @@ public sealed class ManifestInterpreter(
     }
 
     private bool IsWrongGroup(string apiVersion, string? kindName) =>
-        ManifestRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? "");
+        ManifestRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsOwnKindInBuiltInGroup(apiVersion, kindName ?? "");
 
     private static void ReportMissingVersion(Fields manifest, string versionAdvice)
     {

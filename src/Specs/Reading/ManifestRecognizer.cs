@@ -66,7 +66,9 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
         }
 
         var concernsOperator =
-            IsList(apiVersion, kindName) || IsMisplaced(apiVersion, kindName) || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
+            IsList(apiVersion, kindName)
+            || IsOwnKindInBuiltInGroup(apiVersion, kindName)
+            || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
         return !concernsOperator;
     }
 
@@ -92,7 +94,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// Returns a warning for a manifest that this operator ignores although users might expect it to be applied. Returns null for other
     /// manifests.
     /// </summary>
-    public (string Message, Rule Rule)? FindWarning(YamlMapping root)
+    public (string Message, Rule Rule)? FindIgnoredManifestWarning(YamlMapping root)
     {
         var group = GetGroup(GetText(root, "apiVersion"));
         var kindName = GetText(root, "kind");
@@ -150,7 +152,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
     public static string GetGroup(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    public bool IsMisplaced(string apiVersion, string kind)
+    public bool IsOwnKindInBuiltInGroup(string apiVersion, string kind)
     {
         var group = GetGroup(apiVersion);
         var isBuiltInGroup = !group.Contains('.', StringComparison.Ordinal) || group.EndsWith(".k8s.io", StringComparison.Ordinal);

@@ -163,7 +163,7 @@ public static partial class MetadataReader
         return valuesByKey.ToImmutable();
     }
 
-    public static void CheckPair(Fields mapFields, YamlScalar key, string value, bool isLabel)
+    public static void ValidateLabelOrAnnotation(Fields mapFields, YamlScalar key, string value, bool isLabel)
     {
         if (isLabel)
         {

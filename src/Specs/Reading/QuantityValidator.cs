@@ -54,7 +54,7 @@ internal static class QuantityValidator
     }
 
     /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
-    public static (string Message, Rule Rule)? ValidateRequest(string resource, Quantity request, Quantity limit)
+    public static (string Message, Rule Rule)? FindRequestAboveLimitError(string resource, Quantity request, Quantity limit)
     {
         if (request <= limit)
         {

@@ -77,7 +77,7 @@ internal static class TypeChecker
     }
 
     /// <summary>Reports an unknown field, unless the parser has already reported its value.</summary>
-    public static void ReportUnknown(this FindingList findings, FindingSeverity severity, YamlEntry entry, string field, string hint)
+    public static void ReportUnknownField(this FindingList findings, FindingSeverity severity, YamlEntry entry, string field, string hint)
     {
         if (entry.Value is not YamlRefused)
         {

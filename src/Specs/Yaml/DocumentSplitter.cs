@@ -10,29 +10,29 @@ public static class DocumentSplitter
     public readonly record struct Part(string Text, int FirstLine);
 
     /// <summary>Counts the documents in one pass without copying them, so that a file with a million markers is cheap to reject.</summary>
-    public static int Count(string file)
+    public static int Count(string fileText)
     {
         var count = 0;
-        VisitDocuments(file, (_, _, _) => count++);
+        VisitDocuments(fileText, (_, _, _) => count++);
         return count;
     }
 
-    public static List<Part> Split(string file)
+    public static List<Part> Split(string fileText)
     {
         var parts = new List<Part>();
-        VisitDocuments(file, (start, end, line) => parts.Add(new(file[start..end], line)));
+        VisitDocuments(fileText, (start, end, line) => parts.Add(new(fileText[start..end], line)));
         return parts;
     }
 
-    private static void VisitDocuments(string file, Action<int, int, int> onDocument)
+    private static void VisitDocuments(string fileText, Action<int, int, int> onDocument)
     {
         var documentStart = 0;
         var firstLineNumber = 1;
         var hasContent = false;
-        for (int lineStart = 0, lineNumber = 1; lineStart < file.Length; lineNumber++)
+        for (int lineStart = 0, lineNumber = 1; lineStart < fileText.Length; lineNumber++)
         {
-            var lineEnd = FindLineEnd(file, lineStart);
-            var lineText = file.AsSpan(lineStart, lineEnd - lineStart);
+            var lineEnd = FindLineEnd(fileText, lineStart);
+            var lineText = fileText.AsSpan(lineStart, lineEnd - lineStart);
             if (IsMarker(lineText, "---"))
             {
                 if (hasContent)
@@ -67,7 +67,7 @@ public static class DocumentSplitter
 
         if (hasContent)
         {
-            onDocument(documentStart, file.Length, firstLineNumber);
+            onDocument(documentStart, fileText.Length, firstLineNumber);
         }
     }
 
@@ -82,15 +82,15 @@ public static class DocumentSplitter
         return line.Length == MarkerLength || line[MarkerLength] is ' ' or '\t' or '\r' or '\n';
     }
 
-    private static int FindLineEnd(string file, int lineStart)
+    private static int FindLineEnd(string fileText, int lineStart)
     {
-        var lineBreakIndex = file.AsSpan(lineStart).IndexOfAny('\r', '\n');
+        var lineBreakIndex = fileText.AsSpan(lineStart).IndexOfAny('\r', '\n');
         if (lineBreakIndex < 0)
         {
-            return file.Length;
+            return fileText.Length;
         }
 
         lineBreakIndex += lineStart;
-        return file.AsSpan(lineBreakIndex).StartsWith("\r\n", StringComparison.Ordinal) ? lineBreakIndex + 2 : lineBreakIndex + 1;
+        return fileText.AsSpan(lineBreakIndex).StartsWith("\r\n", StringComparison.Ordinal) ? lineBreakIndex + 2 : lineBreakIndex + 1;
     }
 }

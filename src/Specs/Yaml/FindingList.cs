@@ -75,7 +75,7 @@ public sealed class FindingList
 
     public void Clear() => _findings.Clear();
 
-    public void MoveTo(SourceLocation location)
+    public void SetAllLocations(SourceLocation location)
     {
         for (var index = 0; index < _findings.Count; index++)
         {
@@ -85,7 +85,7 @@ public sealed class FindingList
 
     /// <summary>Removes and returns the findings within a range of the file.</summary>
     /// <param name="end">The exclusive end of the range, or null for the end of the file.</param>
-    public FindingList Extract(SourceLocation start, SourceLocation? end)
+    public FindingList ExtractFindingsInRange(SourceLocation start, SourceLocation? end)
     {
         var extractedFindings = new FindingList();
         extractedFindings._findings.AddRange(_findings.Where(finding => IsInRange(finding.Location, start, end)));

@@ -20,10 +20,10 @@ internal static class NoBreakSpace
     /// Finds the no-break space that probably caused a syntax error. Only the line of the error and the lines shortly before it are
     /// searched. Returns null if these lines have no such space.
     /// </summary>
-    /// <param name="line">The line of the error. Lines and columns are counted from 1.</param>
-    public static (int Line, int Column)? FindBefore(string text, int line)
+    /// <param name="errorLineNumber">The line of the error. Lines and columns are counted from 1.</param>
+    public static (int Line, int Column)? FindNearSyntaxError(string text, int errorLineNumber)
     {
-        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, line - MaxLineDistance, line))
+        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, errorLineNumber - MaxLineDistance, errorLineNumber))
         {
             var spaceIndex = FindMisreadSpace(lineText);
             if (spaceIndex >= 0)

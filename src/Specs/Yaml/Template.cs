@@ -34,12 +34,12 @@ public static partial class Template
     /// Finds the template expression that probably caused a syntax error. Only the line of the error and the two preceding lines are
     /// searched.
     /// </summary>
-    /// <param name="line">The line of the error, counted from 1.</param>
-    public static (int Line, int Column, string Explanation)? FindBefore(string text, int line)
+    /// <param name="errorLineNumber">The line of the error, counted from 1.</param>
+    public static (int Line, int Column, string Explanation)? FindNearSyntaxError(string text, int errorLineNumber)
     {
         const int MaxLineDistance = 2;
         (int, int, string)? lastMatch = null;
-        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, line - MaxLineDistance, line))
+        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, errorLineNumber - MaxLineDistance, errorLineNumber))
         {
             if (UnquotedPattern().Match(lineText) is { Success: true } match)
             {

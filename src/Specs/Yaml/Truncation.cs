@@ -10,41 +10,41 @@ public static class Truncation
     /// Returns true if a file appears to be truncated. A file counts as truncated if it is a strict prefix of its previous version and does
     /// not end cleanly after a manifest.
     /// </summary>
-    public static bool IsTruncated(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous)
+    public static bool IsTruncated(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previousFile)
     {
-        if (!IsStrictPrefix(file, previous))
+        if (!IsStrictPrefix(file, previousFile))
         {
             return false;
         }
 
         var lastKeptLine = SplitLines(file).LastOrDefault(HasContent) ?? "";
-        var firstRemovedLine = SplitLines(previous[file.Length..]).FirstOrDefault(HasContent);
+        var firstRemovedLine = SplitLines(previousFile[file.Length..]).FirstOrDefault(HasContent);
         var endsManifest =
             firstRemovedLine is null
             || IsMarker(firstRemovedLine, "---")
             || IsMarker(firstRemovedLine, "...")
             || IsMarker(lastKeptLine, "...");
-        return !endsManifest || EndsAbruptly(file, previous);
+        return !endsManifest || EndsAbruptly(file, previousFile);
     }
 
     /// <summary>
     /// Returns true if a file is a strict prefix of its previous version and ends abruptly. An abrupt end is an incomplete line or a final
     /// <c>---</c>. Use this method for files such as kustomizations, in which removing the last lines is an ordinary edit.
     /// </summary>
-    public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous)
+    public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previousFile)
     {
-        if (!IsStrictPrefix(file, previous))
+        if (!IsStrictPrefix(file, previousFile))
         {
             return false;
         }
 
         var lines = SplitLines(file);
-        var endsInsideLine = lines[^1].Length > 0 && !string.IsNullOrWhiteSpace(SplitLines(previous[file.Length..])[0]);
+        var endsInsideLine = lines[^1].Length > 0 && !string.IsNullOrWhiteSpace(SplitLines(previousFile[file.Length..])[0]);
         return endsInsideLine || IsMarker(lines.LastOrDefault(HasContent) ?? "", "---");
     }
 
-    private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous) =>
-        file.Length < previous.Length && previous.StartsWith(file);
+    private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previousFile) =>
+        file.Length < previousFile.Length && previousFile.StartsWith(file);
 
     private static string[] SplitLines(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text).Split('\n');
 

@@ -91,13 +91,13 @@ public sealed class YamlDocument
             return;
         }
 
-        if (Template.FindBefore(_text, checked((int)position.Line)) is var (line, column, explanation))
+        if (Template.FindNearSyntaxError(_text, checked((int)position.Line)) is var (line, column, explanation))
         {
             ReportTemplateError(ToLocation(line, column), explanation);
             return;
         }
 
-        if (NoBreakSpace.FindBefore(_text, checked((int)position.Line)) is { } noBreakSpace)
+        if (NoBreakSpace.FindNearSyntaxError(_text, checked((int)position.Line)) is { } noBreakSpace)
         {
             ReportError(
                 ToLocation(noBreakSpace.Line, noBreakSpace.Column),
@@ -148,7 +148,7 @@ public sealed class YamlDocument
     {
         try
         {
-            if (!_events.Begin())
+            if (!_events.TryAdvanceToRootNode())
             {
                 return;
             }
@@ -156,7 +156,7 @@ public sealed class YamlDocument
             Root = ReadNode(depth: 0, node => Root = node);
             if (!_isStopped)
             {
-                _events.Finish();
+                _events.SkipRemainingEvents();
                 IsComplete = true;
             }
         }
@@ -198,7 +198,7 @@ public sealed class YamlDocument
         var previousMaxDepth = _maxDepthReached;
         _maxDepthReached = depth;
         var node = ReadContent(anchoredEvent, depth, location, attachToParent);
-        _anchorsByName[anchorName] = new(node, Nodes: _nodeCount - previousNodeCount + 1, Height: _maxDepthReached - depth);
+        _anchorsByName[anchorName] = new(node, NodeCount: _nodeCount - previousNodeCount + 1, Height: _maxDepthReached - depth);
         _maxDepthReached = Math.Max(previousMaxDepth, _maxDepthReached);
         return node;
     }
@@ -256,7 +256,7 @@ public sealed class YamlDocument
             return new YamlRefused(location);
         }
 
-        return TryCountNodesWithinLimits(anchor.Nodes - 1, depth + anchor.Height, location) ? anchor.Node : new YamlRefused(location);
+        return TryCountNodesWithinLimits(anchor.NodeCount - 1, depth + anchor.Height, location) ? anchor.Node : new YamlRefused(location);
     }
 
     private bool TryCountNodesWithinLimits(int nodeCount, int depth, SourceLocation location)
@@ -490,7 +490,7 @@ public sealed class YamlDocument
 
     private SourceLocation ToLocation(int line, int column) => new(_path, line + _lineOffset, column);
 
-    /// <param name="Nodes">The number of keys and values in the subtree, including its root.</param>
+    /// <param name="NodeCount">The number of keys and values in the subtree, including its root.</param>
     /// <param name="Height">The number of levels below the node.</param>
-    private sealed record Anchored(YamlNode Node, int Nodes, int Height);
+    private sealed record Anchored(YamlNode Node, int NodeCount, int Height);
 }

@@ -19,7 +19,7 @@ public sealed class YamlEvents(string text)
     public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no current parsing event");
 
     /// <summary>Skips the start events of the stream and the document. Returns false if the stream has no document.</summary>
-    public bool Begin()
+    public bool TryAdvanceToRootNode()
     {
         Advance();
         Advance();
@@ -68,7 +68,7 @@ public sealed class YamlEvents(string text)
     }
 
     /// <summary>Reads the remaining events to detect syntax errors, such as a stray line after the document.</summary>
-    public void Finish()
+    public void SkipRemainingEvents()
     {
         var hasMore = true;
         while (hasMore)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Yaml;
 
 public static class YamlText
 {
-    public static string? Decode(ReadOnlySpan<byte> bytes, out int badOffset)
+    public static string? DecodeUtf8(ReadOnlySpan<byte> bytes, out int badOffset)
     {
         var byteOrderMark = "\uFEFF"u8;
         var contentOffset = bytes.StartsWith(byteOrderMark) ? byteOrderMark.Length : 0;

@@ -21,7 +21,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     private readonly ConcurrentDictionary<Key, WriteQueue> _writes = [];
 
     /// <summary>Returns the longest backoff that applies to a call, or null if the call can proceed.</summary>
-    internal ActiveBackoff? Find(ServerCall call)
+    internal ActiveBackoff? FindLongestBackoff(ServerCall call)
     {
         lock (_lock)
         {
@@ -35,7 +35,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     {
         var (scope, backoff) = failure switch
         {
-            { Cause: BackoffCause.LoginRejected } => (call.Rejection, call.AfterRejection),
+            { Cause: BackoffCause.LoginRejected } => (call.RejectionScope, call.RejectionBackoff),
             { Cause: BackoffCause.RateLimited, RetryAfter: null } => (BackoffScope.Login, AfterRateLimit),
             { Cause: BackoffCause.RateLimited } => (BackoffScope.Login, AfterError),
             _ => (BackoffScope.Repository, AfterError),
@@ -103,7 +103,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     }
 
     private static Key[] ListKeys(ServerCall call) =>
-        [CreateKey(call, BackoffScope.Login), CreateKey(call, BackoffScope.Repository), CreateKey(call, call.Rejection)];
+        [CreateKey(call, BackoffScope.Login), CreateKey(call, BackoffScope.Repository), CreateKey(call, call.RejectionScope)];
 
     private static Key CreateKey(ServerCall call, BackoffScope scope) =>
         new(call.Server, call.Login, scope, scope == BackoffScope.Login ? "" : call.Repository);

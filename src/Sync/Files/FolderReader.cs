@@ -40,8 +40,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
     public Func<ReadOnlySpan<byte>, string> Decode { get; init; } = Encoding.UTF8.GetString;
 
-    /// <param name="name">The name of the tree, for use in messages.</param>
-    public RevisionFiles Read(SourceEntry root, string name, string path)
+    /// <param name="treeName">The name of the tree, for use in messages.</param>
+    public RevisionFiles Read(SourceEntry root, string treeName, string path)
     {
         try
         {
@@ -50,7 +50,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             if (entry is null)
             {
                 return new RevisionFiles.PathMissing(
-                    $"The path '{path}' does not exist in {name}. No changes are applied. Restore the path, or correct the configuration."
+                    $"The path '{path}' does not exist in {treeName}. No changes are applied. Restore the path, or correct the configuration."
                 );
             }
 
@@ -65,7 +65,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
         catch (LimitExceededException exception)
         {
-            return RevisionFiles.TooLarge.Create(name, exception.Message);
+            return RevisionFiles.TooLarge.Create(treeName, exception.Message);
         }
 
         if (_files.Count > 0 || _refusedPaths.Count > 0)
@@ -75,7 +75,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         var displayPath = path.Length == 0 ? "/" : path;
         return new RevisionFiles.Empty(
-            $"No YAML files were found under '{displayPath}' in {name}, so no changes are applied. "
+            $"No YAML files were found under '{displayPath}' in {treeName}, so no changes are applied. "
                 + "If you meant to stop managing the last cluster, add a placeholder YAML file that contains only a comment.",
             _findings.ToImmutable()
         );
@@ -117,7 +117,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         chargeBytes?.Invoke(size);
-        _ignoreFiles.Add(folder, file.Read().Content);
+        _ignoreFiles.AddPatterns(folder, file.Read().Content);
     }
 
     private void ReadFolder(SourceEntry folder, string path, int depth)
@@ -220,7 +220,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
-        var sizeError = limits.ExplainTooLarge(size);
+        var sizeError = limits.FindFileSizeError(size);
         if (ManifestReader.IsJsonFile(path) && !AcceptRelevantJsonOrWarn(entry, path, size))
         {
             return;

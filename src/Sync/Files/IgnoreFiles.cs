@@ -20,7 +20,7 @@ internal sealed class IgnoreFiles(Repository repository)
     public bool HasPatterns { get; private set; }
 
     /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>
-    public void Add(string folder, byte[] content)
+    public void AddPatterns(string folder, byte[] content)
     {
         var prefix = folder.Length == 0 ? "" : $"/{Escape(folder)}";
         var lines = Encoding.UTF8.GetString(content).Split('\n').Select(line => line.TrimEnd('\r', ' '));

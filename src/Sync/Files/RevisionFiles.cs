@@ -8,7 +8,7 @@ public abstract record RevisionFiles
     private RevisionFiles() { }
 
     /// <param name="exists">Returns true if this revision has a file at the path.</param>
-    public RevisionFiles RejectLostSource(SourceSummary before, Func<string, bool> exists)
+    public RevisionFiles RejectLostSource(SourceSummary previousSources, Func<string, bool> exists)
     {
         if (this is not Read files)
         {
@@ -17,7 +17,7 @@ public abstract record RevisionFiles
 
         bool IsOmitted(string path) => exists(path) && !files.Refused.Contains(path) && !files.Files.Any(file => file.Path == path);
 
-        var error = files.Sources.FindLostSource(before, IsOmitted);
+        var error = files.Sources.FindLostSourceError(previousSources, IsOmitted);
         return error is null ? this : new BuildFailed(error);
     }
 

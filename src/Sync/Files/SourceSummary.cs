@@ -38,9 +38,9 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     /// drop alerts and stop managing clusters.
     /// </summary>
     /// <param name="isOmitted">Returns true if a file exists, but the operator does not read it.</param>
-    public Finding? FindLostSource(SourceSummary before, Func<string, bool> isOmitted)
+    public Finding? FindLostSourceError(SourceSummary previousSummary, Func<string, bool> isOmitted)
     {
-        var warning = FindNewlySkippedProvider(before, isOmitted)?.Warning ?? FindNewClaimWarning(before);
+        var warning = FindNewlySkippedProvider(previousSummary, isOmitted)?.Warning ?? FindNewClaimWarning(previousSummary);
         if (warning is null)
         {
             return null;
@@ -55,13 +55,13 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
         };
     }
 
-    private SkippedSource? FindNewlySkippedProvider(SourceSummary before, Func<string, bool> isOmitted)
+    private SkippedSource? FindNewlySkippedProvider(SourceSummary previousSummary, Func<string, bool> isOmitted)
     {
-        var previouslySkippedKeys = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
+        var previouslySkippedKeys = previousSummary.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
         var newlySkippedSources = Skipped.RemoveAll(source => previouslySkippedKeys.Contains((source.Owner, source.Reference)));
         foreach (var source in newlySkippedSources)
         {
-            if (ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner))
+            if (ManifestCounts.GetValueOrDefault(source.Owner) < previousSummary.ManifestCounts.GetValueOrDefault(source.Owner))
             {
                 return source;
             }
@@ -69,11 +69,12 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
 
         // A skipped source with a new name may have replaced the source that read a file.
         var localSource = newlySkippedSources.FirstOrDefault(source => !source.IsExternal);
-        return localSource is not null && HasLostFile(before, isOmitted) ? localSource : null;
+        return localSource is not null && HasLostFile(previousSummary, isOmitted) ? localSource : null;
     }
 
-    private bool HasLostFile(SourceSummary before, Func<string, bool> isOmitted) =>
-        before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(file => HasLostReader(file.Key, file.Value, isOmitted));
+    private bool HasLostFile(SourceSummary previousSummary, Func<string, bool> isOmitted) =>
+        previousSummary.PlainFiles.Any(isOmitted)
+        || previousSummary.ReaderCounts.Any(file => HasLostReader(file.Key, file.Value, isOmitted));
 
     private bool HasLostReader(string file, int previousReaderCount, Func<string, bool> isOmitted)
     {
@@ -86,16 +87,16 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     }
 
     /// <summary>Finds a plain file that a source now claims, or a file that may have moved into a skipped source.</summary>
-    private Finding? FindNewClaimWarning(SourceSummary before)
+    private Finding? FindNewClaimWarning(SourceSummary previousSummary)
     {
-        var previousFiles = before.PlainFiles.Union(before.ReaderCounts.Keys);
+        var previousFiles = previousSummary.PlainFiles.Union(previousSummary.ReaderCounts.Keys);
         var missingFiles = previousFiles.Except([.. PlainFiles, .. ReaderCounts.Keys, .. ClaimedFiles.Keys]);
         var skipsLocalSource = Skipped.Any(source => !source.IsExternal);
         var movedFileNames = skipsLocalSource ? missingFiles.Select(Path.GetFileName).ToHashSet() : [];
-        var newlyClaimedFiles = ClaimedFiles.RemoveRange(before.ClaimedFiles.Keys);
+        var newlyClaimedFiles = ClaimedFiles.RemoveRange(previousSummary.ClaimedFiles.Keys);
         foreach (var (file, warning) in newlyClaimedFiles.OrderBy(claim => claim.Key, StringComparer.Ordinal))
         {
-            if (before.PlainFiles.Contains(file) || movedFileNames.Contains(Path.GetFileName(file)))
+            if (previousSummary.PlainFiles.Contains(file) || movedFileNames.Contains(Path.GetFileName(file)))
             {
                 return warning;
             }

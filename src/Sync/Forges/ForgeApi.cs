@@ -182,7 +182,7 @@ internal sealed class ForgeApi
     private static bool HasRequiredFields(object payload) =>
         payload switch
         {
-            IIdentified identified => identified.IsIdentified,
+            IIdentified identified => identified.HasIdentifier,
             IEnumerable<object?> rows => rows.All(row => row is not null),
             _ => true,
         };
@@ -229,7 +229,7 @@ internal sealed record ForgeCredentials(
 /// </summary>
 internal interface IIdentified
 {
-    bool IsIdentified { get; }
+    bool HasIdentifier { get; }
 }
 
 /// <param name="RateLimitHeaders">The prefix of the rate limit headers, which is passed to <see cref="ForgeHttp"/>.</param>

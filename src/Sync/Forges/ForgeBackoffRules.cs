@@ -5,10 +5,10 @@ using GitOpsOperator.Sync.Backoffs;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>Translates between a Git provider's API and <see cref="ServerBackoffs"/>.</summary>
-/// <param name="rateLimitHeaders">
+/// <param name="rateLimitHeaderPrefix">
 /// The prefix of the provider's <c>remaining</c> and <c>reset</c> headers. The reset time is in seconds since the Unix epoch.
 /// </param>
-internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHeaders, TimeProvider time)
+internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHeaderPrefix, TimeProvider time)
 {
     private static readonly string[] TokenHeaders = ["Authorization", "PRIVATE-TOKEN"];
     private static readonly Backoff AfterRejectedToken = new(TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1));
@@ -90,7 +90,7 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
 
     private long? ReadRateLimitHeader(HttpResponseMessage response, string nameSuffix)
     {
-        if (!response.Headers.TryGetValues(rateLimitHeaders + nameSuffix, out var headerValues))
+        if (!response.Headers.TryGetValues(rateLimitHeaderPrefix + nameSuffix, out var headerValues))
         {
             return null;
         }

@@ -9,11 +9,11 @@ namespace GitOpsOperator.Sync.Forges;
 /// throttles writes. It uses conditional requests for cached resources. Requests run concurrently, so per-request state
 /// must be kept in local variables.
 /// </summary>
-/// <param name="rateLimitHeaders">See <see cref="ForgeBackoffRules"/>.</param>
-internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, TimeProvider time, HttpMessageHandler inner)
+/// <param name="rateLimitHeaderPrefix">See <see cref="ForgeBackoffRules"/>.</param>
+internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaderPrefix, TimeProvider time, HttpMessageHandler inner)
     : DelegatingHandler(inner)
 {
-    private readonly ForgeBackoffRules _rules = new(options, rateLimitHeaders, time);
+    private readonly ForgeBackoffRules _rules = new(options, rateLimitHeaderPrefix, time);
     private readonly ResponseCache _cache = new();
     private readonly ServerBackoffs _backoffs = options.Backoffs ?? new(time);
 
@@ -59,7 +59,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         CancellationToken cancellationToken
     )
     {
-        if (_backoffs.Find(call) is { } backoff)
+        if (_backoffs.FindLongestBackoff(call) is { } backoff)
         {
             throw ForgeBackoffRules.ToException(backoff);
         }
@@ -83,7 +83,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
                 _backoffs.RecordSuccess(call);
             }
 
-            return _cache.ResolveResponse(request, response, cachedResponse);
+            return _cache.RestoreOrStoreResponse(request, response, cachedResponse);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
@@ -145,7 +145,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         var message =
             $"Cannot reach {options.Api.Host} ({reason.TrimEnd('.')}). The operator retries automatically. Check pullRequests.api, "
             + "DNS and the network. If the server uses a private CA, check caFile."
-            + ProxyChoice.DescribeIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable);
+            + ProxyChoice.DescribeIgnoredProxy(options.Api, options.Proxy, Environment.GetEnvironmentVariable);
         return ForgeBackoffRules.ToException(_backoffs.RecordFailure(call, new(BackoffCause.Unreachable, message)), cause);
     }
 }

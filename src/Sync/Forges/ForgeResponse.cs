@@ -29,7 +29,7 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
                 }
 
                 var messageText = message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText();
-                return Redaction.Apply(messageText);
+                return Redaction.Redact(messageText);
             }
             catch (JsonException)
             {
@@ -43,7 +43,7 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
     /// The query string of the next page, or null on the last page. The host and path in the <c>Link</c> header are ignored, because a
     /// server behind a proxy may not know its public address.
     /// </summary>
-    public string? NextQuery => NextLinkPattern().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
+    public string? NextPageQuery => NextLinkPattern().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
 
     /// <summary>The number of the last page, or null if the <c>Link</c> header has no such link.</summary>
     public int? LastPage =>

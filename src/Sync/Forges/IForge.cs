@@ -19,22 +19,22 @@ public interface IForge
     string GetHeadRef(int number);
 
     /// <summary>If the provider cannot filter by branch, the result also includes pull requests for other branches.</summary>
-    /// <param name="target">The short name of the branch.</param>
-    Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken);
+    /// <param name="targetBranch">The short name of the branch.</param>
+    Task<OpenPulls> ListOpenPullsAsync(string targetBranch, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns a small number of merged pull requests, with the most recently updated first. The result may also include pull requests that
     /// were closed without a merge.
     /// </summary>
-    Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken);
+    Task<IReadOnlyList<PullRequest>> ListRecentlyClosedPullsAsync(CancellationToken cancellationToken);
 
     /// <summary>The list is empty if the provider does not expose a merge queue.</summary>
-    /// <param name="target">The short name of the branch.</param>
-    Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken) =>
+    /// <param name="targetBranch">The short name of the branch.</param>
+    Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string targetBranch, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<QueuedMerge>>([]);
 
     /// <summary>Returns the current state of a pull request, or null if the pull request does not exist.</summary>
-    Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken);
+    Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the operator's comment that starts with the given text, or null if no match is found. Comments from other accounts are

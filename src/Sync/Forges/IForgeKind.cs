@@ -26,7 +26,7 @@ public interface IForgeKind
     /// <summary>Derives the API root and the repository name from a repository URL. Returns null if they cannot be derived.</summary>
     (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl);
 
-    bool IsRepository(string repository);
+    bool IsValidRepositoryName(string repository);
 
     /// <summary>
     /// Returns the validation errors for the app options. Each error starts with the option's name, such as <c>id: …</c>. A provider

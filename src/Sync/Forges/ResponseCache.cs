@@ -40,7 +40,11 @@ internal sealed class ResponseCache
     }
 
     /// <param name="cachedResponse">The value that <see cref="MakeConditional"/> returned for this request.</param>
-    public HttpResponseMessage ResolveResponse(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? cachedResponse)
+    public HttpResponseMessage RestoreOrStoreResponse(
+        HttpRequestMessage request,
+        HttpResponseMessage response,
+        CachedResponse? cachedResponse
+    )
     {
         if (response.StatusCode == HttpStatusCode.NotModified && cachedResponse is not null)
         {

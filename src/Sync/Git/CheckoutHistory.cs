@@ -6,14 +6,14 @@ namespace GitOpsOperator.Sync.Git;
 public static class CheckoutHistory
 {
     /// <summary>Returns true if HEAD is the given commit or a descendant of that commit.</summary>
-    /// <param name="root">The folder that contains <c>.git</c>.</param>
+    /// <param name="checkoutFolder">The folder that contains <c>.git</c>.</param>
     /// <exception cref="IOException">The history cannot be read, or the clone is too shallow to determine the result.</exception>
-    public static bool Contains(string root, string commit)
+    public static bool HeadContainsCommit(string checkoutFolder, string commit)
     {
         LibGit2.IgnoreHostConfiguration();
         try
         {
-            using var repository = new Repository(root);
+            using var repository = new Repository(checkoutFolder);
             var head = repository.Head.Tip;
             var target = repository.Lookup<Commit>(commit);
             var isAncestorOfHead =

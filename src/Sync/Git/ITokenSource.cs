@@ -12,13 +12,13 @@ public interface ITokenSource
     string Remedy { get; }
 
     /// <summary>Returns a token, or an error if no token can be obtained. The token is valid for at least a few more minutes.</summary>
-    Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken);
+    Task<(string? Token, SyncError? Error)> GetTokenAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Waits briefly if the current token is so new that the server might not accept it yet. Call this method after a rejection.
     /// </summary>
     /// <returns>True if the caller should retry with the same token.</returns>
-    Task<bool> WaitIfNewAsync(CancellationToken cancellationToken);
+    Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken);
 
     /// <summary>Discards the cached token, so that the next token includes any newly granted permissions.</summary>
     void DiscardToken();

@@ -7,10 +7,10 @@ internal static partial class RefSelector
 {
     public static bool IsCommit(string name) => CommitPattern().IsMatch(name);
 
-    public static bool IsUsable(string name) => IsCommit(name) || NamePattern().IsMatch(name);
+    public static bool IsValidRef(string name) => IsCommit(name) || NamePattern().IsMatch(name);
 
     /// <summary>Returns the full ref names to try, in order. A branch takes precedence over a tag with the same short name.</summary>
-    public static IReadOnlyList<string> ListCandidates(string name) =>
+    public static IReadOnlyList<string> ListCandidateRefs(string name) =>
         name.StartsWith("refs/", StringComparison.Ordinal) ? [name] : [$"refs/heads/{name}", $"refs/tags/{name}"];
 
     [GeneratedRegex(@"\A[0-9a-f]{40}\z", RegexOptions.CultureInvariant)]

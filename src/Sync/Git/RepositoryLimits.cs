@@ -58,7 +58,7 @@ public sealed record RepositoryLimits
     internal long MaxInspectedBytes => Math.Min(MaxTotalBytes, long.MaxValue / 4) * 4;
 
     /// <summary>Returns the error message for a file that exceeds the size limit, or null if the size is allowed.</summary>
-    public string? ExplainTooLarge(long bytes)
+    public string? FindFileSizeError(long bytes)
     {
         if (bytes <= MaxFileBytes)
         {

@@ -98,7 +98,7 @@ public sealed record RepositoryOptions
             errors.AddRange(ValidateSshFile("sshKeyFile", SshKeyFile).Concat(ValidateSshFile("knownHostsFile", KnownHostsFile)));
         }
 
-        if (!RefSelector.IsUsable(Ref))
+        if (!RefSelector.IsValidRef(Ref))
         {
             errors.Add(
                 $"ref '{Redaction.Sanitize(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a full commit SHA. "
@@ -151,7 +151,7 @@ public sealed record RepositoryOptions
             return [$"{optionName} is missing. An SSH URL requires both a private key and a known hosts file"];
         }
 
-        return SshCommand.IsUsable(file)
+        return SshCommand.IsSafeUnquotedPath(file)
             ? []
             : [$"{optionName} '{Redaction.Sanitize(file)}' must be an absolute path without spaces or special characters"];
     }

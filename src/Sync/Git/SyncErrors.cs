@@ -20,12 +20,12 @@ internal static class SyncErrors
     /// <summary>The commit message trailer that confirms a force push by naming the replaced revision.</summary>
     public const string RewriteTrailer = "Replaces-Revision: ";
 
-    public static SyncError CreateForcePushError(RepositoryOptions options, string accepted, string tip) =>
+    public static SyncError CreateForcePushError(RepositoryOptions options, string acceptedCommit, string tip) =>
         new(
             SyncErrorKind.Rewritten,
             $"{options.Ref} in {options.Url} was force-pushed: {tip[..12]} does not descend from the last accepted commit, "
-                + $"{accepted[..12]}. No changes are applied. Push a commit on top of the accepted commit. "
-                + $"If the force push was intentional, push a commit with the trailer \"{RewriteTrailer}{accepted[..12]}\", "
+                + $"{acceptedCommit[..12]}. No changes are applied. Push a commit on top of the accepted commit. "
+                + $"If the force push was intentional, push a commit with the trailer \"{RewriteTrailer}{acceptedCommit[..12]}\", "
                 + "or set allowRewrite for this repository."
         );
 
@@ -99,6 +99,6 @@ internal static class SyncErrors
 
     private static string DescribeIgnoredProxy(RepositoryOptions options) =>
         Uri.TryCreate(options.Url, UriKind.Absolute, out var url)
-            ? ProxyChoice.DescribeIgnored(url, options.Proxy, Environment.GetEnvironmentVariable)
+            ? ProxyChoice.DescribeIgnoredProxy(url, options.Proxy, Environment.GetEnvironmentVariable)
             : "";
 }

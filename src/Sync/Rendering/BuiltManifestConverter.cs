@@ -7,7 +7,7 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sources, ManifestSource source, RenderedSource rendered)
+internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sources, ManifestSource source, RenderedSource renderedSource)
 {
     private readonly Dictionary<IReadOnlyList<string>, IReadOnlyList<string>> _inputs = [];
 
@@ -45,13 +45,13 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
     private void AddOwnManifest(string builtText, ManifestSources trace, SubstitutionResult substitution, VariableSet? variables)
     {
         var content = Encoding.UTF8.GetBytes(substitution.Text);
-        if (tree.Limits.ExplainTooLarge(content.Length) is { } sizeError)
+        if (tree.Limits.FindFileSizeError(content.Length) is { } sizeError)
         {
             RefuseFile(trace.File, RepositoryLimits.FileTooLargeRule, sizeError);
             return;
         }
 
-        var start = tree.GetStart(trace.File);
+        var start = tree.GetStartLocation(trace.File);
         var defaultNamespace = source.DefaultNamespace;
 
         var identity = BuildInput.ComputeDigest([
@@ -59,7 +59,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             defaultNamespace?.Text ?? "",
             .. substitution.Problems.Select(problem => $"{problem}"),
         ]);
-        rendered.Files.Add(
+        renderedSource.Files.Add(
             new(trace.File, content, identity, GetInputs(trace))
             {
                 Complete = CompleteManifest,
@@ -72,7 +72,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         {
             var root = trace.MapToSources(manifest.Root ?? YamlTrees.ToMapping(start));
             manifest.ReplaceRoot(root);
-            manifest.Findings.MoveTo(root.Location);
+            manifest.Findings.SetAllLocations(root.Location);
             DefaultNamespace.Apply(manifest, defaultNamespace);
             if (variables is not null && !substitution.Problems.IsEmpty)
             {
@@ -114,7 +114,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         if (root is null)
         {
             throw new BuildException(
-                tree.GetStart(trace.File),
+                tree.GetStartLocation(trace.File),
                 "the manifest is not valid YAML after variable substitution. Check the values of the variables"
             );
         }
@@ -124,7 +124,9 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             .. substitution.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(problem => problem.Expression),
         ];
         var inputs = GetInputs(trace).Append(trace.File).Where(file => tree.Find(file) is not null);
-        rendered.DeliveryManifests.Add(new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolvedExpressions));
+        renderedSource.DeliveryManifests.Add(
+            new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolvedExpressions)
+        );
     }
 
     private IReadOnlyList<string> GetInputs(ManifestSources trace)
@@ -140,7 +142,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
 
     private void RefuseFile(string file, string rule, string message)
     {
-        rendered.Refused.Add(file);
-        rendered.Findings.Add(new(FindingSeverity.Error, tree.GetStart(file), "", message, rule));
+        renderedSource.Refused.Add(file);
+        renderedSource.Findings.Add(new(FindingSeverity.Error, tree.GetStartLocation(file), "", message, rule));
     }
 }

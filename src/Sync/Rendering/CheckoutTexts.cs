@@ -5,7 +5,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Collects the text of the changed files, and of the unchanged files that can hold configuration.</summary>
-internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignored, IReadOnlySet<string> changedPaths)
+internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IReadOnlySet<string> changedPaths)
 {
     private static readonly HashSet<string> ConfigurationExtensions = new(
         ".yaml .yml .json .rules .rule .j2 .jinja .erb .tpl .tmpl .template .gotmpl .tftpl .tf .jsonnet .libsonnet .cue".Split(' '),
@@ -34,7 +34,7 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignored, IReadO
         }
 
         var isFirstVisit = _visitedPaths.Add(path);
-        if (!isFirstVisit || ignored.IsIgnored(path, isFolder: entry.Kind == SourceEntryKind.Folder))
+        if (!isFirstVisit || ignoreRules.IsIgnored(path, isFolder: entry.Kind == SourceEntryKind.Folder))
         {
             return;
         }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Sync.Rendering;
 internal sealed class FolderRenderer(
     SourceTree tree,
     FolderScanner scanner,
-    SourceRenderer sources,
+    SourceRenderer sourceRenderer,
     RepositoryIdentity identity,
     string path
 )
@@ -64,7 +64,7 @@ internal sealed class FolderRenderer(
 
             if (isStable)
             {
-                return CombineRenderedFiles(plainFiles, [.. directSources, .. walk.Followed.Values], walk);
+                return CombineRenderedFiles(plainFiles, [.. directSources, .. walk.FollowedSources.Values], walk);
             }
 
             previousWalk = walk;
@@ -81,13 +81,15 @@ internal sealed class FolderRenderer(
             .ToList();
         var includedEntryPoints = entryPoints.Where(entryPoint => _includedFiles.Contains(entryPoint.Path));
         var previousClaimCount = _claims.Count;
-        var walk = new SourceWalk(tree, sources, identity, _claims, previousWalk, IsSkipped);
+        var walk = new SourceWalk(tree, sourceRenderer, identity, _claims, previousWalk, IsSkipped);
         walk.Run(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
 
-        var hasNewVariableSources = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
+        var hasNewVariableSources = sourceRenderer.AddVariableSources(walk.Catalog.VariableSourceNames);
         var hasChangedIncludedFiles = UpdateIncludedFiles(walk, entryPoints.Select(entryPoint => entryPoint.Path));
         var hasNewClaims = _claims.Count != previousClaimCount;
-        var followsSameSources = walk.Followed.Keys.ToHashSet().SetEquals(previousWalk?.Followed.Keys ?? Enumerable.Empty<string>());
+        var followsSameSources = walk
+            .FollowedSources.Keys.ToHashSet()
+            .SetEquals(previousWalk?.FollowedSources.Keys ?? Enumerable.Empty<string>());
         var isStable = !hasNewVariableSources && !hasChangedIncludedFiles && !hasNewClaims && followsSameSources;
         return new(walk, directSources, isStable);
     }
@@ -96,7 +98,7 @@ internal sealed class FolderRenderer(
     {
         var usedFiles = reachedSources.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
         var reportedFiles = plainFiles.Findings.Select(finding => finding.Location.Path);
-        var omissionWarnings = new OmittedManifests(tree, scanner, _claims).Find(path, usedFiles.Concat(reportedFiles));
+        var omissionWarnings = new OmittedManifests(tree, scanner, _claims).ListOmissionWarnings(path, usedFiles.Concat(reportedFiles));
         return new RenderedFiles(tree).Combine(plainFiles, reachedSources, [.. walk.Warnings, .. omissionWarnings], walk.Skipped);
     }
 
@@ -119,7 +121,7 @@ internal sealed class FolderRenderer(
 
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {
-        var candidates = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();
+        var candidates = folders.Select(folder => (Folder: folder, Kustomization: sourceRenderer.TryLoad(folder))).ToList();
         var builds = candidates
             .Select(candidate => candidate.Kustomization)
             .OfType<Kustomization>()
@@ -136,23 +138,23 @@ internal sealed class FolderRenderer(
     private EntryPoint RenderFile(SourceFile file)
     {
         var rendered = new RenderedSource { PlainFile = file };
-        rendered.DeliveryManifests.AddRange(sources.FindDeliveryManifests(file, defaultNamespace: null));
-        return new(file.Path, new ReachedSource(rendered, tree.GetStart(file.Path), []));
+        rendered.DeliveryManifests.AddRange(sourceRenderer.FindDeliveryManifests(file, defaultNamespace: null));
+        return new(file.Path, new ReachedSource(rendered, tree.GetStartLocation(file.Path), []));
     }
 
     private string FindKustomizationFile(string folder) => TreePath.GetChild(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
 
     private EntryPoint RenderBuild(string kustomizationFile)
     {
-        var location = tree.GetStart(kustomizationFile);
-        var renderedSource = sources.Render(new ManifestSource(TreePath.GetParent(kustomizationFile), location));
+        var location = tree.GetStartLocation(kustomizationFile);
+        var renderedSource = sourceRenderer.Render(new ManifestSource(TreePath.GetParent(kustomizationFile), location));
         return new(kustomizationFile, new ReachedSource(renderedSource, location, []));
     }
 
     /// <returns>True if <c>_includedFiles</c> has changed.</returns>
     private bool UpdateIncludedFiles(SourceWalk walk, IEnumerable<string> entryFiles)
     {
-        var followedInputs = walk.Followed.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
+        var followedInputs = walk.FollowedSources.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
         _alwaysReadFiles.UnionWith(_includedFiles.Where(file => !followedInputs.Contains(file)));
         var includedFiles = entryFiles.Where(file => followedInputs.Contains(file) && !_alwaysReadFiles.Contains(file)).ToHashSet();
         var hasChanged = !_includedFiles.SetEquals(includedFiles);

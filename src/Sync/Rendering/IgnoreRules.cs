@@ -38,7 +38,7 @@ internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string file
         {
             _handle ??= new(gitFolder);
             _patterns ??= new(_handle);
-            _patterns.Add(folder, tree.ReadBytes(file));
+            _patterns.AddPatterns(folder, tree.ReadBytes(file));
         }
     }
 }

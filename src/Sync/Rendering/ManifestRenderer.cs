@@ -33,7 +33,9 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
             var message =
                 $"the configured path uses a symbolic link to {DisplayText.Quote(tree.Find(link)!.ReadLink())}. "
                 + "Set the repository's path to the target of the link";
-            return new RevisionFiles.BuildFailed(new(FindingSeverity.Error, tree.GetStart(link), "", message, RevisionFiles.LinkRule));
+            return new RevisionFiles.BuildFailed(
+                new(FindingSeverity.Error, tree.GetStartLocation(link), "", message, RevisionFiles.LinkRule)
+            );
         }
 
         tree.IsKustomizeV1 = request.Mode == RenderMode.KustomizeV1;

@@ -20,7 +20,7 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
         );
 
     /// <param name="usedFiles">The files that were read or already have a finding.</param>
-    public IEnumerable<Finding> Find(string folder, IEnumerable<string> usedFiles)
+    public IEnumerable<Finding> ListOmissionWarnings(string folder, IEnumerable<string> usedFiles)
     {
         var files = scanner.ListFiles(folder);
         var hasCheckedAllFiles = files is not null;
@@ -42,7 +42,7 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
             else if (IsRelevant(file, tree.Decode(entry.Read().Content)))
             {
                 var reason = claims.Covers(file) ? ClaimedReason : UnlistedReason;
-                yield return CreateWarning(tree.GetStart(file), reason);
+                yield return CreateWarning(tree.GetStartLocation(file), reason);
             }
         }
 
@@ -50,7 +50,7 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
         {
             yield return RenderRules.CreateWarning(
                 RenderRules.ManifestOmitted,
-                tree.GetStart(folder),
+                tree.GetStartLocation(folder),
                 "cannot check all unused files for manifests, because they exceed the size limits. Add unrelated folders to .gitopsignore"
             );
         }

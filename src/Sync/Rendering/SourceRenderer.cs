@@ -75,7 +75,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         foreach (var part in DocumentSplitter.Split(text).Where(part => MayDefineSourceOrVariables(part.Text)))
         {
             var root = DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsKustomizeV1);
-            foreach (var manifest in YamlTrees.Flatten(root).Where(DefinesSourceOrVariables))
+            foreach (var manifest in YamlTrees.ListManifests(root).Where(DefinesSourceOrVariables))
             {
                 deliveryManifests.Add(
                     new(DefaultNamespace.Apply(manifest, defaultNamespace), Inputs: [file.Path], UnresolvedExpressions: [])
@@ -162,7 +162,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var reason = $"it contains {ArgoSkipMarker}. To manage it, remove that comment";
         foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))))
         {
-            renderedSource.Findings.Add(OmittedManifests.CreateWarning(tree.GetStart(file.Path), reason));
+            renderedSource.Findings.Add(OmittedManifests.CreateWarning(tree.GetStartLocation(file.Path), reason));
         }
         return scannedFiles.Files.Except(skippedFiles);
     }

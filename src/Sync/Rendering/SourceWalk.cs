@@ -37,21 +37,21 @@ internal sealed class SourceWalk
     private readonly ApplicationSet _sets;
     private readonly FolderClaims _claims;
 
-    /// <param name="previous">The previous rendering pass, or null for the first pass.</param>
+    /// <param name="previousWalk">The previous rendering pass, or null for the first pass.</param>
     /// <param name="isSkipped">Returns true for a source that must be skipped without a warning.</param>
     public SourceWalk(
         SourceTree tree,
         SourceRenderer renderer,
         RepositoryIdentity identity,
         FolderClaims claims,
-        SourceWalk? previous,
+        SourceWalk? previousWalk,
         Func<ManifestSource, bool> isSkipped
     )
     {
         _filter = tree.Filter;
         _renderer = renderer;
         _isSkipped = isSkipped;
-        Catalog = new(previous?.Catalog);
+        Catalog = new(previousWalk?.Catalog);
         _matcher = new(tree, identity, claims, Warnings);
         _claims = claims;
         _sets = new(tree, _matcher);
@@ -64,7 +64,7 @@ internal sealed class SourceWalk
     public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
     /// <summary>The Flux and Argo CD sources that were rendered in this pass, keyed by <c>ManifestSource.Key</c>.</summary>
-    public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
+    public OrderedDictionary<string, ReachedSource> FollowedSources { get; } = [];
 
     public List<Finding> Warnings { get; } = [];
 
@@ -117,8 +117,8 @@ internal sealed class SourceWalk
             try
             {
                 var sources = ResolveSourcesOrWarn(manifest).FindAll(source => shouldFollow(source) && !_isSkipped(source));
-                sources.ForEach(source => _claims.Add(source.Folder, isFollowed: true));
-                foreach (var source in sources.Where(source => !Followed.ContainsKey(source.Key)))
+                sources.ForEach(source => _claims.ClaimPath(source.Folder, isFollowed: true));
+                foreach (var source in sources.Where(source => !FollowedSources.ContainsKey(source.Key)))
                 {
                     children.Add(FollowSource(parent, manifest, source));
                 }
@@ -142,7 +142,7 @@ internal sealed class SourceWalk
 
     private ReachedSource FollowSource(ReachedSource parent, DeliveryManifest manifest, ManifestSource source)
     {
-        if (Followed.Count == MaxSources)
+        if (FollowedSources.Count == MaxSources)
         {
             throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
         }
@@ -150,12 +150,12 @@ internal sealed class SourceWalk
         // For a plain file, use the location of the Flux or Argo CD manifest instead of the start of the file.
         var isInPlainFile = parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path;
         var entry = isInPlainFile ? manifest.Manifest.Location : parent.Entry;
-        Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
+        FollowedSources[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
         {
             Owners = [.. parent.Owners, SourceMatcher.GetId(manifest.Manifest)],
             ArgoSource = source.ArgoSource,
         };
-        return Followed[source.Key];
+        return FollowedSources[source.Key];
     }
 
     private List<ManifestSource> ResolveSourcesOrWarn(DeliveryManifest delivery)
@@ -168,7 +168,7 @@ internal sealed class SourceWalk
 
         if (delivery.Kind is "ResourceSet" or TemplatedSources.HelmKind)
         {
-            TemplatedSources.Skip(manifest, _matcher);
+            TemplatedSources.ClaimFoldersAndSkipSources(manifest, _matcher);
         }
         else if (delivery.Kind == "FluxInstance")
         {
@@ -177,8 +177,8 @@ internal sealed class SourceWalk
 
         return (manifest.GetGroup(), delivery.Kind) switch
         {
-            (DeliveryManifests.FluxKustomizeGroup, "Kustomization") when _flux.ToSource(delivery) is { } source => [source],
-            (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(delivery),
+            (DeliveryManifests.FluxKustomizeGroup, "Kustomization") when _flux.ResolveSourceOrSkip(delivery) is { } source => [source],
+            (DeliveryManifests.ArgoGroup, "Application") => _argo.ResolveSources(delivery),
             _ => [],
         };
     }

@@ -21,7 +21,7 @@ public sealed class BackupRuleTests
     [InlineData(3, 2)]
     public void Backup_copies_a_replica_if_there_is_one(int size, int source)
     {
-        var desired = Scene.Desire(Nightly, $"size: {size}");
+        var desired = ValkeyTestStates.Desire(Nightly, $"size: {size}");
 
         Assert.Equal(source, Assert.IsType<StartBackup>(Decide(desired, Observe(desired))).Index);
     }
@@ -32,46 +32,47 @@ public sealed class BackupRuleTests
     [InlineData("keep: 30", true)]
     public void Plan_warns_if_a_change_deletes_backups(string retention, bool warns)
     {
-        var live = Scene.Converge(Desire("keep: 7, retain: {monthly: 6}"));
+        var live = ValkeyTestStates.Converge(Desire("keep: 7, retain: {monthly: 6}"));
 
         var plan = ValkeyForecast.ComputePlan(Desire(retention), live);
 
         Assert.Equal(warns, plan.Warnings.Any(warning => warning.Contains("deletes older backups", StringComparison.Ordinal)));
 
-        static ValkeyDesired Desire(string fields) => Scene.Desire($"backup: {{schedule: '0 3 * * *', s3: {{bucket: backups}}, {fields}}}");
+        static ValkeyDesired Desire(string fields) =>
+            ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', s3: {{bucket: backups}}, {fields}}}");
     }
 
     [Fact]
     public void Every_prefix_of_a_backup_can_be_restored() =>
-        Assert.Single(Scene.Read("restore: {file: _backups/.a/-b/1.rdb, s3: {bucket: backups}}").Manifests);
+        Assert.Single(ValkeyTestStates.Read("restore: {file: _backups/.a/-b/1.rdb, s3: {bucket: backups}}").Manifests);
 
     [Fact]
     public void Backup_fails_if_no_replica_has_all_writes()
     {
-        var desired = Scene.Desire(Nightly);
+        var desired = ValkeyTestStates.Desire(Nightly);
         var live = Observe(desired).WithServer(1, _ => null).WithServer(2, server => server with { HasSkippedCommands = true });
 
-        Assert.Equal("BackupFailed", BackupRules.Decide(desired, live, planned: null)!.Describe(live).Warning?.Reason);
+        Assert.Equal("BackupFailed", BackupRules.Decide(desired, live, plannerDecision: null)!.Describe(live).Warning?.Reason);
     }
 
     [Fact]
     public void Backup_yields_to_a_failover_a_change_and_a_suspension()
     {
-        var desired = Scene.Desire(Nightly);
+        var desired = ValkeyTestStates.Desire(Nightly);
         var live = Observe(desired);
 
-        Assert.Null(Decide(desired, Scene.LosePrimary(live)));
-        Assert.Null(BackupRules.Decide(desired, Scene.LosePrimary(live), planned: null));
-        Assert.Null(Decide(Scene.Desire(Nightly, "size: 4"), live));
+        Assert.Null(Decide(desired, ValkeyTestStates.LosePrimary(live)));
+        Assert.Null(BackupRules.Decide(desired, ValkeyTestStates.LosePrimary(live), plannerDecision: null));
+        Assert.Null(Decide(ValkeyTestStates.Desire(Nightly, "size: 4"), live));
         Assert.Null(BackupRules.Decide(desired, live, new Decision<ValkeyStep>.Progress("a restart")));
-        Assert.Null(Decide(Scene.Desire(Nightly, "suspend: true"), live));
+        Assert.Null(Decide(ValkeyTestStates.Desire(Nightly, "suspend: true"), live));
     }
 
     [Fact]
     public void Backup_runs_while_a_manifest_is_refused()
     {
-        var live = Observe(Scene.Desire(Nightly));
-        var refused = Scene.Desire(Nightly, "storage: {size: 1Gi}");
+        var live = Observe(ValkeyTestStates.Desire(Nightly));
+        var refused = ValkeyTestStates.Desire(Nightly, "storage: {size: 1Gi}");
 
         Assert.NotNull(refused.Decide(live).Blocker);
         Assert.IsType<StartBackup>(Decide(refused, live));
@@ -79,12 +80,12 @@ public sealed class BackupRuleTests
 
     [Fact]
     public void Enabling_backups_changes_no_pod() =>
-        Assert.False(Scene.Converge(Scene.Desire()).Record!.ChangesPods(Scene.Desire(Nightly).Spec));
+        Assert.False(ValkeyTestStates.Converge(ValkeyTestStates.Desire()).Record!.ChangesPods(ValkeyTestStates.Desire(Nightly).Spec));
 
     [Fact]
     public void Backup_pod_is_admitted_by_the_network_policy_but_is_no_member()
     {
-        var desired = Scene.Desire(
+        var desired = ValkeyTestStates.Desire(
             Nightly,
             "networkPolicy: {clients: []}",
             "podLabels: {team: shop, tier: cache}",
@@ -134,7 +135,7 @@ public sealed class BackupRuleTests
         Assert.True(isComplete ? error is null && content == "data" : error is IOException, $"{error} {content}");
     }
 
-    private static ValkeyLive Observe(ValkeyDesired desired) => Scene.Converge(desired) with { Backup = new BackupLive(Now) };
+    private static ValkeyLive Observe(ValkeyDesired desired) => ValkeyTestStates.Converge(desired) with { Backup = new BackupLive(Now) };
 
     private static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live) => BackupRules.Decide(desired, live, desired.Decide(live));
 

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -64,7 +64,7 @@ public sealed class CombinedFaultTests
         var larger = Desire("storage: {size: 3Gi}", "version: 9.1.1");
         var live = RunUntil<RestartMember>(larger, RunUntil<GrowClaim>(larger, Healthy) with { FailedStep = nameof(GrowClaim) });
 
-        live = Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1);
+        live = Crash(ValkeyModel.PredictAfterWait(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)), 1);
 
         Assert.Null(larger.Decide(live).Blocker?.Approval);
     }
@@ -76,7 +76,9 @@ public sealed class CombinedFaultTests
     {
         var live = Converge(Desire("size: 5"));
         live =
-            primary == 0 ? live : Converge(Desire("size: 5"), new SwitchOver(primary).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
+            primary == 0
+                ? live
+                : Converge(Desire("size: 5"), new SwitchOver(primary).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite));
 
         Assert.Null(Simulate(Desire(), Crash(live, 3).WithServer(1, server => server with { HasSkippedCommands = true })).Stop);
     }
@@ -104,12 +106,12 @@ public sealed class CombinedFaultTests
     public void Replicas_that_wait_for_a_copy_do_not_prove_that_the_primary_has_failed()
     {
         var time = new ManualClock();
-        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(1));
         var live = LosePrimary(Healthy).WithServer(1, Unlink).WithServer(2, Unlink);
 
-        Assert.IsType<Decision<ValkeyStep>.Progress>(Desire().Decide(timers.Apply(live)));
+        Assert.IsType<Decision<ValkeyStep>.Progress>(Desire().Decide(timers.AddTimedFacts(live)));
         time.Elapsed = Healthy.Record!.Spec.FailoverDelay;
-        Assert.True(Desire().Decide(timers.Apply(live)) is Decision<ValkeyStep>.Act(DetachReplicas));
+        Assert.True(Desire().Decide(timers.AddTimedFacts(live)) is Decision<ValkeyStep>.Act(DetachReplicas));
 
         static ServerState Unlink(ServerState server) => server with { IsLinked = false };
     }
@@ -161,7 +163,7 @@ public sealed class CombinedFaultTests
 
         Assert.All(live.Members, member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings));
         Assert.IsType<Decision<ValkeyStep>.Progress>(
-            larger.Decide(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply))
+            larger.Decide(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite))
         );
         Assert.All(Converge(larger, live).Members, member => Assert.Equal(larger.Spec.Settings, member.Server!.Settings));
     }
@@ -171,7 +173,7 @@ public sealed class CombinedFaultTests
     {
         var smaller = Desire("resources: {limits: {memory: 600Mi}}");
         var live = RunUntil<RestartMember>(smaller, Healthy);
-        live = new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply);
+        live = new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite);
 
         Assert.Equal(smaller.Spec.Settings, Assert.IsType<WriteRecord>(Simulate(Desire(), live).Actions[0]).Record.Settings);
     }
@@ -276,7 +278,7 @@ public sealed class CombinedFaultTests
             smaller,
             Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 590 << 20 })
         );
-        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), failure: null, time);
+        var history = new StepHistory(Spec: null).WithStepResult(live, new RewriteFiles(0), failure: null, time);
 
         time.Elapsed = TimeSpan.FromMinutes(5);
 
@@ -309,15 +311,15 @@ public sealed class CombinedFaultTests
     public void Missed_query_postpones_restarts_without_resetting_the_timers(int silent)
     {
         var time = new ManualClock();
-        var timers = new ValkeyTimers(time, settle: TimeSpan.FromMinutes(20), grace: TimeSpan.FromHours(1));
+        var timers = new ValkeyTimers(time, settlePeriod: TimeSpan.FromMinutes(20), gracePeriod: TimeSpan.FromHours(1));
         var unlinked = Healthy.WithServer(1, server => server with { IsLinked = false });
-        timers.Apply(unlinked);
+        timers.AddTimedFacts(unlinked);
         time.Elapsed = TimeSpan.FromMinutes(29);
-        Assert.False(timers.Apply(unlinked.WithServer(silent, _ => null)).IsSettled);
+        Assert.False(timers.AddTimedFacts(unlinked.WithServer(silent, _ => null)).IsSettled);
         time.Elapsed = TimeSpan.FromMinutes(30);
-        Assert.False(timers.Apply(unlinked.WithServer(silent, _ => null)).Slots[silent].IsOverdue);
+        Assert.False(timers.AddTimedFacts(unlinked.WithServer(silent, _ => null)).Slots[silent].IsOverdue);
 
-        var live = timers.Apply(unlinked);
+        var live = timers.AddTimedFacts(unlinked);
 
         Assert.Equal((true, true), (live.IsSettled, live.Slots[1].IsOverdue));
     }

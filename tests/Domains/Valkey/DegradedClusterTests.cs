@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -36,7 +36,9 @@ public sealed class DegradedClusterTests
         var live = Crash(Converge(desired), size - 1);
         var member = live.Slots[size - 1];
 
-        var blocker = new PlanningContext(desired, live).WaitFor(member with { Pod = member.Pod! with { IsRunning = true } }).Blocker!;
+        var blocker = new PlanningContext(desired, live)
+            .DecideWaitForMember(member with { Pod = member.Pod! with { IsRunning = true } })
+            .Blocker!;
 
         Assert.Equal(deletes, blocker.Remediation.Contains("delete", StringComparison.Ordinal));
     }
@@ -155,7 +157,8 @@ public sealed class DegradedClusterTests
     [Fact]
     public void Failed_member_leaves_before_a_healthy_one_is_evicted()
     {
-        var live = Converge(Desired, new SwitchOver(2).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.Apply)).WithServer(1, _ => null);
+        var live = Converge(Desired, new SwitchOver(2).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.PredictAfterWrite))
+            .WithServer(1, _ => null);
         var actions = Simulate(Desire("size: 1", "version: 9.1.1"), live).Actions;
 
         Assert.Contains(new RemoveReplica(1), actions.TakeWhile(step => step is not RestartMember));
@@ -174,12 +177,12 @@ public sealed class DegradedClusterTests
     public void Rejected_writes_are_an_outage_until_the_settings_change()
     {
         var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
-        Assert.Null(Desired.Decide(timers.Apply(Healthy.WithServer(0, server => server with { MemoryErrors = 5 }))).Blocker);
+        Assert.Null(Desired.Decide(timers.AddTimedFacts(Healthy.WithServer(0, server => server with { MemoryErrors = 5 }))).Blocker);
 
-        var live = timers.Apply(Healthy.WithServer(0, server => server with { MemoryErrors = 6 }));
+        var live = timers.AddTimedFacts(Healthy.WithServer(0, server => server with { MemoryErrors = 6 }));
 
         Assert.Equal(ValkeyBlockers.MemoryFull, Desired.Decide(live).Blocker?.Kind);
-        Assert.Null(Desired.Decide(timers.Apply(Converge(Desire("config: {maxmemory: 800Mi}"), live))).Blocker);
+        Assert.Null(Desired.Decide(timers.AddTimedFacts(Converge(Desire("config: {maxmemory: 800Mi}"), live))).Blocker);
     }
 
     [Fact]
@@ -208,7 +211,7 @@ public sealed class DegradedClusterTests
     {
         var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
         var live = Converge(Desire("size: 1"));
-        var accepted = Simulate(smaller, live).Actions[0].ListWrites(live).Aggregate(live, ValkeyModel.Apply);
+        var accepted = Simulate(smaller, live).Actions[0].ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite);
 
         Assert.Null(Simulate(smaller, accepted).Stop);
         Assert.NotNull(Simulate(smaller, Crash(accepted, 0)).Stop?.Approval);

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -127,7 +127,7 @@ public sealed class DisputeTests
         var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
         var detached = healthy.WithServer(1, server => server with { Follows = 1, IsLinked = false });
 
-        var interrupted = ValkeyModel.Apply(detached, new Promote(1, isFailover).ListWrites(detached)[0]);
+        var interrupted = ValkeyModel.PredictAfterWrite(detached, new Promote(1, isFailover).ListWrites(detached)[0]);
 
         Assert.NotNull(desired.Decide(interrupted).Blocker?.Approval);
         Assert.Equal(isFailover, desired.Decide(Crash(interrupted, 0)).Blocker?.Approval is not null);
@@ -137,7 +137,7 @@ public sealed class DisputeTests
     public void Interrupted_failover_needs_an_approval_if_a_replica_may_have_returned_to_the_old_primary()
     {
         var live = Healthy.WithServer(0, _ => null).WithServer(1, server => server with { Follows = 1, IsLinked = false });
-        live = ValkeyModel.Apply(live, new Promote(1, IsFailover: true).ListWrites(live)[0]);
+        live = ValkeyModel.PredictAfterWrite(live, new Promote(1, IsFailover: true).ListWrites(live)[0]);
 
         Assert.DoesNotContain(Simulate(Desire(), live).Actions, step => step is Promote);
         Assert.NotNull(Simulate(Desire(), Crash(live, 0).WithServer(2, server => server with { IsLinked = false })).Stop?.Approval);
@@ -152,7 +152,7 @@ public sealed class DisputeTests
             .WithServer(0, server => server with { Follows = 0, Keys = 0, Offset = null })
             .WithServer(1, server => server with { Follows = 1, IsLinked = false });
 
-        var interrupted = ValkeyModel.Apply(live, new Promote(1, IsFailover: true).ListWrites(live)[0]);
+        var interrupted = ValkeyModel.PredictAfterWrite(live, new Promote(1, IsFailover: true).ListWrites(live)[0]);
 
         Assert.Equal(new Decision<ValkeyStep>.Act(new Promote(1, IsFailover: true)), Desire("size: 2").Decide(interrupted));
     }
@@ -182,10 +182,12 @@ public sealed class DisputeTests
         var upgrade = Desire("version: 9.2.0");
         var live = RunUntil<SwitchOver>(upgrade, Healthy);
         var writes = new SwitchOver(1).ListWrites(live);
-        var interrupted = writes.TakeWhile(write => write is not Write.Store { Record.Primary: 1 }).Aggregate(live, ValkeyModel.Apply);
+        var interrupted = writes
+            .TakeWhile(write => write is not Write.Store { Record.Primary: 1 })
+            .Aggregate(live, ValkeyModel.PredictAfterWrite);
 
         Assert.True(upgrade.Decide(interrupted with { FailedStep = nameof(SwitchOver) }) is Decision<ValkeyStep>.Act(Promote));
-        Assert.Equal(upgrade.Spec.Version, writes.Aggregate(live, ValkeyModel.Apply).Record!.HighestVersion);
+        Assert.Equal(upgrade.Spec.Version, writes.Aggregate(live, ValkeyModel.PredictAfterWrite).Record!.HighestVersion);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -21,7 +21,7 @@ public sealed class ExternalChangeTests
     public void Revert_reaches_a_pod_that_Kubernetes_keeps_replacing(int size)
     {
         var (desired, time) = (Desire($"size: {size}"), new ManualClock());
-        var timers = new ValkeyTimers(time, settle: TimeSpan.FromSeconds(10), grace: TimeSpan.FromMinutes(1));
+        var timers = new ValkeyTimers(time, settlePeriod: TimeSpan.FromSeconds(10), gracePeriod: TimeSpan.FromMinutes(1));
         var (id, live) = (ObjectId.ForMember(size - 1), Converge(desired));
         live = live with { Objects = live.Objects.SetItem(id, "rejected") };
         for (var second = 0; second <= 60; second += 2)
@@ -29,7 +29,7 @@ public sealed class ExternalChangeTests
             time.Elapsed = TimeSpan.FromSeconds(second);
             var pod =
                 second % 4 == 0 ? new PodLive($"{second}", "rejected", IsRunning: false, IsReady: false) { HasNeverStarted = true } : null;
-            live = timers.Apply(live.WithMember(id.Index, member => member with { Server = null, Pod = pod }));
+            live = timers.AddTimedFacts(live.WithMember(id.Index, member => member with { Server = null, Pod = pod }));
         }
 
         Assert.True(live.Slots[id.Index].IsDown);
@@ -40,9 +40,9 @@ public sealed class ExternalChangeTests
     public void Server_that_has_just_started_gets_its_own_grace_period()
     {
         var time = new ManualClock();
-        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(1));
         ValkeyLive Observe(bool isRunning) =>
-            timers.Apply(
+            timers.AddTimedFacts(
                 Crash(Healthy, 0)
                     .WithMember(0, member => member with { Pod = member.Pod! with { IsRunning = isRunning, HasNeverStarted = !isRunning } })
             );
@@ -109,7 +109,7 @@ public sealed class ExternalChangeTests
         var id = ObjectId.List(3).Single(id => id.Kind == kind);
         var live = RunUntil<ApplySettings>(larger, Healthy);
         live = live with { Objects = live.Objects.Remove(id).Remove(ObjectId.ForMember(2)) };
-        var history = new StepHistory(Spec: null).Add(live, new ApplyObject(id), new("denied"), TimeProvider.System);
+        var history = new StepHistory(Spec: null).WithStepResult(live, new ApplyObject(id), new("denied"), TimeProvider.System);
 
         var steps = Simulate(larger, history.ApplyTo(live, TimeProvider.System)).Actions;
 
@@ -169,7 +169,7 @@ public sealed class ExternalChangeTests
         var desired = Desire("size: 1", "restore: {claim: backups, file: a.rdb}");
 
         var live = RunUntil<Promote>(desired, new(desired.Cluster));
-        live = RunUntil<RestartMember>(Desire("size: 1"), new Promote(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
+        live = RunUntil<RestartMember>(Desire("size: 1"), new Promote(0).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite));
 
         Assert.Equal(live.Record!.ComputeTemplateHash(), live.Objects[ObjectId.ForMember(0)]);
     }

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -58,12 +58,12 @@ public sealed class LonePrimaryTests
     [Fact]
     public void Evidence_outlasts_a_failed_write_until_a_replica_is_synchronized()
     {
-        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
-        timers.Apply(Alone);
+        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(1));
+        timers.AddTimedFacts(Alone);
 
-        Assert.NotNull(Simulate(Desire(), timers.Apply(Crashed) with { FailedStep = nameof(WriteRecord) }).Stop?.Approval);
-        timers.Apply(Healthy);
-        Assert.Contains(new FailOver(2), Simulate(Desire(), timers.Apply(Crashed)).Actions);
+        Assert.NotNull(Simulate(Desire(), timers.AddTimedFacts(Crashed) with { FailedStep = nameof(WriteRecord) }).Stop?.Approval);
+        timers.AddTimedFacts(Healthy);
+        Assert.Contains(new FailOver(2), Simulate(Desire(), timers.AddTimedFacts(Crashed)).Actions);
     }
 
     private static ValkeyLive Observe(string state) =>

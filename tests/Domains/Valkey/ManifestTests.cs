@@ -38,7 +38,7 @@ public sealed class ManifestTests
     [InlineData("podTemplate: {spec: {containers: [{name: valkey, command: [sh]}]}}", "spec.podTemplate.spec.containers[0].command")]
     public void Invalid_field_is_reported_with_its_line(string line, string field)
     {
-        var state = Scene.Read(line);
+        var state = ValkeyTestStates.Read(line);
 
         Assert.Empty(state.Manifests);
         var error = Assert.Single(state.Findings, finding => finding.Severity == FindingSeverity.Error);
@@ -50,20 +50,23 @@ public sealed class ManifestTests
     [InlineData("failover: {mode: Manual}", true)]
     [InlineData("size: 3", false)]
     public void Ephemeral_cluster_that_cannot_survive_a_drain_gets_a_warning(string line, bool warns) =>
-        Assert.Equal(warns, Scene.Read(line, "storage: {ephemeral: true}").Findings.Any(finding => finding.Field == "spec.storage"));
+        Assert.Equal(
+            warns,
+            ValkeyTestStates.Read(line, "storage: {ephemeral: true}").Findings.Any(finding => finding.Field == "spec.storage")
+        );
 
     [Theory]
     [InlineData("2Gi", true)]
     [InlineData("3Gi", false)]
     public void Volume_that_is_too_small_for_a_rewrite_gets_a_warning(string size, bool warns) =>
-        Assert.Equal(warns, Scene.Read($"storage: {{size: {size}}}").Findings.Any(finding => finding.Field == "spec.storage"));
+        Assert.Equal(warns, ValkeyTestStates.Read($"storage: {{size: {size}}}").Findings.Any(finding => finding.Field == "spec.storage"));
 
     [Theory]
     [InlineData(0, true)]
     [InlineData(15, false)]
     public void Grace_period_that_cuts_off_the_replicas_gets_a_warning(int seconds, bool warns)
     {
-        var findings = Scene.Read($"podTemplate: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}").Findings;
+        var findings = ValkeyTestStates.Read($"podTemplate: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}").Findings;
 
         Assert.Equal(warns, findings.Any(finding => finding.Field == "spec.podTemplate"));
     }
@@ -74,8 +77,11 @@ public sealed class ManifestTests
     [InlineData("600Mi", 10 << 20)]
     public void Replication_backlog_leaves_room_for_the_data(string maxMemory, int backlog)
     {
-        var small = Scene.Desire($"config: {{maxmemory: {maxMemory}}}").Spec.Settings;
-        var raised = Scene.Desire("resources: {limits: {memory: 8Gi}}").CreateRecord() with { HeldMaxMemory = $"{small.GetMaxMemory()}" };
+        var small = ValkeyTestStates.Desire($"config: {{maxmemory: {maxMemory}}}").Spec.Settings;
+        var raised = ValkeyTestStates.Desire("resources: {limits: {memory: 8Gi}}").CreateRecord() with
+        {
+            HeldMaxMemory = $"{small.GetMaxMemory()}",
+        };
 
         Assert.Equal($"{backlog}", small.FindValue("repl-backlog-size"));
         Assert.Equal(small, raised.Settings);
@@ -84,7 +90,9 @@ public sealed class ManifestTests
     [Fact]
     public void Stored_record_keeps_its_spec_and_its_pod_hash()
     {
-        var record = Scene.Desire("podLabels: {team: shop}", "importFrom: {endpoint: 'old:6379'}", "mode: report").CreateRecord();
+        var record = ValkeyTestStates
+            .Desire("podLabels: {team: shop}", "importFrom: {endpoint: 'old:6379'}", "mode: report")
+            .CreateRecord();
 
         var stored = ValkeyRecord.Parse(record.Serialize())!;
 
@@ -97,7 +105,7 @@ public sealed class ManifestTests
     [Fact]
     public void Own_resolver_options_keep_the_other_limits_of_lookups()
     {
-        var desired = Scene.Desire("podTemplate: {spec: {dnsConfig: {options: [{name: timeout, value: '3'}]}}}");
+        var desired = ValkeyTestStates.Desire("podTemplate: {spec: {dnsConfig: {options: [{name: timeout, value: '3'}]}}}");
 
         var pod = ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []);
 
@@ -107,7 +115,7 @@ public sealed class ManifestTests
     [Fact]
     public void Policy_sees_sidecars_of_a_stored_spec()
     {
-        var desired = Scene.Desire("podTemplate: {spec: {containers: [{name: extra, image: other/tool}]}}");
+        var desired = ValkeyTestStates.Desire("podTemplate: {spec: {containers: [{name: extra, image: other/tool}]}}");
         var stored = desired.Manifest with { Spec = ValkeyRecord.Parse(desired.CreateRecord().Serialize())!.Spec };
 
         var violation = new PolicyViolations(new() { Images = ["docker.io/valkey/valkey"] }, "Valkey", stored).Pods;

@@ -5,14 +5,14 @@ using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
 public sealed class PlanTests
 {
-    private static readonly ValkeyDesired Desired = Scene.Desire();
-    private static readonly ValkeyLive Healthy = Scene.Converge(Desired);
+    private static readonly ValkeyDesired Desired = ValkeyTestStates.Desire();
+    private static readonly ValkeyLive Healthy = ValkeyTestStates.Converge(Desired);
 
     [Theory]
     [InlineData("size: 3", "")]
@@ -23,7 +23,7 @@ public sealed class PlanTests
     [InlineData("storage: {size: 3Gi}", "GrowClaim GrowClaim GrowClaim")]
     public void Change_has_only_the_necessary_steps(string change, string steps)
     {
-        var plan = ValkeyForecast.ComputePlan(Scene.Desire(change), Healthy);
+        var plan = ValkeyForecast.ComputePlan(ValkeyTestStates.Desire(change), Healthy);
 
         Assert.Null(plan.Stop);
         Assert.Equal(steps, string.Join(' ', plan.MajorSteps.Select(step => step.Kind)));
@@ -32,7 +32,7 @@ public sealed class PlanTests
     [Fact]
     public void Volume_expansion_has_a_conditional_impact_and_cannot_be_undone()
     {
-        var expansion = ValkeyForecast.ComputePlan(Scene.Desire("storage: {size: 3Gi}"), Healthy).MajorSteps.First();
+        var expansion = ValkeyForecast.ComputePlan(ValkeyTestStates.Desire("storage: {size: 3Gi}"), Healthy).MajorSteps.First();
 
         Assert.Equal(ImpactLevel.Conditional, expansion.ImpactLevel);
         Assert.False(expansion.Reversible);
@@ -56,7 +56,7 @@ public sealed class PlanTests
     [InlineData("config: {maxmemory: 200Mi}", "needs-approval")]
     public void Stopped_manifest_changes_nothing_and_does_not_prevent_a_failover(string change, string rule)
     {
-        var desired = Scene.Desire(change);
+        var desired = ValkeyTestStates.Desire(change);
 
         Assert.Equal(rule, desired.Decide(Healthy).Blocker?.Rule);
         Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(desired, LosePrimary(Healthy)).Actions);
@@ -67,9 +67,9 @@ public sealed class PlanTests
     {
         foreach (var (before, after) in from first in Enumerable.Range(1, 5) from second in Enumerable.Range(1, 5) select (first, second))
         {
-            var live = Scene.Converge(Scene.Desire($"size: {before}", "version: 9.1.1"), Healthy);
+            var live = ValkeyTestStates.Converge(ValkeyTestStates.Desire($"size: {before}", "version: 9.1.1"), Healthy);
 
-            var plan = ValkeyForecast.ComputePlan(Scene.Desire($"size: {after}", "version: 9.2.0"), live);
+            var plan = ValkeyForecast.ComputePlan(ValkeyTestStates.Desire($"size: {after}", "version: 9.2.0"), live);
 
             Assert.Equal(PlanVerdict.Changes, plan.Verdict);
             Assert.DoesNotContain(
@@ -82,7 +82,7 @@ public sealed class PlanTests
     [Fact]
     public void Handover_shows_the_new_primary_and_keeps_its_replicas()
     {
-        var steps = ValkeyForecast.ComputePlan(Scene.Desire("version: 9.1.1"), Healthy).MajorSteps.TakeLast(2);
+        var steps = ValkeyForecast.ComputePlan(ValkeyTestStates.Desire("version: 9.1.1"), Healthy).MajorSteps.TakeLast(2);
 
         Assert.Equal(
             [(0, 1), (2, 2), (1, 1), (2, 1)],
@@ -95,7 +95,9 @@ public sealed class PlanTests
     [InlineData(500, false)]
     public void First_replica_of_a_nearly_full_primary_gets_a_warning(long mebibytes, bool warns)
     {
-        var live = Scene.Converge(Scene.Desire("size: 1")).WithServer(0, server => server with { UsedMemory = mebibytes << 20 });
+        var live = ValkeyTestStates
+            .Converge(ValkeyTestStates.Desire("size: 1"))
+            .WithServer(0, server => server with { UsedMemory = mebibytes << 20 });
 
         var warnings = ValkeyForecast.ComputePlan(Desired, live).Warnings;
 
@@ -104,7 +106,10 @@ public sealed class PlanTests
 
     [Fact]
     public void Minor_downgrade_is_refused() =>
-        Assert.Equal(ValkeyBlockers.Downgrade, Desired.Decide(Scene.Converge(Scene.Desire("version: 9.2.0"))).Blocker?.Kind);
+        Assert.Equal(
+            ValkeyBlockers.Downgrade,
+            Desired.Decide(ValkeyTestStates.Converge(ValkeyTestStates.Desire("version: 9.2.0"))).Blocker?.Kind
+        );
 
     [Theory]
     [InlineData(0)]
@@ -120,8 +125,8 @@ public sealed class PlanTests
     [Fact]
     public void Approval_of_a_failover_does_not_cover_a_later_failure()
     {
-        var desired = Scene.Desire("failover: {mode: Manual}");
-        var live = LosePrimary(Scene.Converge(desired));
+        var desired = ValkeyTestStates.Desire("failover: {mode: Manual}");
+        var live = LosePrimary(ValkeyTestStates.Converge(desired));
         var approved = desired.Approve(desired.Decide(live).Blocker!.Approval!);
 
         Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(approved, live).Actions);
@@ -142,7 +147,7 @@ public sealed class PlanTests
         var approved = Desired.Approve(Desired.Decide(live).Blocker.FindChoice(1)!);
 
         Assert.Equal(new FailOver(1), ValkeyForecast.Simulate(approved, live).Actions[0]);
-        Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
+        Assert.Equal(1, ValkeyTestStates.Converge(approved, live).Primary.Index);
     }
 
     [Theory]
@@ -185,8 +190,8 @@ public sealed class PlanTests
     [Fact]
     public void Approved_restart_of_the_only_copy_is_planned_as_a_loss()
     {
-        var upgrade = Scene.Desire("size: 1", "version: 9.1.1");
-        var single = Scene.Converge(Scene.Desire("size: 1"));
+        var upgrade = ValkeyTestStates.Desire("size: 1", "version: 9.1.1");
+        var single = ValkeyTestStates.Converge(ValkeyTestStates.Desire("size: 1"));
         ValkeyLive[] states =
         [
             single.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } }),
@@ -208,7 +213,7 @@ public sealed class PlanTests
     {
         var context = new PlanningContext(Desired, new(Desired.Cluster));
 
-        var stop = context.RequireApproval(new("restart", ValkeyModel.PlannedId, "a loss"))?.Blocker;
+        var stop = context.DecideApprovalBlock(new("restart", ValkeyModel.PlannedId, "a loss"))?.Blocker;
 
         Assert.Equal(("needs-approval", null), (stop?.Rule, stop?.Approval));
     }
@@ -218,7 +223,10 @@ public sealed class PlanTests
     {
         string[] fields = ["size: 1", "storage: {ephemeral: true}"];
 
-        var plan = ValkeyForecast.ComputePlan(Scene.Desire([.. fields, "version: 9.1.1"]), Scene.Converge(Scene.Desire(fields)));
+        var plan = ValkeyForecast.ComputePlan(
+            ValkeyTestStates.Desire([.. fields, "version: 9.1.1"]),
+            ValkeyTestStates.Converge(ValkeyTestStates.Desire(fields))
+        );
 
         Assert.NotNull(plan.Stop?.Approval);
     }
@@ -238,8 +246,8 @@ public sealed class PlanTests
     [InlineData(3)]
     public void Change_reaches_members_that_a_sidecar_keeps_unready(int size)
     {
-        var desired = Scene.Desire($"size: {size}");
-        var live = Scene.Converge(desired);
+        var desired = ValkeyTestStates.Desire($"size: {size}");
+        var live = ValkeyTestStates.Converge(desired);
         live = live.Members.Aggregate(
             live,
             (next, member) =>
@@ -255,7 +263,7 @@ public sealed class PlanTests
     [Fact]
     public void Lost_cluster_is_not_restored_from_an_old_backup_without_an_approval()
     {
-        var desired = Scene.Desire("restore: {claim: backups, file: a.rdb}");
+        var desired = ValkeyTestStates.Desire("restore: {claim: backups, file: a.rdb}");
         desired = desired with { Source = desired.Source with { RecordedStatus = new("earlier", null) } };
 
         Assert.NotNull(desired.Decide(new(desired.Cluster)).Blocker?.Approval);
@@ -273,13 +281,13 @@ public sealed class PlanTests
     public void Each_loss_of_an_observed_cluster_needs_its_own_approval()
     {
         var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
-        timers.Apply(Healthy);
-        var lost = timers.Apply(new(Desired.Cluster));
+        timers.AddTimedFacts(Healthy);
+        var lost = timers.AddTimedFacts(new(Desired.Cluster));
         var approved = Desired.Approve(Desired.Decide(lost).Blocker!.Approval!) with { NewUid = "second" };
 
-        timers.Apply(Scene.Converge(approved, lost));
+        timers.AddTimedFacts(ValkeyTestStates.Converge(approved, lost));
 
-        Assert.NotNull(approved.Decide(timers.Apply(new(Desired.Cluster))).Blocker?.Approval);
+        Assert.NotNull(approved.Decide(timers.AddTimedFacts(new(Desired.Cluster))).Blocker?.Approval);
     }
 
     [Fact]
@@ -287,14 +295,17 @@ public sealed class PlanTests
     {
         var live = Healthy.Members.Aggregate(Healthy, (next, member) => Crash(next, member.Index));
 
-        Assert.Equal(3, ValkeyForecast.Simulate(Scene.Desire("storage: {size: 3Gi}"), live).Actions.Count(step => step is GrowClaim));
+        Assert.Equal(
+            3,
+            ValkeyForecast.Simulate(ValkeyTestStates.Desire("storage: {size: 3Gi}"), live).Actions.Count(step => step is GrowClaim)
+        );
     }
 
     [Fact]
     public void Template_that_fails_on_a_replica_does_not_reach_a_crashed_primary()
     {
-        var desired = Scene.Desire("version: 9.9.9");
-        var live = Scene.Converge(desired, Healthy).WithMember(1, member => member with { Pod = Healthy.Primary.Pod });
+        var desired = ValkeyTestStates.Desire("version: 9.9.9");
+        var live = ValkeyTestStates.Converge(desired, Healthy).WithMember(1, member => member with { Pod = Healthy.Primary.Pod });
 
         Assert.Empty(ValkeyForecast.Simulate(desired, Crash(Crash(live.WithMember(2, _ => Healthy.Slots[2]), 0), 1)).Actions);
         Assert.Contains(new RestartMember(1), ValkeyForecast.Simulate(desired, Crash(live, 1)).Actions);
@@ -305,7 +316,10 @@ public sealed class PlanTests
     {
         var live = new ValkeyLive(Healthy.Cluster) { Record = Healthy.Record! with { IsDeleted = true } };
 
-        Assert.NotEqual(live.Record.Uid, Scene.Converge(Scene.Desire("restore: {claim: backups, file: a.rdb}"), live).Record!.Uid);
+        Assert.NotEqual(
+            live.Record.Uid,
+            ValkeyTestStates.Converge(ValkeyTestStates.Desire("restore: {claim: backups, file: a.rdb}"), live).Record!.Uid
+        );
     }
 
     [Theory]
@@ -315,7 +329,7 @@ public sealed class PlanTests
     public void Import_ends_only_with_an_approval_if_it_may_lose_keys(bool isSourceGone, bool hasSkippedCommands, string reason)
     {
         var live = ValkeyForecast
-            .Simulate(Scene.Desire("importFrom: {endpoint: 'old:6379'}"), new(Desired.Cluster))
+            .Simulate(ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), new(Desired.Cluster))
             .End.WithServer(
                 0,
                 server =>
@@ -336,7 +350,9 @@ public sealed class PlanTests
         {
             Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null),
         };
-        var stop = ValkeyForecast.Simulate(isSourceGone ? Desired : Scene.Desire("importFrom: {endpoint: 'old:6379'}"), live).Stop;
+        var stop = ValkeyForecast
+            .Simulate(isSourceGone ? Desired : ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), live)
+            .Stop;
 
         Assert.NotNull(stop?.Approval);
         Assert.Contains(reason, stop.Reason, StringComparison.Ordinal);
@@ -348,7 +364,7 @@ public sealed class PlanTests
     [InlineData(9, ServerState.UnknownServer, "needs-approval")]
     public void Import_ends_unapproved_only_with_the_keys_of_a_primary(int keys, int? follows, string? rule)
     {
-        var import = Scene.Desire("importFrom: {endpoint: 'old:6379'}");
+        var import = ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}");
         var source = Healthy.Primary.Server! with { Keys = keys, Follows = follows };
         var stopped = ValkeyForecast.Simulate(import, new(Desired.Cluster) { Source = (source, null) });
 

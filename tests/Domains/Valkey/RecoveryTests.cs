@@ -6,7 +6,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -26,7 +26,7 @@ public sealed class RecoveryTests
             Enumerable.Range(3, required.Count - 3),
             count =>
             {
-                var live = required.Take(count).Aggregate(failed, ValkeyModel.Apply);
+                var live = required.Take(count).Aggregate(failed, ValkeyModel.PredictAfterWrite);
                 Assert.Equal("FailedOver", Simulate(Desired, live).Actions[0].Describe(live).Warning?.Reason);
             }
         );
@@ -39,7 +39,7 @@ public sealed class RecoveryTests
         var live = RunUntil<SwitchOver>(upgrade, Healthy);
         var history = Enumerable
             .Repeat(new StepFailure("too slow", new Write.HandOver(0, 1)), 3)
-            .Aggregate(new StepHistory(Spec: null), (next, failure) => next.Add(live, new SwitchOver(1), failure, time));
+            .Aggregate(new StepHistory(Spec: null), (next, failure) => next.WithStepResult(live, new SwitchOver(1), failure, time));
 
         Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
         Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
@@ -114,7 +114,7 @@ public sealed class RecoveryTests
             smaller,
             Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 590 << 20 })
         );
-        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), failure: null, TimeProvider.System);
+        var history = new StepHistory(Spec: null).WithStepResult(live, new RewriteFiles(0), failure: null, TimeProvider.System);
 
         Assert.IsType<Decision<ValkeyStep>.Progress>(Decide(server => server with { IsRewriting = true }));
         Assert.Equal(ValkeyBlockers.MemberDown, Decide(server => server with { HasRewriteError = true }).Blocker?.Kind);
@@ -130,7 +130,7 @@ public sealed class RecoveryTests
         var larger = Desire("storage: {size: 3Gi}");
         var live = Healthy.WithServer(1, server => server with { HasRewriteError = true });
         var expanded = RunUntil<RewriteFiles>(larger, live);
-        var history = new StepHistory(Spec: null).Add(
+        var history = new StepHistory(Spec: null).WithStepResult(
             expanded,
             new RewriteFiles(1),
             new("no fork", new Write.RewriteFiles(1)),
@@ -146,7 +146,7 @@ public sealed class RecoveryTests
     [Fact]
     public void Leaving_primary_with_a_full_volume_is_expanded_so_that_it_can_hand_over()
     {
-        var live = Converge(Desired, new SwitchOver(1).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.Apply))
+        var live = Converge(Desired, new SwitchOver(1).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.PredictAfterWrite))
             .WithServer(1, server => server with { HasDiskError = true });
 
         Assert.Null(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Stop);
@@ -189,7 +189,7 @@ public sealed class RecoveryTests
         var upgrade = Desire("size: 1", "version: 9.1.1");
         var live = RunUntil<RestartMember>(upgrade, Converge(Desire("size: 1")));
         var effect = new DataEffect("restart unchecked", $"{live.Primary.Pod!.Uid} {live.Record!.ComputeTemplateHash()}", "");
-        var digest = ApprovalDigest.Compute(live.Cluster, [live.Record.Uid], [effect], usedApprovals: 0);
+        var digest = ApprovalDigest.Compute(live.Cluster, [live.Record.Uid], [effect], usedApprovalCount: 0);
         var approved = upgrade with { Source = upgrade.Source with { Approvals = [digest] } };
 
         Assert.False(ValkeyReplacements.Find(upgrade, live, new RestartMember(0))!.IsApproved);
@@ -241,9 +241,9 @@ public sealed class RecoveryTests
         var (single, huge) = (Desire("size: 1"), Desire("size: 1", "resources: {limits: {memory: 64Gi}}"));
         var restarted = new RestartMember(0)
             .ListWrites(Healthy)
-            .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.Apply);
+            .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.PredictAfterWrite);
 
-        Assert.Null(Simulate(single, KeepPending(ValkeyModel.Advance(restarted), 0)).Stop);
+        Assert.Null(Simulate(single, KeepPending(ValkeyModel.PredictAfterWait(restarted), 0)).Stop);
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class RecoveryTests
         var (single, upgrade) = (Desire("size: 1"), Desire("size: 1", "version: 9.2.0"));
         var live = RunUntil<RestartMember>(upgrade, Converge(single));
         var loading = ValkeyModel
-            .Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply))
+            .PredictAfterWait(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite))
             .WithMember(0, member => member with { Server = member.Server! with { IsLoading = true }, StaysUnhealthy = true });
 
         Assert.IsType<Decision<ValkeyStep>.Progress>(upgrade.Decide(loading));
@@ -263,7 +263,7 @@ public sealed class RecoveryTests
     public void Member_that_is_killed_while_it_loads_becomes_overdue_between_two_attempts()
     {
         var time = new ManualClock();
-        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(10));
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(10));
         var crashed = Crash(Healthy, 1);
         var loading = crashed.WithMember(
             1,
@@ -275,10 +275,10 @@ public sealed class RecoveryTests
                 }
         );
 
-        Assert.False(timers.Apply(crashed).Slots[1].IsOverdue);
+        Assert.False(timers.AddTimedFacts(crashed).Slots[1].IsOverdue);
         time.Elapsed = TimeSpan.FromMinutes(10);
-        Assert.False(timers.Apply(loading).Slots[1].IsOverdue);
-        Assert.True(timers.Apply(crashed).Slots[1].IsOverdue);
+        Assert.False(timers.AddTimedFacts(loading).Slots[1].IsOverdue);
+        Assert.True(timers.AddTimedFacts(crashed).Slots[1].IsOverdue);
     }
 
     [Fact]
@@ -299,13 +299,13 @@ public sealed class RecoveryTests
     public void Restore_may_take_longer_than_the_grace_period_but_not_forever()
     {
         var time = new ManualClock();
-        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.Zero);
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, gracePeriod: TimeSpan.Zero);
         var live = Crash(Healthy, 0)
             .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true, IsRestoring = true } });
 
-        Assert.False(timers.Apply(live).Primary.IsOverdue);
+        Assert.False(timers.AddTimedFacts(live).Primary.IsOverdue);
         time.Elapsed = TimeSpan.FromMinutes(30);
-        Assert.True(timers.Apply(live).Primary.IsOverdue);
+        Assert.True(timers.AddTimedFacts(live).Primary.IsOverdue);
     }
 
     [Theory]
@@ -326,7 +326,7 @@ public sealed class RecoveryTests
                         }
                 )
         );
-        live = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live);
+        live = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, gracePeriod: TimeSpan.Zero).AddTimedFacts(live);
 
         Assert.Equal(isCopying, new RestartMember(1).Describe(live).IsDisruptive);
     }
@@ -347,7 +347,7 @@ public sealed class RecoveryTests
         var (time, refused) = (new ManualClock(), Desire("storage: {ephemeral: true}"));
         var live = RunUntil<GrowClaim>(Desire("storage: {size: 3Gi}"), Healthy);
         var step = Simulate(refused, live).Actions[0];
-        var history = new StepHistory(Spec: null).Add(live, step, new("timeout"), time);
+        var history = new StepHistory(Spec: null).WithStepResult(live, step, new("timeout"), time);
 
         Assert.Empty(Simulate(refused, history.ApplyTo(live, time)).Actions);
         time.Elapsed = TimeSpan.FromMinutes(1);
@@ -371,7 +371,10 @@ public sealed class RecoveryTests
         foreach (var limit in new[] { "16Gi", "8Gi" })
         {
             live = RunUntil<RestartMember>(Desire("size: 1", $"resources: {{limits: {{memory: {limit}}}}}"), live);
-            live = KeepPending(ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 0);
+            live = KeepPending(
+                ValkeyModel.PredictAfterWait(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)),
+                0
+            );
         }
 
         Assert.Null(Simulate(Desire("size: 1"), live).Stop);
@@ -382,7 +385,7 @@ public sealed class RecoveryTests
     {
         string[] fields = ["size: 1", "resources: {limits: {memory: 600Mi}}"];
         var live = RunUntil<RestartMember>(Desire([.. fields, "version: 9.9.9"]), Converge(Desire("size: 1")));
-        live = ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
+        live = ValkeyModel.PredictAfterWait(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite));
 
         Assert.Null(Simulate(Desire(fields), Crash(live, 0)).Stop);
     }
@@ -397,7 +400,7 @@ public sealed class RecoveryTests
         Assert.Empty(
             Simulate(larger, live.WithMember(1, member => member with { Pod = member.Pod! with { IsRestartDue = true } })).Actions
         );
-        Assert.NotNull(Simulate(larger, ValkeyTimers.Estimate(live.WithMember(3, _ => new(3)), DateTime.UnixEpoch)).Stop);
+        Assert.NotNull(Simulate(larger, ValkeyTimers.EstimateTimedFacts(live.WithMember(3, _ => new(3)), DateTime.UnixEpoch)).Stop);
         Assert.Contains(new FailOver(2), Simulate(larger, LosePrimary(live)).Actions);
         Assert.Equal(4, Converge(Desire("size: 4", "version: 9.1.1"), live).Record!.Size);
         Assert.Null(Converge(Desired, live).Slots[3].Claim);
@@ -482,7 +485,7 @@ public sealed class RecoveryTests
         var live = Crash(Converge(Desire("size: 1")), 0)
             .WithMember(0, member => member with { IsOverdue = false, Pod = member.Pod! with { UnreadySince = crashedAt } });
 
-        Assert.NotNull(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt.AddSeconds(-1))).Stop);
-        Assert.Null(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt)).Stop);
+        Assert.NotNull(Simulate(corrected, ValkeyTimers.EstimateTimedFacts(live, crashedAt.AddSeconds(-1))).Stop);
+        Assert.Null(Simulate(corrected, ValkeyTimers.EstimateTimedFacts(live, crashedAt)).Stop);
     }
 }

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Drift.Comparison;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 

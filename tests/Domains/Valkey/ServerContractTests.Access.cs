@@ -69,7 +69,7 @@ public sealed partial class ServerContractTests
             var lines = (string[])(await server.SendAsync(["ACL", "LIST"], Token))!;
 
             Assert.True(new ServerUsers(lines).HasRules(user.Name, user.Rules), $"{rules}\n{user.Rules}\n{lines[^1]}");
-            Assert.True(new ServerUsers(lines).AcceptsExactly(user.Name, ["two", "one"]));
+            Assert.True(new ServerUsers(lines).HasExactPasswords(user.Name, ["two", "one"]));
             Assert.NotEqual("OK", $"{await server.SendAsync(["ACL", "DRYRUN", user.Name, "CONFIG", "GET", "primaryauth"], Token)}");
             Assert.NotEqual("OK", $"{await server.SendAsync(["ACL", "DRYRUN", user.Name, "CLIENT", "PAUSE", "1"], Token)}");
         }

@@ -31,22 +31,22 @@ public sealed partial class ServerContractTests : IAsyncDisposable
 
         await primary.SendAsync(["FAILOVER", "TO", "127.0.0.1", $"{second}"], Token);
         await WaitAsync(primary, state => !state.IsHandingOver);
-        await replica.SendTogetherAsync(
+        await replica.SendTransactionAsync(
             [
-                ["CONFIG", "SET", ServerQueries.Fence, "1"],
+                ["CONFIG", "SET", ServerQueries.FenceSetting, "1"],
                 ["REPLICAOF", "NO", "ONE"],
                 ["CONFIG", "REWRITE"],
             ],
             Token
         );
-        await primary.SendTogetherAsync(
+        await primary.SendTransactionAsync(
             [
                 ["REPLICAOF", "127.0.0.1", $"{second}"],
                 ["CONFIG", "REWRITE"],
             ],
             Token
         );
-        await primary.SendTogetherAsync(
+        await primary.SendTransactionAsync(
             [
                 ["REPLICAOF", "127.0.0.1", $"{first}"],
                 ["CONFIG", "REWRITE"],
@@ -123,7 +123,10 @@ public sealed partial class ServerContractTests : IAsyncDisposable
     [InlineData("client-output-buffer-limit", "pubsub 64mb 16k 30")]
     public async Task Setting_means_the_same_to_the_server_and_returns_to_its_default(string name, string value)
     {
-        var (defaults, settings) = (Scene.Desire().Spec.Settings, Scene.Desire($"config: {{{name}: '{value}'}}").Spec.Settings);
+        var (defaults, settings) = (
+            ValkeyTestStates.Desire().Spec.Settings,
+            ValkeyTestStates.Desire($"config: {{{name}: '{value}'}}").Spec.Settings
+        );
         using var server = await StartAsync(LoopbackPorts.Free(), $"{settings.Text}save ''");
         Assert.Equal(settings, await ReadSettingsAsync(server));
 
@@ -140,7 +143,7 @@ public sealed partial class ServerContractTests : IAsyncDisposable
         using var server = await StartAsync(LoopbackPorts.Free(), setting: "");
 
         await Assert.ThrowsAsync<RejectedChangeException>(() =>
-            server.SendTogetherAsync(
+            server.SendTransactionAsync(
                 [
                     ["PING"],
                     ["CONFIG", "SET", "timeout", "never"],
@@ -155,8 +158,8 @@ public sealed partial class ServerContractTests : IAsyncDisposable
     {
         var port = LoopbackPorts.Free();
         using var server = await StartAsync(port, "maxclients 1");
-        var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
-        var live = Scene
+        var (desired, error) = (ValkeyTestStates.Desire(), await WaitForErrorAsync(port));
+        var live = ValkeyTestStates
             .Converge(desired)
             .WithMember(0, member => member with { Server = null, Error = error.Message, Reply = error.Reply });
 
@@ -176,9 +179,9 @@ public sealed partial class ServerContractTests : IAsyncDisposable
         using var client = new TcpClient();
         await client.ConnectAsync("127.0.0.1", port, Token);
         await client.GetStream().WriteAsync("AUTH secret\r\nEVAL 'while true do end' 0\r\n"u8.ToArray(), Token);
-        var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
-        var live = Scene
-            .LosePrimary(Scene.Converge(desired))
+        var (desired, error) = (ValkeyTestStates.Desire(), await WaitForErrorAsync(port));
+        var live = ValkeyTestStates
+            .LosePrimary(ValkeyTestStates.Converge(desired))
             .WithMember(0, member => member with { Error = error.Message, Reply = error.Reply });
 
         var waiting = ValkeyForecast.Simulate(desired, live);

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -75,7 +75,9 @@ public sealed class StartTests
             .WithServer(0, server => server with { Follows = ServerState.ImportedServer, IsCopying = isCopying });
         live = live with { Source = (live.Source.State! with { HasForked = isSourceBusy }, null) };
 
-        var decision = Importing.Decide(new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live));
+        var decision = Importing.Decide(
+            new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, gracePeriod: TimeSpan.Zero).AddTimedFacts(live)
+        );
 
         Assert.Equal(isCopying || isSourceBusy ? null : "cannot replicate old:6379", decision.Blocker?.Reason);
     }

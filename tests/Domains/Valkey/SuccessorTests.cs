@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -22,8 +22,8 @@ public sealed class SuccessorTests
         live = RunUntil<FailOver>(Desired, live);
         var time = new ManualClock();
         var failure = new StepFailure("cannot store", new Write.SetFence(2, IsFenced: true));
-        var unreachable = new StepHistory(Spec: null).Add(live, new FailOver(2), failure, time);
-        var rejected = unreachable.Add(live, new FailOver(2), failure with { IsRejected = true }, time);
+        var unreachable = new StepHistory(Spec: null).WithStepResult(live, new FailOver(2), failure, time);
+        var rejected = unreachable.WithStepResult(live, new FailOver(2), failure with { IsRejected = true }, time);
         var blocker = Desired.Decide(rejected.ApplyTo(live, time)).Blocker;
 
         Assert.Equal(rule, blocker?.Rule);
@@ -176,7 +176,7 @@ public sealed class SuccessorTests
         foreach (var target in Enumerable.Range(1, 3))
         {
             Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(target)), upgrade.Decide(history.ApplyTo(live, time)));
-            history = history.Add(live, new SwitchOver(target), new("slow", new Write.HandOver(0, target)), time);
+            history = history.WithStepResult(live, new SwitchOver(target), new("slow", new Write.HandOver(0, target)), time);
         }
     }
 }

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
-using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -31,7 +31,10 @@ public sealed class TemplateGuardTests
     {
         var broken = Desire("version: 9.9.9");
         var live = RunUntil<RestartMember>(broken, Healthy);
-        live = Crash(Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1), 2);
+        live = Crash(
+            Crash(ValkeyModel.PredictAfterWait(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)), 1),
+            2
+        );
 
         live = live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null });
         var unlinked = live.Slots[1] with { Server = Healthy.Slots[1].Server! with { IsLinked = false, Version = broken.Spec.Version } };
@@ -49,7 +52,7 @@ public sealed class TemplateGuardTests
     public void Member_that_stays_down_stops_the_rollout(int first, int[] down)
     {
         var starting = Restart(down.Aggregate(Healthy, Crash), first);
-        var live = Crash(ValkeyModel.Advance(starting), first);
+        var live = Crash(ValkeyModel.PredictAfterWait(starting), first);
 
         AssertStopped(Changed, live);
     }
@@ -57,16 +60,16 @@ public sealed class TemplateGuardTests
     [Fact]
     public void Approval_from_an_earlier_release_continues_a_stopped_rollout()
     {
-        var live = Crash(ValkeyModel.Advance(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1);
+        var live = Crash(ValkeyModel.PredictAfterWait(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1);
         var occasion = $"{live.Record!.ComputeTemplateHash()} {live.Record.AppliedCount}";
-        var digest = new PlanningContext(Changed, live).RequireApproval(new("spread template", occasion, ""))!.Blocker!.Approval!;
+        var digest = new PlanningContext(Changed, live).DecideApprovalBlock(new("spread template", occasion, ""))!.Blocker!.Approval!;
 
         Assert.Contains(new RestartMember(2), Simulate(Changed.Approve(digest), live).Actions);
     }
 
     [Fact]
     public void Stopped_rollout_offers_no_approval_while_the_other_members_serve() =>
-        Assert.Equal(ValkeyBlockers.MemberDown, Changed.Decide(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1)).Blocker?.Kind);
+        Assert.Equal(ValkeyBlockers.MemberDown, Changed.Decide(Crash(ValkeyModel.PredictAfterWait(Restart(Healthy, 1)), 1)).Blocker?.Kind);
 
     [Fact]
     public void Lower_size_allows_writes_but_keeps_a_failed_template_from_the_primary()
@@ -74,7 +77,7 @@ public sealed class TemplateGuardTests
         var single = Desire("size: 1", "version: 9.1.1");
         ValkeyLive[] states =
         [
-            Crash(ValkeyModel.Advance(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1),
+            Crash(ValkeyModel.PredictAfterWait(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1),
             Crash(RunUntil<WriteRecord>(Changed, RunUntil<AddReplica>(Changed, Converge(Desire("size: 1")))), 1),
         ];
 
@@ -96,7 +99,7 @@ public sealed class TemplateGuardTests
     [InlineData(false)]
     public void Crashed_primary_gets_a_template_unless_it_breaks_a_sidecar(bool isBroken)
     {
-        var live = Crash(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 0), 2)
+        var live = Crash(Crash(ValkeyModel.PredictAfterWait(Restart(Healthy, 1)), 0), 2)
             .WithMember(1, member => member with { Pod = member.Pod! with { HasUnreadySidecar = isBroken } });
         var decision = Changed.Decide(live);
 
@@ -107,16 +110,17 @@ public sealed class TemplateGuardTests
     [Fact]
     public void Primary_that_only_lacks_a_replica_proves_the_template()
     {
-        var live = ValkeyModel.Advance(Restart(Crash(Crash(Crash(Healthy, 0), 1), 2), 0));
+        var live = ValkeyModel.PredictAfterWait(Restart(Crash(Crash(Crash(Healthy, 0), 1), 2), 0));
 
         Assert.False(live.IsHealthy(live.Primary));
-        Assert.Null(TemplateGuard.FindFailure(new(Changed, live)));
+        Assert.Null(TemplateGuard.FindMemberWithFailedTemplate(new(Changed, live)));
     }
 
     [Fact]
     public void Approval_of_a_failover_does_not_hide_the_withheld_fix()
     {
-        var live = Crash(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1), 0).WithServer(2, server => server with { IsLinked = false });
+        var live = Crash(Crash(ValkeyModel.PredictAfterWait(Restart(Healthy, 1)), 1), 0)
+            .WithServer(2, server => server with { IsLinked = false });
         var blocker = Changed.Decide(live).Blocker!;
 
         Assert.Contains(new FailOver(2), Simulate(Changed.Approve(blocker.Approval!), live).Actions);
@@ -125,7 +129,11 @@ public sealed class TemplateGuardTests
 
     [Fact]
     public void Missed_query_of_the_primary_does_not_prove_the_template() =>
-        Assert.NotNull(TemplateGuard.FindFailure(new(Changed, ValkeyModel.Advance(Restart(Healthy, 1)).WithServer(0, _ => null))));
+        Assert.NotNull(
+            TemplateGuard.FindMemberWithFailedTemplate(
+                new(Changed, ValkeyModel.PredictAfterWait(Restart(Healthy, 1)).WithServer(0, _ => null))
+            )
+        );
 
     [Fact]
     public void New_member_proves_the_template_while_a_replica_is_down()
@@ -140,7 +148,7 @@ public sealed class TemplateGuardTests
     public void Shrink_waits_for_a_broken_sidecar_even_after_the_timers_were_reset()
     {
         var live = ValkeyModel
-            .Advance(ValkeyModel.Advance(Restart(Healthy, 1)))
+            .PredictAfterWait(ValkeyModel.PredictAfterWait(Restart(Healthy, 1)))
             .WithMember(1, member => member with { Pod = member.Pod! with { IsReady = false, HasUnreadySidecar = true } });
         var single = Desire("size: 1", "version: 9.1.1");
 
@@ -218,5 +226,5 @@ public sealed class TemplateGuardTests
         Assert.Contains("revert the change", desired.Decide(live).Blocker?.Remediation, StringComparison.Ordinal);
 
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
-        new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
+        new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.PredictAfterWrite);
 }

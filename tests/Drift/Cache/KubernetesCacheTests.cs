@@ -184,7 +184,7 @@ public sealed class KubernetesCacheTests
         public static World Start(ApiServer server, params string[] namespaces) => new(server, namespaces);
 
         public CachedKind<V1ConfigMap> Request(Action<V1ConfigMap>? changed = null) =>
-            Cache.Request<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, changed ?? (_ => { }));
+            Cache.RegisterWatch<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, changed ?? (_ => { }));
 
         public async Task RunAsync()
         {

@@ -20,7 +20,7 @@ public sealed class MissingKindTests
     {
         await using var api = await ScriptedApi.StartAsync();
         var time = new FakeTimeProvider();
-        var idle = new Idle();
+        var idle = new InFlightRequestTracker();
         using var connection = api.Open(MaxAge, time, idle);
         var reflector = new Reflector<V1PodDisruptionBudget>(
             connection.Reader,
@@ -34,7 +34,7 @@ public sealed class MissingKindTests
             NullLogger.Instance
         );
         using var stop = new CancellationTokenSource();
-        var running = Idle.Run(() => reflector.RunAsync(stop.Token));
+        var running = InFlightRequestTracker.Run(() => reflector.RunAsync(stop.Token));
 
         // A real API server returns plain text here instead of a Status object.
         await (await api.NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
@@ -78,7 +78,7 @@ public sealed class MissingKindTests
     {
         await using var api = await ScriptedApi.StartAsync();
         using var connection = api.Open(MaxAge);
-        var log = new KeptLog<KubernetesCache>();
+        var log = new RecordingLogger<KubernetesCache>();
         var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, MaxAge, TimeProvider.System, log);
 
         // A kind can have many reflectors. Each namespace has its own, and an unused reflector is stopped and later recreated.
@@ -119,7 +119,7 @@ public sealed class MissingKindTests
     {
         await using var api = await ScriptedApi.StartAsync();
         var time = new FakeTimeProvider();
-        var idle = new Idle();
+        var idle = new InFlightRequestTracker();
         using var connection = api.Open(MaxAge, time, idle);
         var reflector = new Reflector<V1ConfigMap>(
             connection.Reader,
@@ -133,7 +133,7 @@ public sealed class MissingKindTests
             NullLogger.Instance
         );
         using var stop = new CancellationTokenSource();
-        var running = Idle.Run(() => reflector.RunAsync(stop.Token));
+        var running = InFlightRequestTracker.Run(() => reflector.RunAsync(stop.Token));
 
         await (await api.NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
         await idle.MoveAsync(() => time.Advance(MaxAge), Token);

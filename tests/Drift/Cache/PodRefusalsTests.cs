@@ -38,7 +38,7 @@ public sealed class PodRefusalsTests
         var requestCount = 0;
         for (var second = 0; second < 3600; second += 15)
         {
-            var reading = refusals.ReadAsync("shop", "some-uid", TestContext.Current.CancellationToken);
+            var reading = refusals.ReadLastErrorAsync("shop", "some-uid", TestContext.Current.CancellationToken);
             if (!reading.IsCompleted)
             {
                 requestCount++;
@@ -62,7 +62,11 @@ public sealed class PodRefusalsTests
         await using var api = await ScriptedApi.StartAsync();
         using var client = api.Connect();
 
-        var asking = new PodRefusals(client, TimeProvider.System).ReadAsync("shop", "some-uid", TestContext.Current.CancellationToken);
+        var asking = new PodRefusals(client, TimeProvider.System).ReadLastErrorAsync(
+            "shop",
+            "some-uid",
+            TestContext.Current.CancellationToken
+        );
         var request = await api.NextAsync();
         Assert.StartsWith("/api/v1/namespaces/shop/events?", request.ToString(), StringComparison.Ordinal);
         await request.RespondAsync(response, code);

@@ -242,7 +242,7 @@ public sealed class ReflectorTests
         private readonly CancellationTokenSource _stop = new();
         private readonly ConcurrentQueue<string> _changed = [];
         private readonly FakeTimeProvider? _time;
-        private readonly Idle _idle = new();
+        private readonly InFlightRequestTracker _idle = new();
         private readonly ApiConnection _connection;
         private readonly Task _running;
 
@@ -262,7 +262,7 @@ public sealed class ReflectorTests
                 new(NullLogger.Instance),
                 NullLogger.Instance
             );
-            _running = Idle.Run(() => Reflector.RunAsync(_stop.Token));
+            _running = InFlightRequestTracker.Run(() => Reflector.RunAsync(_stop.Token));
         }
 
         public ScriptedApi Api { get; }
@@ -313,7 +313,7 @@ public sealed class ReflectorTests
         public async ValueTask DisposeAsync()
         {
             await _stop.CancelAsync();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running.WaitAsync(Patience.Left, CancellationToken.None));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running.WaitAsync(TestWaitLimit.Left, CancellationToken.None));
             await Api.DisposeAsync();
             _connection.Dispose();
             _stop.Dispose();

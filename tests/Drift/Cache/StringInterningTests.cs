@@ -54,7 +54,7 @@ public sealed class StringInterningTests
     [Fact]
     public async Task String_split_across_stream_reads_is_read_completely()
     {
-        await using var pieces = new Trickle(Encoding.UTF8.GetBytes("""{"name":"orders","labels":{"app":"etcd"}}"""));
+        await using var pieces = new TricklingStream(Encoding.UTF8.GetBytes("""{"name":"orders","labels":{"app":"etcd"}}"""));
         var read = (await JsonSerializer.DeserializeAsync<V1ObjectMeta>(pieces, Options, TestContext.Current.CancellationToken))!;
 
         Assert.Equal(("orders", "etcd"), (read.Name, read.Labels["app"]));
@@ -63,7 +63,7 @@ public sealed class StringInterningTests
     private static V1ObjectMeta Read(string json) => JsonSerializer.Deserialize<V1ObjectMeta>(json, Options)!;
 
     /// <summary>A stream that returns one byte for each read.</summary>
-    private sealed class Trickle(byte[] bytes) : MemoryStream(bytes)
+    private sealed class TricklingStream(byte[] bytes) : MemoryStream(bytes)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             base.ReadAsync(buffer[..1], cancellationToken);

@@ -49,12 +49,12 @@ public sealed class UnresponsiveServerTests
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         var time = new FakeTimeProvider();
-        var idle = new Idle();
-        var mute = new MuteCalls();
+        var idle = new InFlightRequestTracker();
+        var mute = new UnresponsiveApiHandler();
         using var connection = ApiConnection.Open(server.ClientConfiguration(), MaxAge, time, [], [mute, idle]);
         var (cache, view) = Watch(connection, time);
         using var stop = new CancellationTokenSource();
-        var running = Idle.Run(() => cache.RunAsync(stop.Token));
+        var running = InFlightRequestTracker.Run(() => cache.RunAsync(stop.Token));
         await view.WaitSyncedAsync(Token);
 
         // An idle server must not be treated as unresponsive.
@@ -100,11 +100,11 @@ public sealed class UnresponsiveServerTests
     }
 
     /// <summary>Holds all new requests after <c>StopResponding</c> is called. Open watches are not affected.</summary>
-    private sealed class MuteCalls : DelegatingHandler
+    private sealed class UnresponsiveApiHandler : DelegatingHandler
     {
         private volatile TaskCompletionSource _speaks = new();
 
-        public MuteCalls() => _speaks.SetResult();
+        public UnresponsiveApiHandler() => _speaks.SetResult();
 
         public void StopResponding() => _speaks = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

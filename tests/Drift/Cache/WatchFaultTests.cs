@@ -36,15 +36,15 @@ public sealed class WatchFaultTests
         var options = new ApiServerOptions { HistoryLimit = HistoryLength, BookmarkInterval = TimeSpan.FromMilliseconds(50) };
         await using var server = await ApiServer.StartAsync(options, Token);
         using var writer = new Kubernetes(server.ClientConfiguration());
-        var line = new FragileLine(new(seed));
+        var line = new RandomApiFaultHandler(new(seed));
         var time = new FakeTimeProvider();
-        var idle = new Idle();
+        var idle = new InFlightRequestTracker();
         using var connection = ApiConnection.Open(server.ClientConfiguration(), MaxAge, time, [], [line, idle]);
         var cache = new KubernetesCache(connection, Owner, new() { MaxAge = MaxAge }, time, NullLoggerFactory.Instance);
         var announced = new ConcurrentDictionary<ObjectKey, string?>();
         var lostSight = 0;
         CachedKind<V1ConfigMap>? maps = null;
-        maps = cache.Request<V1ConfigMap>(
+        maps = cache.RegisterWatch<V1ConfigMap>(
             ApiResources.ConfigMaps,
             CacheContent.OwnedAndNames,
             item =>
@@ -61,7 +61,7 @@ public sealed class WatchFaultTests
             cancellationToken: Token
         );
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        var watching = Idle.Run(() => cache.RunAsync(stop.Token));
+        var watching = InFlightRequestTracker.Run(() => cache.RunAsync(stop.Token));
 
         var change = 0;
         while (Expected.Any(kind => line.Faults.GetValueOrDefault(kind) < TimesEach))

@@ -1,7 +1,7 @@
 using System.Globalization;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
+using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -67,7 +67,7 @@ public sealed class AlertmanagerClusterInputTests
     [Fact]
     public async Task Invalid_AlertmanagerConfig_keeps_its_receiver_after_an_operator_restart()
     {
-        await using var run = await StartAsync(MonitoringDefinitions.Of("AlertmanagerConfig", version: "v1alpha1"));
+        await using var run = await StartAsync(MonitoringCrds.Of("AlertmanagerConfig", version: "v1alpha1"));
         await ApplyConfigAsync("pay", receiver: "web");
         await run.CommitAsync("main.yaml", Alertmanager("  alertmanagerConfigSelector: {}", replicas: 1), Token);
         await ConvergedAsync(run, 1);

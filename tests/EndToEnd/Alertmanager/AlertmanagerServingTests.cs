@@ -1,4 +1,4 @@
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
+using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -64,7 +64,7 @@ public sealed class AlertmanagerServingTests
         );
         Assert.Equal(before, await UidsAsync(run));
 
-        using var authority = new CompanyAuthority("company");
+        using var authority = new CorporateCa("company");
         await run.ApplyAsync(CreateSecret(authority), Token);
         await run.UntilAsync("every replica another", async _ => !(await UidsAsync(run)).Intersect(before).Any(), Token);
         await ConvergedAsync(run, Two);
@@ -128,7 +128,7 @@ public sealed class AlertmanagerServingTests
         Assert.Equal(before, await UidsAsync(run));
     }
 
-    private static object CreateSecret(CompanyAuthority authority)
+    private static object CreateSecret(CorporateCa authority)
     {
         var (certificate, key) = authority.Issue(Host);
         return CreateSecret(
@@ -152,7 +152,7 @@ public sealed class AlertmanagerServingTests
         };
 
     /// <summary>Queries each replica's status over HTTPS, with a client that trusts only the given CA.</summary>
-    private static async Task<IReadOnlyList<string>> QueryMembersAsync(PrometheusRun run, CompanyAuthority authority)
+    private static async Task<IReadOnlyList<string>> QueryMembersAsync(PrometheusRun run, CorporateCa authority)
     {
         var file = Path.GetTempFileName();
         try

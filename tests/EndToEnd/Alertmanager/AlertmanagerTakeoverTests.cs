@@ -1,5 +1,5 @@
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
+using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -147,7 +147,7 @@ public sealed class AlertmanagerTakeoverTests
     /// <returns>The UID of the Alertmanager object.</returns>
     private static async Task<string> MakeAsync(PrometheusRun run, string? configuration = null, int replicas = Members)
     {
-        await run.ApplyAsync(MonitoringDefinitions.Of("Alertmanager"), Token);
+        await run.ApplyAsync(MonitoringCrds.Of("Alertmanager"), Token);
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: false), Token);
         var uid = await run.KubectlAsync(["get", "alertmanager", "main", "-o", "jsonpath={.metadata.uid}"], Token);
         await run.ApplyAsync(

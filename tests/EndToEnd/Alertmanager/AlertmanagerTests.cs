@@ -1,4 +1,4 @@
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
+using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

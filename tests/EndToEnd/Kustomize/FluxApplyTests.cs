@@ -37,7 +37,7 @@ public sealed class FluxApplyTests
     {
         await using var run = await KustomizeRun.CreateAsync(kubeAssets: RealApiServer.Assets());
         await run.KubectlAsync("apply", "--server-side", "-f", Checkout.File("deploy", "admission", "policy.yaml"));
-        await run.ApplyAsync(MonitoringDefinitions.Of("Prometheus", "prometheuses").GetRawText());
+        await run.ApplyAsync(MonitoringCrds.Of("Prometheus", "prometheuses").GetRawText());
         await ApplyAsFluxAsync(run, UnquotedValues, "--dry-run=server");
         var first = await run.CommitAsync(
             ("clusters/kustomization.yaml", "resources: [orders.yaml, prometheus.yaml]"),

@@ -23,7 +23,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
     /// <summary>Starts the sandbox, but not the operator.</summary>
     /// <param name="kubeAssets">The folder of a real kube-apiserver. If null, <c>TEST_KUBERNETES</c> selects the API server.</param>
     /// <param name="settings">Further lines of the repository's configuration.</param>
-    public static async Task<KustomizeRun> CreateAsync(GitHubStandIn? forge = null, string? kubeAssets = null, params string[] settings)
+    public static async Task<KustomizeRun> CreateAsync(FakeGitHub? forge = null, string? kubeAssets = null, params string[] settings)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         kubeAssets ??= RealApiServer.AssetsIfChosen();
@@ -31,7 +31,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
         if (forge is not null)
         {
             var token = Path.Combine(folder, "token");
-            await File.WriteAllTextAsync(token, GitHubStandIn.Token, Token);
+            await File.WriteAllTextAsync(token, FakeGitHub.Token, Token);
             var reviews = $"forge: github, api: \"{forge.Api}\", repository: acme/clusters, tokenFile: {token}, interval: 1s";
             settings = [.. settings, $"pullRequests: {{{reviews}}}"];
         }
@@ -104,7 +104,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
     }
 
     /// <returns>The head commit of the pull request.</returns>
-    public async Task<string> OpenPullRequestAsync(GitHubStandIn forge, int number, params (string Path, string Content)[] files)
+    public async Task<string> OpenPullRequestAsync(FakeGitHub forge, int number, params (string Path, string Content)[] files)
     {
         await _clone.BranchAsync($"pull-{number}", Token);
         var head = await CommitAsync(files);
@@ -114,7 +114,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
         return head;
     }
 
-    public async Task MergeAsync(GitHubStandIn forge, int number) => forge.Merge(number, await _clone.MergeAsync($"pull-{number}", Token));
+    public async Task MergeAsync(FakeGitHub forge, int number) => forge.Merge(number, await _clone.MergeAsync($"pull-{number}", Token));
 
     public Task<string> KubectlAsync(params string[] arguments) => _sandbox.KubectlAsync(arguments, Token);
 
@@ -176,7 +176,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
     /// <summary>Waits until the log of the current operator process contains the given text.</summary>
     public Task WaitForLogAsync(string text) => WaitForTextAsync(() => Task.FromResult(string.Join('\n', _log)), text);
 
-    public Task WaitForCommentAsync(GitHubStandIn forge, int number, string text) =>
+    public Task WaitForCommentAsync(FakeGitHub forge, int number, string text) =>
         WaitForTextAsync(
             () => Task.FromResult(string.Join('\n', forge.Written.Where(item => item.Number == number).Select(item => item.Body))),
             text
@@ -190,7 +190,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await OperatorRights.NoteAsync(_sandbox);
+        await OperatorPermissionAudit.NoteAsync(_sandbox);
         await _sandbox.DisposeAsync();
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
         {

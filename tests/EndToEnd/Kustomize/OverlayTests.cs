@@ -14,7 +14,7 @@ public sealed class OverlayTests
     {
         const string Status = "status/shop/orders.yaml";
         const string BuildError = "no matches for Id EtcdCluster";
-        await using var forge = await GitHubStandIn.StartAsync();
+        await using var forge = await FakeGitHub.StartAsync();
         await using var run = await KustomizeRun.CreateAsync(forge);
         await run.KubectlAsync("create", "namespace", "shop");
         var first = await run.CommitAsync(
@@ -33,7 +33,7 @@ public sealed class OverlayTests
         await run.WaitForConvergedAsync(Status, head, members: 3);
         await run.WaitForCommentAsync(forge, PullRequest, "**Done:");
         Assert.Equal(3, await run.CountVotersAsync("shop"));
-        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, PullRequest));
+        Assert.Single(forge.CommentsBy(FakeGitHub.Login, PullRequest));
         var workloads = await run.ListWorkloadsAsync();
 
         // Without its patch, the cluster would grow to the five members of the base.
@@ -71,7 +71,7 @@ public sealed class OverlayTests
                   source: {repoURL: 'https://git.example/a.git', path: '{{path}}'}
                   destination: {name: in-cluster, namespace: '{{path.basename}}'}
             """;
-        await using var forge = await GitHubStandIn.StartAsync();
+        await using var forge = await FakeGitHub.StartAsync();
         await using var run = await KustomizeRun.CreateAsync(forge, settings: "formerUrls: ['https://git.example/a.git']");
         await run.KubectlAsync("create", "namespace", "shop");
         var first = await run.CommitAsync(("clusters/set.yaml", Set), ("teams/shop/orders.yaml", Etcd(size: 1)));
@@ -91,7 +91,7 @@ public sealed class OverlayTests
     public async Task Prometheus_follows_a_reviewed_variable_of_a_Flux_Kustomization()
     {
         const string Status = "status/metrics/prometheus-main.yaml";
-        await using var forge = await GitHubStandIn.StartAsync();
+        await using var forge = await FakeGitHub.StartAsync();
         await using var run = await KustomizeRun.CreateAsync(forge);
         await run.KubectlAsync("create", "namespace", "metrics");
         var first = await run.CommitAsync(
@@ -111,7 +111,7 @@ public sealed class OverlayTests
 
         var loaded = await run.ReadPrometheusConfigurationAsync("metrics", "prometheus-main-1");
         Assert.Contains("region: north", loaded, StringComparison.Ordinal);
-        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, PullRequest));
+        Assert.Single(forge.CommentsBy(FakeGitHub.Login, PullRequest));
         Assert.Empty(forge.Faults);
     }
 

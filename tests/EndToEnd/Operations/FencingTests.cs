@@ -51,7 +51,7 @@ public sealed class FencingTests
         await clone.UseEtcdAsync(Binaries.Etcd(Binaries.Newest), Token);
         await environment.KubectlAsync(["apply", "-k", overlay], Token);
         await environment.KubectlAsync(
-            ["-n", OperatorAccess.Namespace, "rollout", "status", "deployment/gitops-operator", Patience.Argument],
+            ["-n", OperatorAccess.Namespace, "rollout", "status", "deployment/gitops-operator", TestWaitLimit.Argument],
             Token
         );
         var commit = await clone.PushAsync("Three members", Token);

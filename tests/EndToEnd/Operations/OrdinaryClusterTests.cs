@@ -90,9 +90,9 @@ public sealed class OrdinaryClusterTests
         [
             WriteManifest("EtcdCluster", "orders", size: 3, Binaries.Etcd(Binaries.Newer)) + "\n  tls: {}",
             WriteManifest("Valkey", "carts", size: 3, "9.1.0"),
-            PrometheusManifests.Prometheus(AgentScene.Newest, replicas: 1, resources),
-            AlertmanagerScene.Alertmanager($"{resources}\n  {Volume}", replicas: 1),
-            AgentScene.OnEachNode(resources),
+            PrometheusManifests.Prometheus(AgentRunHelpers.Newest, replicas: 1, resources),
+            AlertmanagerRunHelpers.Alertmanager($"{resources}\n  {Volume}", replicas: 1),
+            AgentRunHelpers.OnEachNode(resources),
         ];
         await File.WriteAllTextAsync(Path.Combine(run.Clone.Folder, "clusters", "all.yaml"), string.Join("\n---\n", manifests), Token);
         await WaitForTextAsync(run, "status", await run.Clone.PushAsync("Set the limits", Token), "phase: Converged");

@@ -21,7 +21,7 @@ public sealed class OutsideTests
     [Fact]
     public async Task Plan_from_a_kubeconfig_and_a_folder_matches_the_steps_of_the_operator()
     {
-        await using var scene = await OutsideScene.StartAsync();
+        await using var scene = await RemoteUserFixture.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
         Write(scene, members: 1, replicas: 1);
         await ConvergeAsync(scene, few);
@@ -67,7 +67,7 @@ public sealed class OutsideTests
     [Fact]
     public async Task Sync_command_converges_a_cluster_from_outside_Kubernetes()
     {
-        await using var scene = await OutsideScene.StartAsync();
+        await using var scene = await RemoteUserFixture.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
         Write(scene, members: 1, replicas: 1);
         await ConvergeAsync(scene, few);
@@ -96,7 +96,7 @@ public sealed class OutsideTests
     }
 
     /// <summary>Verifies that <c>plan</c> distinguishes an unresponsive member from a member that the command cannot reach.</summary>
-    private static async Task AssertUnresponsiveAsync(OutsideScene scene, string account)
+    private static async Task AssertUnresponsiveAsync(RemoteUserFixture scene, string account)
     {
         await scene.FaultAsync("stop", "orders-1-0");
         var planResult = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
@@ -114,7 +114,7 @@ public sealed class OutsideTests
         );
     }
 
-    private static void Write(OutsideScene scene, int members, int replicas)
+    private static void Write(RemoteUserFixture scene, int members, int replicas)
     {
         scene.Write(
             "orders.yaml",
@@ -129,7 +129,7 @@ public sealed class OutsideTests
     }
 
     /// <summary>Pushes the edited manifests, and waits until the operator reports that both clusters have converged.</summary>
-    private static async Task ConvergeAsync(OutsideScene scene, string kubeconfig)
+    private static async Task ConvergeAsync(RemoteUserFixture scene, string kubeconfig)
     {
         var commit = await scene.PushAsync("As wanted");
         foreach (var cluster in Clusters)
@@ -138,7 +138,7 @@ public sealed class OutsideTests
         }
     }
 
-    private static async Task<Dictionary<string, IReadOnlyList<string>>> DoneAsync(OutsideScene scene, string kubeconfig)
+    private static async Task<Dictionary<string, IReadOnlyList<string>>> DoneAsync(RemoteUserFixture scene, string kubeconfig)
     {
         var done = new Dictionary<string, IReadOnlyList<string>>();
         foreach (var cluster in Clusters)
@@ -167,7 +167,7 @@ public sealed class OutsideTests
             );
     }
 
-    private static async Task<ProgramRun.Result> RunAsync(OutsideScene scene, string kubeconfig, int code, params string[] arguments)
+    private static async Task<ProgramRun.Result> RunAsync(RemoteUserFixture scene, string kubeconfig, int code, params string[] arguments)
     {
         var output = await scene.Commands.RunAsync(kubeconfig, arguments, Token);
         TestContext.Current.TestOutputHelper?.WriteLine($"{string.Join(' ', arguments)}: {output.ExitCode}\n{output.Output}{output.Error}");

@@ -17,7 +17,7 @@ public sealed class PullRequestTests
     public async Task Resize_is_reviewed_merged_applied_and_reported_in_one_comment()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var forge = await GitHubStandIn.StartAsync();
+        await using var forge = await FakeGitHub.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);
         await run.ResizeAsync(3, cancellationToken);
 
@@ -38,8 +38,8 @@ public sealed class PullRequestTests
         await run.ConvergedAsync(grow, 5, cancellationToken);
         await CommentAsync(forge, Grow, "**Done:", cancellationToken);
 
-        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, Grow));
-        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, Nothing));
+        Assert.Single(forge.CommentsBy(FakeGitHub.Login, Grow));
+        Assert.Single(forge.CommentsBy(FakeGitHub.Login, Nothing));
         Assert.Equal(5, (await run.MembersAsync(cancellationToken)).Count(member => member is { Started: true, IsLearner: false }));
         Assert.Empty(forge.Faults);
         TestContext.Current.TestOutputHelper?.WriteLine(
@@ -58,7 +58,7 @@ public sealed class PullRequestTests
     public async Task Change_worse_than_reviewed_is_held_until_repair_even_across_an_operator_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var forge = await GitHubStandIn.StartAsync();
+        await using var forge = await FakeGitHub.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);
         await run.ResizeAsync(3, cancellationToken);
         await run.StartBusyWriterAsync(cancellationToken);
@@ -111,7 +111,7 @@ public sealed class PullRequestTests
     }
 
     /// <summary>Waits until any version of the operator's comment on a pull request contains the given text.</summary>
-    private static Task CommentAsync(GitHubStandIn forge, int number, string words, CancellationToken cancellationToken)
+    private static Task CommentAsync(FakeGitHub forge, int number, string words, CancellationToken cancellationToken)
     {
         return EventuallyAsync(
             $"a comment on #{number} with '{words}'",

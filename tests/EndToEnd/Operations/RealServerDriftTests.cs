@@ -58,9 +58,9 @@ public sealed class RealServerDriftTests
         var manifest = server switch
         {
             "prometheus-main" =>
-                $"{PrometheusManifests.Rule("a", "vector(1)")}\n---\n{PrometheusManifests.Prometheus(AgentScene.Newest, 2)}",
-            "alertmanager-main" => AlertmanagerScene.Alertmanager(replicas: 2),
-            _ => AgentScene.OnEachNode(),
+                $"{PrometheusManifests.Rule("a", "vector(1)")}\n---\n{PrometheusManifests.Prometheus(AgentRunHelpers.Newest, 2)}",
+            "alertmanager-main" => AlertmanagerRunHelpers.Alertmanager(replicas: 2),
+            _ => AgentRunHelpers.OnEachNode(),
         };
         await CommitAsync(manifest, "Converged");
         await CommitAsync($"{manifest}\n  paused: true", "Suspended");

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Runs one <see cref="BoundaryWalk"/> of the nightly tier, and kills the operator at a sample of its writes.</summary>
+/// <summary>Runs one <see cref="CrashAtEveryWrite"/> of the nightly tier, and kills the operator at a sample of its writes.</summary>
 public sealed class SampledCrashTests
 {
     /// <summary>Each stride selects about four writes of its change, because every kill takes several seconds.</summary>
@@ -29,7 +29,7 @@ public sealed class SampledCrashTests
         var offset = seed / Walks.Length % stride;
         TestContext.Current.TestOutputHelper?.WriteLine($"seed {seed} selects: {name}, one in {stride} writes from write {offset + 1}");
 
-        await BoundaryWalk.SampleAsync(runAsync, position => position % stride == offset);
+        await CrashAtEveryWrite.SampleAsync(runAsync, position => position % stride == offset);
     }
 
     private static Task ChangeEtcdAsync(string change) => new CrashAtBoundariesTests().Change_completes_after_a_crash_at_any_write(change);

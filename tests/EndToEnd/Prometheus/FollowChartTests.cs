@@ -12,7 +12,7 @@ public sealed class FollowChartTests
     [Fact]
     public async Task Server_follows_valid_changes_of_its_object_and_Git_holds_the_approvals()
     {
-        await using var run = await PrometheusRun.StartAsync(Token, before: [MonitoringDefinitions.Of("Prometheus", "prometheuses")]);
+        await using var run = await PrometheusRun.StartAsync(Token, before: [MonitoringCrds.Of("Prometheus", "prometheuses")]);
         await CommitAsync(run, approval: "");
         await run.UntilStatusAsync("the missing object", status => status.Contains("does not exist", StringComparison.Ordinal), Token);
 

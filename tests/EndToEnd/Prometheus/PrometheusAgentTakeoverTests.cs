@@ -1,6 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AgentScene;
+using static GitOpsOperator.EndToEnd.Tests.AgentRunHelpers;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -120,7 +120,7 @@ public sealed class PrometheusAgentTakeoverTests
     private static async Task MakeAsync(PrometheusRun run, UpstreamAgent upstream, int count)
     {
         await run.CommitAsync("main.yaml", Store, Token);
-        await run.ApplyAsync(MonitoringDefinitions.Of("PrometheusAgent", version: "v1alpha1"), Token);
+        await run.ApplyAsync(MonitoringCrds.Of("PrometheusAgent", version: "v1alpha1"), Token);
         await ApplyAsync(run, upstream);
         await run.ConvergedAsync(1, Token);
         await run.UntilAsync(

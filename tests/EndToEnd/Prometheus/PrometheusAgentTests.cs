@@ -1,4 +1,4 @@
-using static GitOpsOperator.EndToEnd.Tests.AgentScene;
+using static GitOpsOperator.EndToEnd.Tests.AgentRunHelpers;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;

@@ -16,11 +16,11 @@ public sealed class PrometheusClusterObjectsTests
             cancellationToken,
             before:
             [
-                MonitoringDefinitions.Of("ServiceMonitor"),
-                MonitoringDefinitions.Of("PodMonitor"),
-                MonitoringDefinitions.Of("Probe"),
-                MonitoringDefinitions.Of("PrometheusRule"),
-                MonitoringDefinitions.Of("ScrapeConfig", version: "v1alpha1"),
+                MonitoringCrds.Of("ServiceMonitor"),
+                MonitoringCrds.Of("PodMonitor"),
+                MonitoringCrds.Of("Probe"),
+                MonitoringCrds.Of("PrometheusRule"),
+                MonitoringCrds.Of("ScrapeConfig", version: "v1alpha1"),
             ]
         );
         await run.CommitAsync(

@@ -2,7 +2,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Kills the operator at every write of a change to a Prometheus (<see cref="BoundaryWalk"/>).</summary>
+/// <summary>Kills the operator at every write of a change to a Prometheus (<see cref="CrashAtEveryWrite"/>).</summary>
 [Tier(Tier.Nightly)]
 public sealed class PrometheusCrashTests
 {

@@ -52,7 +52,7 @@ public sealed class PrometheusInvalidRuleTests
     public async Task Invalid_rule_in_the_cluster_stays_loaded_after_an_operator_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var run = await PrometheusRun.StartAsync(cancellationToken, before: [MonitoringDefinitions.Of("PrometheusRule")]);
+        await using var run = await PrometheusRun.StartAsync(cancellationToken, before: [MonitoringCrds.Of("PrometheusRule")]);
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
         await ApplyRuleAsync("pay", "");
         await run.ConvergedAsync(1, cancellationToken);

@@ -163,7 +163,7 @@ public sealed class PrometheusTakeoverTests
     /// <returns>The UID of the Prometheus object.</returns>
     private static async Task<string> MakeAsync(PrometheusRun run, string version, CancellationToken cancellationToken)
     {
-        await run.ApplyAsync(MonitoringDefinitions.Of("Prometheus", "prometheuses"), cancellationToken);
+        await run.ApplyAsync(MonitoringCrds.Of("Prometheus", "prometheuses"), cancellationToken);
         await run.ApplyAsync(UpstreamPrometheus.Custom(paused: false), cancellationToken);
         var uid = await run.KubectlAsync(["get", "prometheus", "main", "-o", "jsonpath={.metadata.uid}"], cancellationToken);
         await run.ApplyAsync(UpstreamPrometheus.Files(uid), cancellationToken);

@@ -32,7 +32,7 @@ public sealed class PrometheusWebTlsTests
         );
         Assert.Equal(before, await UidsAsync());
 
-        using var first = new CompanyAuthority("first");
+        using var first = new CorporateCa("first");
         await run.ApplyAsync(Secret(first), cancellationToken);
         await WaitForCertificateAsync(first);
         await run.ConvergedAsync(2, cancellationToken);
@@ -41,7 +41,7 @@ public sealed class PrometheusWebTlsTests
         await run.CommitAsync("one.yaml", Rule("one", "vector(1)"), cancellationToken);
         await run.UntilStatusAsync("one rule at work", text => IsActive(text, "1 rule group"), cancellationToken);
 
-        using var second = new CompanyAuthority("second");
+        using var second = new CorporateCa("second");
         await run.ApplyAsync(Secret(second), cancellationToken);
         await WaitForCertificateAsync(second);
         await run.CommitAsync("two.yaml", Rule("two", "vector(2)"), cancellationToken);
@@ -53,7 +53,7 @@ public sealed class PrometheusWebTlsTests
             status.Contains("phase: Converged", StringComparison.Ordinal)
             && status.Split($"runs the published configuration, {groups}\n").Length == 3;
 
-        static object Secret(CompanyAuthority authority)
+        static object Secret(CorporateCa authority)
         {
             var (certificate, key) = authority.Issue(Host);
             return new
@@ -75,7 +75,7 @@ public sealed class PrometheusWebTlsTests
                 cancellationToken
             );
 
-        Task WaitForCertificateAsync(CompanyAuthority authority) =>
+        Task WaitForCertificateAsync(CorporateCa authority) =>
             run.UntilAsync(
                 "the certificate of each replica",
                 async token =>

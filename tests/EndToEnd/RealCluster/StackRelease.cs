@@ -31,11 +31,11 @@ internal static class StackRelease
 
     private static readonly string[] Definitions =
     [
-        MonitoringDefinitions.Of("Prometheus", "prometheuses").GetRawText(),
-        MonitoringDefinitions.Of("Alertmanager").GetRawText(),
-        MonitoringDefinitions.Of("ServiceMonitor").GetRawText(),
-        MonitoringDefinitions.Of("PodMonitor").GetRawText(),
-        MonitoringDefinitions.Of("PrometheusRule").GetRawText(),
+        MonitoringCrds.Of("Prometheus", "prometheuses").GetRawText(),
+        MonitoringCrds.Of("Alertmanager").GetRawText(),
+        MonitoringCrds.Of("ServiceMonitor").GetRawText(),
+        MonitoringCrds.Of("PodMonitor").GetRawText(),
+        MonitoringCrds.Of("PrometheusRule").GetRawText(),
     ];
 
     public static string Chart => Checkout.File("tests", "EndToEnd", "RealCluster", "stack-chart");

@@ -48,10 +48,10 @@ public sealed class MonitoringStoryTests
 
         await run.UntilAsync("the rule group", async _ => (await ReadRuleGroupsAsync(run)).Contains("leader"), Token);
         await UntilScrapedAsync(run, "serviceMonitor/default/itself/0");
-        await run.UntilAsync("a notification", async _ => (await AlertmanagerScene.SentAsync(run)).Count > 0, Token);
+        await run.UntilAsync("a notification", async _ => (await AlertmanagerRunHelpers.SentAsync(run)).Count > 0, Token);
         await run.ConvergedAsync(1, Token);
 
-        Assert.Equal(["firing OrdersHasLeader by default/orders/web"], await AlertmanagerScene.SentAsync(run));
+        Assert.Equal(["firing OrdersHasLeader by default/orders/web"], await AlertmanagerRunHelpers.SentAsync(run));
         Assert.Equal(1, (await run.QueryAsync(Pod, "/api/v1/query?query=test:leader", Token)).GetProperty("result").GetArrayLength());
         Assert.Equal(uid, await ReadUidAsync(run));
         await run.AgreesWithTheModelAsync(Token);
@@ -63,10 +63,14 @@ public sealed class MonitoringStoryTests
         await run.CommitAsync("orders.yaml", Etcd, Token);
         await run.CommitAsync("monitor.yaml", EtcdMonitor, Token);
         await run.CommitAsync("route.yaml", AlertDeliveryCheck.Route, Token);
-        await run.CommitAsync("alertmanager.yaml", AlertmanagerScene.Alertmanager("  alertmanagerConfigSelector: {}", replicas: 1), Token);
+        await run.CommitAsync(
+            "alertmanager.yaml",
+            AlertmanagerRunHelpers.Alertmanager("  alertmanagerConfigSelector: {}", replicas: 1),
+            Token
+        );
         await run.CommitAsync("main.yaml", Prometheus(Binaries.FindLatest("prometheus"), more: Alerting), Token);
         await run.ConvergedAsync(1, Token);
-        await AlertmanagerScene.ConvergedAsync(run, 1);
+        await AlertmanagerRunHelpers.ConvergedAsync(run, 1);
         await UntilScrapedAsync(run, "podMonitor/default/orders/0");
     }
 

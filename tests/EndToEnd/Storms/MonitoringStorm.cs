@@ -76,7 +76,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
     public async Task RevertAsync(Func<StormFile, bool> fits)
     {
-        foreach (var flawed in Files.Where(file => file.Flaw != StormFlaw.None && fits(file)))
+        foreach (var flawed in Files.Where(file => file.Flaw != StormFileError.None && fits(file)))
         {
             await CommitGoodAsync("revert", flawed, flawed.LastGood);
         }
@@ -106,12 +106,12 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
     private Task RevertOneAsync()
     {
-        if (Files.All(file => file.Flaw == StormFlaw.None))
+        if (Files.All(file => file.Flaw == StormFileError.None))
         {
             return ChangeAsync(Pick(file => !file.IsServer));
         }
 
-        var flawed = Pick(file => file.Flaw != StormFlaw.None);
+        var flawed = Pick(file => file.Flaw != StormFileError.None);
         return CommitGoodAsync("revert", flawed, flawed.LastGood);
     }
 
@@ -124,7 +124,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     private Task MistypeAsync(StormFile file)
     {
         var typo = Pick(StormManifests.Typos);
-        file.Flaw = StormFlaw.Typo;
+        file.Flaw = StormFileError.Typo;
         return CommitAsync("typo", file, typo.Apply(file.Text(++_version)), typo.Name);
     }
 
@@ -134,7 +134,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         // not change.
         var version = file.IsServer ? file.LastGood : ++_version;
         var refusal = random.Next(file.Refusals.Count);
-        file.Flaw = StormFlaw.Refused;
+        file.Flaw = StormFileError.Refused;
         return CommitAsync("refused change", file, file.Refusals[refusal](version), $"version {version}, refusal {refusal}");
     }
 

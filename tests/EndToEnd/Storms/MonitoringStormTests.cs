@@ -94,7 +94,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         int Running(StormFile file) => replicas.First(replica => replica.Server == file.Server).GetVersion(file);
 
         string Describe(StormFile file) =>
-            file.Flaw == StormFlaw.None ? $"{file.Name} {Running(file)}" : $"{file.Name} {Running(file)} ({file.Flaw})";
+            file.Flaw == StormFileError.None ? $"{file.Name} {Running(file)}" : $"{file.Name} {Running(file)} ({file.Flaw})";
     }
 
     /// <summary>
@@ -112,7 +112,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         {
             var status = await run.UntilFileAsync($"status/default/{server.Key}-main.yaml", "status", text => text.Length > 0, Token);
             var phase = status.Split('\n').First(line => line.StartsWith("phase: ", StringComparison.Ordinal))["phase: ".Length..];
-            var isFlawed = server.Any(file => file.Flaw != StormFlaw.None);
+            var isFlawed = server.Any(file => file.Flaw != StormFileError.None);
             if (phase == "Progressing" || (phase != "Converged" && !isFlawed))
             {
                 unfinished.Add($"{server.Key} is {phase}");
@@ -130,7 +130,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
 
     private static object MismatchedPair()
     {
-        using var authority = new CompanyAuthority("storm");
+        using var authority = new CorporateCa("storm");
         return new
         {
             apiVersion = "v1",

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>The kind of error that a file in Git contains.</summary>
-internal enum StormFlaw
+internal enum StormFileError
 {
     None,
     Typo,
@@ -34,7 +34,7 @@ internal sealed class StormFile(string name, string server, Func<int, string> te
 
     public bool IsRemovable { get; init; }
 
-    public StormFlaw Flaw { get; set; }
+    public StormFileError Flaw { get; set; }
 
     public int LastGood => _good[^1];
 
@@ -44,7 +44,7 @@ internal sealed class StormFile(string name, string server, Func<int, string> te
 
     public void AddGood(int version)
     {
-        Flaw = StormFlaw.None;
+        Flaw = StormFileError.None;
         _good.Add(version);
     }
 
@@ -57,10 +57,10 @@ internal sealed class StormFile(string name, string server, Func<int, string> te
     /// </summary>
     public IReadOnlyList<int> Allowed(IReadOnlyList<StormFile> all)
     {
-        var isServerFlawed = all.Any(file => file.Name == server && file.Flaw != StormFlaw.None);
+        var isServerFlawed = all.Any(file => file.Name == server && file.Flaw != StormFileError.None);
 
         // The operator keeps a removed resource while any file is unreadable, because the manifest might have moved into that file.
-        var mayHaveMoved = LastGood == Absent && all.Any(file => file.Flaw == StormFlaw.Typo);
-        return Flaw != StormFlaw.None || isServerFlawed || mayHaveMoved ? [.. _good.Distinct()] : [LastGood];
+        var mayHaveMoved = LastGood == Absent && all.Any(file => file.Flaw == StormFileError.Typo);
+        return Flaw != StormFileError.None || isServerFlawed || mayHaveMoved ? [.. _good.Distinct()] : [LastGood];
     }
 }

@@ -50,7 +50,10 @@ internal static class StormManifests
 
     /// <summary>The Alertmanager has no volumes, so a restarted replica can recover the notification log only from its peers.</summary>
     private static string AlertmanagerText(int version) =>
-        AlertmanagerScene.Alertmanager($"  alertmanagerConfigSelector: {{}}\n  web: {{getConcurrency: {version}}}", Replicas(Alertmanager));
+        AlertmanagerRunHelpers.Alertmanager(
+            $"  alertmanagerConfigSelector: {{}}\n  web: {{getConcurrency: {version}}}",
+            Replicas(Alertmanager)
+        );
 
     private static StormFile Rule(string name, string more, bool isRemovable)
     {

@@ -9,7 +9,11 @@ namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 /// </summary>
 /// <param name="beginning">The initial desired state.</param>
 /// <param name="next">The planner.</param>
-internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Func<ServerWish, ServersLive, Decision<ServerStep>> next)
+internal sealed class ServerExplorer(
+    ServerDesiredModel beginning,
+    ServerTransitions moves,
+    Func<ServerDesiredModel, ServersLive, Decision<ServerStep>> next
+)
 {
     private readonly StateGraph<ServerWorld> _worlds = new(world => world.Key());
 
@@ -104,7 +108,10 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
             Broken.TryAdd(property, $"{_worlds.Way(at)}\n  decision: {decision}");
         }
 
-        var others = ServerMoves.Faults(world, WithSilence, WithLosses).Concat(ServerMoves.Recoveries(world)).Concat(moves.Commits(world));
+        var others = ServerTransitions
+            .Faults(world, WithSilence, WithLosses)
+            .Concat(ServerTransitions.Recoveries(world))
+            .Concat(moves.Commits(world));
         foreach (var (description, to) in others)
         {
             _worlds.Visit(to, at, description);
@@ -135,7 +142,7 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
             Broken.TryAdd(property, $"{_worlds.Way(at)}\n  operator: {step}\n  {after}");
         }
 
-        foreach (var half in ServerMoves.HalfDone(world, step))
+        foreach (var half in ServerTransitions.HalfDone(world, step))
         {
             _worlds.Visit(half, at, $"operator, half done: {step}");
         }

@@ -57,7 +57,9 @@ internal static class ServerProperties
             yield return "files-wait-for-no-pod";
         }
 
-        var isComplete = context.Pods.ActiveShards.All(shard => world.Live.FindShard(shard) is { Set: not null, Replicas.IsEmpty: false });
+        var isComplete = context.Pods.DesiredShardIndexes.All(shard =>
+            world.Live.FindShard(shard) is { Set: not null, Replicas.IsEmpty: false }
+        );
         if (
             isComplete
             && context.Pods.ManagedReplicas.Any(entry =>
@@ -120,12 +122,12 @@ internal static class ServerProperties
     {
         var context = world.Wish.Model.Compare(world.Live);
         return context
-            .Pods.RunningShards.Where(shard => step.IsFullyRolledOut || !context.Desired.IsLeaving(shard))
+            .Pods.ShardsWithWorkload.Where(shard => step.IsFullyRolledOut || !context.Desired.IsBeingRemoved(shard))
             .SelectMany(shard => shard.Replicas.Select(replica => (shard, replica)))
             .Where(entry =>
                 step.IsFullyRolledOut || (entry.replica.Server is not null && !HasRefused(entry.shard, entry.replica, step.Files))
             )
-            .All(entry => context.Files.IsPublished(step.Files) && context.Processes.RunsPublished(entry.shard, entry.replica));
+            .All(entry => context.Files.IsPublished(step.Files) && context.Processes.RunsPublishedFiles(entry.shard, entry.replica));
     }
 
     /// <summary>
@@ -135,9 +137,9 @@ internal static class ServerProperties
         replica.Refusal?.Digest == files.Digest && replica.TemplateHash != shard.Set!.TemplateHash;
 
     private static bool IsBehind(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
-        !context.Processes.RunsPublished(shard, replica)
+        !context.Processes.RunsPublishedFiles(shard, replica)
         && replica.Refusal is null
-        && context.FilePlan.ToLoad is { } files
+        && context.FilePlan.FilesToLoad is { } files
         && context.Processes.CanLoadSafely(replica, files)
         && shard.Index < files.ShardCount
         && !context.FilePlan.WouldDropTargets(shard, replica);
@@ -146,8 +148,8 @@ internal static class ServerProperties
     {
         var context = world.Wish.Model.Compare(world.Live);
         return (world.Done & all) == all
-            && context.Files.IsPublished(context.FilePlan.Desired!)
-            && context.Pods.Active.All(shard =>
+            && context.Files.IsPublished(context.FilePlan.DesiredFiles!)
+            && context.Pods.DesiredShardsWithWorkload.All(shard =>
                 shard.Set!.Hash == context.Pods.GetSetHash(shard.Index)
                 && shard.Replicas.Length == world.Wish.Desired.Replicas
                 && shard.Replicas.All(replica => ProcessComparison.IsServing(replica) && replica.TemplateHash == shard.Set.TemplateHash)

@@ -12,14 +12,14 @@ namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 /// Runs reconcile passes against <see cref="SimulatedShards"/> and compares the verdicts of plans with the outcome. Each pass renders the
 /// configuration again, as the operator does, whereas a plan renders it only once.
 /// </summary>
-internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest, ServersDesired Desired, SimulatedShards Shards)
+internal sealed record ServerScenario(ServerDomainAdapter Subject, JsonObject Manifest, ServersDesired Desired, SimulatedShards Shards)
 {
     private const int MaxPasses = 300;
 
     /// <summary>The number of consecutive waits after which a run counts as stuck. Replacing a pod takes four waits.</summary>
     private const int MaxWaits = 8;
 
-    public static ServerScenario Create(ServerSubject subject)
+    public static ServerScenario Create(ServerDomainAdapter subject)
     {
         var manifest = ManifestText.Parse(subject.Manifest).AsObject();
         var desired = subject.Read(manifest)!;
@@ -29,7 +29,7 @@ internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest
     public static JsonObject Parse(string fields) => ManifestText.Parse(fields).AsObject();
 
     /// <summary>Commits a change to <c>spec</c>. Returns null if the resulting manifest is invalid.</summary>
-    public ServerScenario? Commit(JsonObject change) => With(ServerSubject.Apply(Manifest, change));
+    public ServerScenario? Commit(JsonObject change) => With(ServerDomainAdapter.Apply(Manifest, change));
 
     /// <summary>Commits a change and runs passes until the cluster converges or <paramref name="stop"/> returns true.</summary>
     public async Task<ServerScenario> ReachAsync(string fields, Func<ServersLive, bool>? stop = null)

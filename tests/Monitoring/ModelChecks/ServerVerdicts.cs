@@ -5,7 +5,7 @@ namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 /// <summary>Checks the verdicts of plans for a change to every top-level field of a manifest, from every lifecycle state.</summary>
 /// <param name="newerVersion">A version to which the subject's manifest can be upgraded.</param>
 /// <param name="ownChanges">The domain's changes that the planner treats specially, or that cannot be generated, as YAML.</param>
-internal sealed class ServerVerdicts(ServerSubject subject, string newerVersion, params string[] ownChanges)
+internal sealed class ServerVerdicts(ServerDomainAdapter subject, string newerVersion, params string[] ownChanges)
 {
     public const string LargerVolumes = "{storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 4Gi}}}}}}";
 

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 
 /// <summary>The scenarios that check maintenance windows for each domain.</summary>
 /// <param name="newerVersion">A version to which the subject's manifest can be upgraded.</param>
-internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
+internal sealed class ServerWindows(ServerDomainAdapter subject, string newerVersion)
 {
     /// <summary>Returns a converged cluster whose window is closed.</summary>
     public async Task<WindowSimulation> StartAsync(string size, bool hasVolumes = true)

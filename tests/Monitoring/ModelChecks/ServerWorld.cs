@@ -17,7 +17,7 @@ namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 /// Whether a fault has occurred since the last convergence. No further fault is injected until the planner converges again.
 /// </param>
 internal sealed record ServerWorld(
-    ServerWish Wish,
+    ServerDesiredModel Wish,
     ServersLive Live,
     ImmutableDictionary<string, int> Work,
     ImmutableSortedDictionary<string, int> Stored,
@@ -25,7 +25,7 @@ internal sealed record ServerWorld(
     bool Disturbed
 )
 {
-    public static ServerWorld Beginning(ServerWish wish) =>
+    public static ServerWorld Beginning(ServerDesiredModel wish) =>
         new(
             wish,
             wish.SeenIn(wish.Nothing),

@@ -46,7 +46,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
         };
 
     /// <summary>Moves every pod and PVC to its next state.</summary>
-    public SimulatedShards Advance(ServerSubject subject, ServerModel model) =>
+    public SimulatedShards Advance(ServerDomainAdapter subject, ServerModel model) =>
         Live.Shards.Aggregate(this, (before, shard) => before.AdvanceShard(shard, subject, model));
 
     public SimulatedShards Change(int index, Func<ShardLive, ShardLive> change) =>
@@ -71,7 +71,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
 
     public static ReplicaLive Terminate(ReplicaLive replica) => Stop(replica) with { Terminating = true, IsFailing = false };
 
-    private SimulatedShards AdvanceShard(ShardLive shard, ServerSubject subject, ServerModel model)
+    private SimulatedShards AdvanceShard(ShardLive shard, ServerDomainAdapter subject, ServerModel model)
     {
         List<ReplicaLive> replicas =
         [
@@ -84,7 +84,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
         {
             if (shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal) is { } existing)
             {
-                if (set.IsBlockedBy(existing))
+                if (set.RequiresClaimMissingFrom(existing))
                 {
                     break;
                 }

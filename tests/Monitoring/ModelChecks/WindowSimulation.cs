@@ -167,7 +167,7 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         _isChanging = (_isChanging || !isUrgent) && !ServerUrgency.EndsRollout(context.Live, step);
         if (IsOpen)
         {
-            _started.UnionWith(context.Pods.ActiveShards.Select(context.Pods.GetTemplateHash));
+            _started.UnionWith(context.Pods.DesiredShardIndexes.Select(context.Pods.GetTemplateHash));
         }
 
         Disruptions.Add(description.Sentence);

@@ -56,7 +56,7 @@ public sealed class CanaryTests : IDisposable
         var babbling = new GitNetwork(TimeProvider.System, _repository.Program(Babble));
         using var mirror = GitMirror.Open(_repository.Folder($"mirror-{Guid.NewGuid()}"), options, babbling);
         await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), new(), Shard.Unsharded, _ => { });
-        var log = new KeptLog<RepositoryFollower>();
+        var log = new RecordingLogger<RepositoryFollower>();
         var follower = FollowedRepository.Of("platform", mirror, clusters, new([new("platform", mirror.Options.Url)]), log: log);
         switch (channel)
         {

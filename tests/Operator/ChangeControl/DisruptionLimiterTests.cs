@@ -15,63 +15,63 @@ public sealed class DisruptionLimiterTests
     {
         var limiter = new DisruptionLimiter(2, _changes, _time);
 
-        Assert.Null(limiter.TryAcquire(Of("a"), false));
-        Assert.Null(limiter.TryAcquire(Of("b"), false));
-        Assert.Matches(@"2 clusters .*changed.*: etcd/a, etcd/b\)$", limiter.TryAcquire(Of("c"), false));
-        Assert.Null(limiter.TryAcquire(Of("a"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("b"), false));
+        Assert.Matches(@"2 clusters .*changed.*: etcd/a, etcd/b\)$", limiter.AcquireOrExplainWait(Of("c"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
     }
 
     [Fact]
     public void Release_notifies_waiters_and_the_longest_waiter_gets_the_slot()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
-        Assert.NotNull(limiter.TryAcquire(Of("c"), false));
+        limiter.AcquireOrExplainWait(Of("a"), false);
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("c"), false));
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
         var notified = _changes.Count;
 
         limiter.Release(Of("a"));
 
         Assert.Equal(notified + 1, _changes.Count);
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
-        Assert.NotNull(limiter.TryAcquire(Of("a"), false));
-        Assert.Null(limiter.TryAcquire(Of("c"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("a"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("c"), false));
     }
 
     [Fact]
     public void Repairs_and_changes_have_separate_limits()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        Assert.Null(limiter.TryAcquire(Of("a"), false));
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
 
-        Assert.Null(limiter.TryAcquire(Of("c"), true));
-        Assert.Matches(@"1 cluster .*repaired.*: etcd/c\)$", limiter.TryAcquire(Of("d"), true));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("c"), true));
+        Assert.Matches(@"1 cluster .*repaired.*: etcd/c\)$", limiter.AcquireOrExplainWait(Of("d"), true));
 
         limiter.Release(Of("a"));
-        Assert.Null(limiter.TryAcquire(Of("b"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("b"), false));
     }
 
     [Fact]
     public void Cluster_with_a_change_slot_needs_no_second_slot_for_a_repair()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
-        limiter.TryAcquire(Of("b"), true);
+        limiter.AcquireOrExplainWait(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("b"), true);
 
-        Assert.Null(limiter.TryAcquire(Of("a"), true));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("a"), true));
     }
 
     [Fact]
     public void Cluster_with_a_repair_slot_must_still_wait_for_a_change_slot()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
-        limiter.TryAcquire(Of("b"), true);
+        limiter.AcquireOrExplainWait(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("b"), true);
 
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
-        Assert.Null(limiter.TryAcquire(Of("c"), true));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("c"), true));
     }
 
     /// <summary>Otherwise, a change that is waiting for its maintenance window would run right after the repair.</summary>
@@ -79,8 +79,8 @@ public sealed class DisruptionLimiterTests
     public void Repair_slot_does_not_count_as_a_change_in_progress()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
-        limiter.TryAcquire(Of("b"), true);
+        limiter.AcquireOrExplainWait(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("b"), true);
 
         Assert.True(limiter.IsChanging(Of("a")));
         Assert.False(limiter.IsChanging(Of("b")));
@@ -90,25 +90,25 @@ public sealed class DisruptionLimiterTests
     public void Waiter_that_stops_retrying_does_not_block_the_queue()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
-        limiter.TryAcquire(Of("b"), false);
+        limiter.AcquireOrExplainWait(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("b"), false);
         limiter.Release(Of("a"));
         _time.Advance(TimeSpan.FromMinutes(3));
 
-        Assert.Null(limiter.TryAcquire(Of("c"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("c"), false));
     }
 
     [Fact]
     public void Slot_expires_after_the_timeout_without_progress()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("a"), false);
         _time.Advance(DisruptionLimiter.SlotTimeout - TimeSpan.FromSeconds(1));
-        Assert.Null(limiter.TryAcquire(Of("a"), false));
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Null(limiter.TryAcquire(Of("b"), false));
+        Assert.Null(limiter.AcquireOrExplainWait(Of("b"), false));
         Assert.False(limiter.IsChanging(Of("a")));
     }
 
@@ -116,13 +116,13 @@ public sealed class DisruptionLimiterTests
     public void Renewed_slot_does_not_expire()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
-        limiter.TryAcquire(Of("a"), false);
+        limiter.AcquireOrExplainWait(Of("a"), false);
         _time.Advance(DisruptionLimiter.SlotTimeout - TimeSpan.FromSeconds(1));
         limiter.Renew(Of("a"));
         limiter.Renew(Of("b"));
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.NotNull(limiter.TryAcquire(Of("b"), false));
+        Assert.NotNull(limiter.AcquireOrExplainWait(Of("b"), false));
         Assert.True(limiter.IsChanging(Of("a")));
     }
 
@@ -143,7 +143,7 @@ public sealed class DisruptionLimiterTests
                 limiter.Release(cluster);
                 inside.Remove(cluster);
             }
-            else if (limiter.TryAcquire(cluster, urgent: false) is null && inside.Add(cluster))
+            else if (limiter.AcquireOrExplainWait(cluster, urgent: false) is null && inside.Add(cluster))
             {
                 turns[cluster]++;
             }

@@ -33,7 +33,7 @@ public sealed class OperatorChangeControlTests
     {
         _time.Advance(TimeSpan.FromHours(11));
         var held = new Denied(ChangeControlBlockers.WaveNotStarted, "the canary is not done", "Wait");
-        var restart = Restart with { Superseded = held };
+        var restart = Restart with { SupersededDenial = held };
 
         Assert.Equal(held, Started().FindDenial(restart));
         Assert.Null(Started().FindDenial(restart with { HasStarted = true }));

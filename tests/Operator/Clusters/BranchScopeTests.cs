@@ -16,7 +16,7 @@ public sealed class BranchScopeTests
     {
         var scopes = new RepositoryScopes(Branch("staging").Scope, Branch("production").Scope);
 
-        Assert.Equal(owner, scopes.Find(new(Url, "orders.yaml"), new ClusterKey("etcd", @namespace, "orders"))?.Name);
+        Assert.Equal(owner, scopes.FindOwningScope(new(Url, "orders.yaml"), new ClusterKey("etcd", @namespace, "orders"))?.Name);
     }
 
     private static RepositoryConfiguration Branch(string name) =>

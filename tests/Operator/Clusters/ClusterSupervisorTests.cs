@@ -30,7 +30,7 @@ public sealed class ClusterSupervisorTests
         await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), known, Shard.Unsharded, _ => { });
         known.StoreReport("platform", ClusterReport.CreateUnobserved(Orders, revision: null) with { Phase = ClusterPhase.Converged });
 
-        clusters.KeepAccepted(Orders, "platform", new ManifestRevision("https://git.example/platform.git", ""));
+        clusters.KeepAcceptedManifest(Orders, "platform", new ManifestRevision("https://git.example/platform.git", ""));
 
         Assert.True(known.IsPending(Orders));
     }
@@ -44,7 +44,7 @@ public sealed class ClusterSupervisorTests
             Shard.Unsharded,
             _ => { }
         );
-        clusters.KeepAccepted(Orders, "platform", new ManifestRevision("https://git.example/platform.git", ""));
+        clusters.KeepAcceptedManifest(Orders, "platform", new ManifestRevision("https://git.example/platform.git", ""));
         return clusters.IsIdle;
     }
 }

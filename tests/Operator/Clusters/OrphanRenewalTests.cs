@@ -62,7 +62,7 @@ public sealed class OrphanRenewalTests
                     : throw new IOException("no answer"),
         };
         var known = new ClusterReportStore();
-        known.MarkFullyListed("fleet", [], [Broken, Orders]);
+        known.MarkFullyListedAndUpdateOrphans("fleet", [], [Broken, Orders]);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var renewal = new OrphanRenewal([domain], new(), known, time, NullLogger<OrphanRenewal>.Instance).RunAsync(stop.Token);
 

@@ -22,7 +22,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     [InlineData("the branch was force-pushed", true)]
     public void Running_operator_gets_a_warning_if_it_cannot_sync_a_repository(string? error, bool warns)
     {
-        var result = CheckCommand.EvaluateOperator(new() { Repositories = [new() { Name = "platform", Error = error }] });
+        var result = CheckCommand.CheckOperatorStatus(new() { Repositories = [new() { Name = "platform", Error = error }] });
 
         Assert.Equal(warns, result.Severity == CheckSeverity.Warning);
     }

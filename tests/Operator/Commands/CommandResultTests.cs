@@ -60,7 +60,7 @@ public sealed class CommandResultTests
             plans.ForEach(plan => folder.Add(plan));
             Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed])));
 
-            folder.AddUnmanaged(removed.Cluster);
+            folder.AddUnmanagedCluster(removed.Cluster);
             Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed, removed])));
         }
     }
@@ -114,9 +114,9 @@ public sealed class CommandResultTests
         );
         var folder = new CommandResult
         {
-            Commits = { Hostile },
+            CommitDescriptions = { Hostile },
             Warnings = { Hostile },
-            NotChecked = { Hostile },
+            SkippedCheckNotes = { Hostile },
             Problems = { new(Verdict.Waiting, Hostile) },
             Findings = { new(FindingSeverity.Error, new(Hostile, 1, 1), "", Hostile, "rule") },
         };
@@ -130,7 +130,7 @@ public sealed class CommandResultTests
     [Fact]
     public void JSON_output_preserves_the_text_that_it_disarms()
     {
-        var (output, _) = Print(new() { Commits = { Hostile } }, "json");
+        var (output, _) = Print(new() { CommitDescriptions = { Hostile } }, "json");
 
         Assert.Equal(Hostile, (string?)JsonNode.Parse(output)!["commits"]![0]);
     }
@@ -141,7 +141,7 @@ public sealed class CommandResultTests
     {
         const string Skipped = "Not checked: a limit.";
 
-        var (output, error) = Print(new() { NotChecked = { Skipped } }, format);
+        var (output, error) = Print(new() { SkippedCheckNotes = { Skipped } }, format);
 
         Assert.Equal((isInOutput, !isInOutput), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
     }
@@ -160,7 +160,7 @@ public sealed class CommandResultTests
         new()
         {
             Head = "c0ffee05",
-            TotalClusters = clusters.Length,
+            TotalClusterCount = clusters.Length,
             Clusters = [.. clusters],
         };
 

@@ -45,7 +45,7 @@ public sealed class LiveDiffTests
         var rule = new BlockerRule("member-without-node");
         var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterManifest.ApprovalAnnotation}");
 
-        var problem = Problem.DescribeUnapplied(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
+        var problem = Problem.FromUnappliedChange(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
 
         Assert.Equal(Verdict.Waiting, problem.Verdict);
         Assert.EndsWith($"reason. {offering.Remediation}", problem.Text, StringComparison.Ordinal);

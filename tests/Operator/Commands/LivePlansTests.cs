@@ -44,7 +44,10 @@ public sealed class LivePlansTests
         var result = new CommandResult();
         await using var session = await LiveClusterSession.BeginAsync(configuration, new(new()), TestContext.Current.CancellationToken);
 
-        await new LiveResults(session, result, loss: null).AddRepositoriesAsync(operators, TestContext.Current.CancellationToken);
+        await new LiveResults(session, result, loss: null).AddResultsForNewestCommitsAsync(
+            operators,
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal((1, code), (result.Clusters.Count, ExitCodes.From(result.Verdict)));
     }

@@ -27,7 +27,7 @@ public sealed class ObjectOwnersTests
         await CreateAsync(client, application, onEachNode);
         var cluster = new ClusterKey(domain, "default", "main");
 
-        var owners = await ObjectOwners.FindAsync(client, "default", [cluster, cluster with { Name = "new" }], Token);
+        var owners = await ObjectOwners.FindOperatorIdsAsync(client, "default", [cluster, cluster with { Name = "new" }], Token);
 
         Assert.Equal((cluster, "monitoring"), owners.Select(owner => (owner.Key, owner.Value)).Single());
     }
@@ -39,7 +39,7 @@ public sealed class ObjectOwnersTests
         using var client = new Kubernetes(api.ClientConfiguration(), new WithoutDaemonSets());
         await CreateAsync(client, "etcd", onEachNode: false);
 
-        var owners = await ObjectOwners.FindAsync(
+        var owners = await ObjectOwners.FindOperatorIdsAsync(
             client,
             "default",
             [new("etcd", "another", "first"), new("etcd", "default", "main"), new("etcd", "default", "new")],

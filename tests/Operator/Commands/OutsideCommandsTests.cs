@@ -231,7 +231,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
             ],
         };
 
-        var folder = FolderManifests.Interpret(new(world.Repository, configuration.Modules), configuration, []);
+        var folder = FolderManifests.ReadFromFolder(new(world.Repository, configuration.Modules), configuration, []);
 
         Assert.Equal(DriftMode.Report, Assert.Single(folder.Manifests).Source.Mode);
     }

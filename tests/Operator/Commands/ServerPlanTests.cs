@@ -95,7 +95,7 @@ public sealed class ServerPlanTests
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", _ => Follower);
-        await ApplyAsync(world, $"{MonitoringDefinitions.Of("Prometheus", "prometheuses")}");
+        await ApplyAsync(world, $"{MonitoringCrds.Of("Prometheus", "prometheuses")}");
         await ApplyAsync(world, Manifest("Prometheus", "replicas: 0, paused: true"));
         var host = await StartAsync(world);
         Assert.False(HasWarning(await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged)));
@@ -117,7 +117,7 @@ public sealed class ServerPlanTests
         var slowMonitor = Manifest("PodMonitor", "selector: {}, podMetricsEndpoints: [{port: web, scrapeTimeout: 5m}]");
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", _ => Follower);
-        await ApplyAsync(world, $"{MonitoringDefinitions.Of("PodMonitor")}");
+        await ApplyAsync(world, $"{MonitoringCrds.Of("PodMonitor")}");
         await ApplyAsync(world, slowMonitor);
 
         var dashboard =

@@ -77,9 +77,9 @@ public sealed class StaleCheckoutTests
         git.Git(git.Work, "checkout", "--quiet", "-b", "feature", first);
         git.Commit("Feature");
 
-        Assert.True(CheckoutHistory.Contains(git.Work, first));
-        Assert.False(CheckoutHistory.Contains(git.Work, second));
-        Assert.False(CheckoutHistory.Contains(git.Work, new('1', 40)));
+        Assert.True(CheckoutHistory.HeadContainsCommit(git.Work, first));
+        Assert.False(CheckoutHistory.HeadContainsCommit(git.Work, second));
+        Assert.False(CheckoutHistory.HeadContainsCommit(git.Work, new('1', 40)));
     }
 
     [Fact]
@@ -91,10 +91,10 @@ public sealed class StaleCheckoutTests
         var clone = git.Folder("shallow");
         git.Git(git.Work, "clone", "--quiet", "--depth=1", "--branch=main", git.FileUrl, clone);
 
-        Assert.True(CheckoutHistory.Contains(clone, second));
+        Assert.True(CheckoutHistory.HeadContainsCommit(clone, second));
         Assert.Contains(
             "shallow",
-            Assert.Throws<IOException>(() => CheckoutHistory.Contains(clone, first)).Message,
+            Assert.Throws<IOException>(() => CheckoutHistory.HeadContainsCommit(clone, first)).Message,
             StringComparison.Ordinal
         );
     }

@@ -83,18 +83,18 @@ public sealed class StatusTextTests
         _platform.Error = Error;
 
         Assert.Contains(SkipMessage, Table, StringComparison.Ordinal);
-        Assert.Equal(Verdict.Waiting, Assert.Single(StatusCommand.FindUnreadRepositories(Status)).Verdict);
+        Assert.Equal(Verdict.Waiting, Assert.Single(StatusCommand.ListUnreadRepositoryProblems(Status)).Verdict);
     }
 
     [Fact]
     public void Sync_error_of_a_previously_read_repository_appears_in_the_table_and_details()
     {
-        Assert.Empty(StatusCommand.FindUnreadRepositories(Status));
+        Assert.Empty(StatusCommand.ListUnreadRepositoryProblems(Status));
         Assert.Contains("  repository    platform at 91cca633\n", Page, StringComparison.Ordinal);
 
         _platform.Error = Error;
 
-        Assert.Empty(StatusCommand.FindUnreadRepositories(Status));
+        Assert.Empty(StatusCommand.ListUnreadRepositoryProblems(Status));
         Assert.Contains(Error, Table, StringComparison.Ordinal);
         Assert.Contains($"platform at 91cca633, sync failed: {Error}\n", Page, StringComparison.Ordinal);
     }

@@ -100,7 +100,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
     public async Task Sync_runs_if_the_operator_lists_its_cluster_only_as_an_orphan()
     {
         var installed = OperatorWorld.State((await InstallAsync())[0]);
-        installed.Clusters.MarkFullyListed("platform", released: [], orphans: [new("toy", "default", "other")]);
+        installed.Clusters.MarkFullyListedAndUpdateOrphans("platform", releasedClusters: [], orphans: [new("toy", "default", "other")]);
         await using var other = await OperatorWorld.StartAsync();
         ToyCommands.Commit(other, nodes: 2, "other");
 

@@ -57,7 +57,7 @@ public sealed class PlanSettingsTests : IDisposable
     {
         var own = ReadOver("leaderElection: {enabled: true, namespace: tools, name: election}\n", "");
 
-        var read = ReadOver(null, PlanSettings.Write(own, _ => true));
+        var read = ReadOver(null, PlanSettings.RenderVisibleSettings(own, _ => true));
 
         Assert.Equal(("tools", "election"), read.LeaseKey);
         Assert.Null(read.LeaderElection.Enabled);
@@ -86,10 +86,13 @@ public sealed class PlanSettingsTests : IDisposable
 
         Assert.Equal(["team-a", "team-a-test"], Seen("a"));
         Assert.Equal(["team-b"], Seen("b", "team-b", "elsewhere"));
-        Assert.Equal(4, ReadOver(null, PlanSettings.Write(configuration, _ => true)).Namespaces.Count);
+        Assert.Equal(4, ReadOver(null, PlanSettings.RenderVisibleSettings(configuration, _ => true)).Namespaces.Count);
 
         IEnumerable<string> Seen(string repository, params string[] withClusters) =>
-            ReadOver(null, PlanSettings.Write(configuration, name => name == repository, withClusters.ToHashSet())).Namespaces;
+            ReadOver(
+                null,
+                PlanSettings.RenderVisibleSettings(configuration, name => name == repository, withClusters.ToHashSet())
+            ).Namespaces;
     }
 
     [Fact]
@@ -100,8 +103,8 @@ public sealed class PlanSettingsTests : IDisposable
         var read = ReadOver("etcd: {tls: false}\nlimits: {clustersChangedAtOnce: 7}\noperatorId:\n", Served(_ => true), differing);
 
         Assert.Equal(["etcd.tls"], differing);
-        Assert.Contains("tls: false", PlanSettings.Write(read, _ => true), StringComparison.Ordinal);
-        Assert.Contains("networkPolicies: true", PlanSettings.Write(read, _ => true), StringComparison.Ordinal);
+        Assert.Contains("tls: false", PlanSettings.RenderVisibleSettings(read, _ => true), StringComparison.Ordinal);
+        Assert.Contains("networkPolicies: true", PlanSettings.RenderVisibleSettings(read, _ => true), StringComparison.Ordinal);
         Assert.Equal(("production", 2), (read.OperatorId, read.Repositories.Count));
     }
 
@@ -131,7 +134,7 @@ public sealed class PlanSettingsTests : IDisposable
     public void Unrelated_local_repository_does_not_inherit_served_settings(string name, string url)
     {
         var differing = new List<string>();
-        var served = PlanSettings.Write(ReadOver(Own, ""), repository => repository == "platform");
+        var served = PlanSettings.RenderVisibleSettings(ReadOver(Own, ""), repository => repository == "platform");
 
         var only = Assert.Single(ReadOver($"repositories: [{{name: {name}, url: \"{url}\"}}]\n", served, differing).Repositories);
 
@@ -180,7 +183,7 @@ public sealed class PlanSettingsTests : IDisposable
         Assert.Contains("job.yaml:2:3: unknown option 'tlss'", error.Message, StringComparison.Ordinal);
     }
 
-    private string Served(Predicate<string> shows) => PlanSettings.Write(ReadOver(Own, ""), shows);
+    private string Served(Predicate<string> shows) => PlanSettings.RenderVisibleSettings(ReadOver(Own, ""), shows);
 
     private OperatorConfiguration ReadOver(string? file, string settings, List<string>? differing = null)
     {
@@ -197,7 +200,7 @@ public sealed class PlanSettingsTests : IDisposable
             _ => null,
             _ => { },
             Modules.Create,
-            validates: false
+            shouldValidate: false
         );
     }
 }

@@ -41,7 +41,7 @@ public sealed class ReferencedFileTests : IDisposable
         var offline = ConfigurationReader.ReadWithoutCredentials(path, _ => null, Modules.Create);
 
         Assert.Equal($"{path}: {option}: {missing} does not exist", Assert.Single(error.Errors));
-        Assert.Equal(new ReferencedFile(option, missing), Assert.Single(ReferencedFile.FindMissing(offline)));
+        Assert.Equal(new ReferencedFile(option, missing), Assert.Single(ReferencedFile.ListMissingFiles(offline)));
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -92,17 +92,17 @@ public sealed class KubeletServiceTests
             new FakeTimeProvider(),
             NullLogger<KubeletService>.Instance
         );
-        Assert.Contains("may not list Services", await service.FindDuplicatesAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("may not list Services", await service.FindDuplicateServiceWarningAsync(Token), StringComparison.Ordinal);
 
         await ApplyAsync(world, "prometheus/kubelet.yaml");
         await CreateAsync(own);
         await CreateAsync(new(Namespace, "in-another-namespace"));
-        Assert.Null(await service.FindDuplicatesAsync(Token));
+        Assert.Null(await service.FindDuplicateServiceWarningAsync(Token));
 
         await CreateAsync(new("kube-system", "stack-kubelet"));
         Assert.EndsWith(
             "kubectl -n kube-system delete service stack-kubelet",
-            await service.FindDuplicatesAsync(Token),
+            await service.FindDuplicateServiceWarningAsync(Token),
             StringComparison.Ordinal
         );
 

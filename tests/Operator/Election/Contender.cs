@@ -24,9 +24,9 @@ internal sealed class Contender : IAsyncDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly Idle _idle = new();
+    private readonly InFlightRequestTracker _idle = new();
     private readonly CallCounter _calls = new();
-    private readonly KeptLog<LeaseElection> _log = new();
+    private readonly RecordingLogger<LeaseElection> _log = new();
     private readonly Kubernetes _client;
     private readonly Task<LeadershipSession> _acquiring;
 
@@ -43,7 +43,7 @@ internal sealed class Contender : IAsyncDisposable
         var together = new LeadershipState($"{shard.Of} shards", RenewDeadline, Clock);
         Leadership = new(name, RenewDeadline, Clock) { SecondLease = shard.IsUnsharded ? null : together };
         Election = Contend(shard.IsUnsharded ? Name : $"{Name}-shard-{shard.Index}", name, Leadership, isShared: false);
-        _acquiring = Idle.Run(() =>
+        _acquiring = InFlightRequestTracker.Run(() =>
             LeadershipSession.AcquireAsync(
                 shard.IsUnsharded ? [Election] : [Contend(Name, $"{shard.Of} shards", together, isShared: true), Election],
                 _stop.Token
@@ -55,7 +55,7 @@ internal sealed class Contender : IAsyncDisposable
 
     public FakeTimeProvider Clock { get; }
 
-    public Line Line { get; } = new();
+    public ConnectionFaultHandler Line { get; } = new();
 
     /// <summary>The number of read requests that reached the API server.</summary>
     public int Reads => _calls.Calls.Count(IsRead);
@@ -69,7 +69,7 @@ internal sealed class Contender : IAsyncDisposable
 
     public bool Holds => Leadership.IsLeader;
 
-    public bool Lost => _acquiring is { IsCompletedSuccessfully: true, Result.Lost.IsCompletedSuccessfully: true };
+    public bool Lost => _acquiring is { IsCompletedSuccessfully: true, Result.LeaseLost.IsCompletedSuccessfully: true };
 
     private LeaseElection Contend(string lease, string identity, LeadershipState state, bool isShared) =>
         new(_client, new("default", lease, identity, Duration, RenewDeadline, RetryPeriod) { IsShared = isShared }, state, Clock, _log);

@@ -15,7 +15,7 @@ public sealed class SteadyTimeTests
     [Fact]
     public async Task Scheduled_jobs_keep_running_after_the_clock_is_set_back()
     {
-        var clock = new TurnedClock();
+        var clock = new AdjustableClock();
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddQuartz(quartz =>
         {
@@ -37,7 +37,7 @@ public sealed class SteadyTimeTests
 
         for (var times = 0; times < 5; times++)
         {
-            Assert.True(await Fired.WaitAsync(Patience.Left, Token), "it does not run any more");
+            Assert.True(await Fired.WaitAsync(TestWaitLimit.Left, Token), "it does not run any more");
         }
 
         await host.StopAsync(Token);

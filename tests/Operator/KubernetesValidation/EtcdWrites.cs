@@ -60,11 +60,11 @@ internal static class EtcdWrites
                 ? EtcdTransport.Plain
                 : new()
                 {
-                    Trust = Authority.Certificate,
+                    TrustBundle = Authority.Certificate,
                     TrustedKeys = new([TrustBundle.Read(Authority.Certificate)[0].KeyId]),
                     HasPeerCertificates = true,
                     Clients = tls.Clients,
-                    NewAreEncrypted = tls.Peers == TlsMode.Required,
+                    EncryptsNewMembers = tls.Peers == TlsMode.Required,
                 },
         };
     }
@@ -90,7 +90,13 @@ internal static class EtcdWrites
             yield break;
         }
 
-        yield return EtcdRendering.RenderAuthoritySecret(desired, Authority, Authority.Certificate, previous: Authority, rotation: "today");
+        yield return EtcdRendering.RenderAuthoritySecret(
+            desired,
+            Authority,
+            Authority.Certificate,
+            previousCa: Authority,
+            rotation: "today"
+        );
         string[] holders =
         [
             names.OperatorCertificate,

@@ -50,7 +50,7 @@ internal static class PrometheusWrites
         return
         [
             PrometheusRendering.RenderGoverningService(desired, liveHash: null),
-            PrometheusRendering.RenderConfirmed(desired, live),
+            PrometheusRendering.RenderConfirmedFilesSecret(desired, live),
             .. files.Rules.Select((_, index) => PrometheusRendering.RenderRules(desired, files, index, "generation")),
             .. shards.Select(shard => PrometheusRendering.RenderConfiguration(desired, files, shard, "generation")),
             .. shards.SelectMany(shard =>

@@ -49,7 +49,7 @@ public sealed class AlertRelabelingTests
             (result, rule) => new AlertRelabeling((ConfigMapping)rule).Apply(result)!
         );
 
-        Assert.Equal(expected.Select(label => $"{label}").Order(), labels.Known.Select(label => $"{label}").Order());
+        Assert.Equal(expected.Select(label => $"{label}").Order(), labels.KnownValues.Select(label => $"{label}").Order());
     }
 
     [Theory, InlineData("{source_labels: [pod], action: drop}"), InlineData("{regex: '[[:alpha:]]', target_label: a}")]

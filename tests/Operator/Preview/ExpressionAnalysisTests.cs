@@ -31,7 +31,7 @@ public sealed class ExpressionAnalysisTests
     {
         var facts = ExpressionAnalysis.Analyze(expression)!;
 
-        Assert.Equal(team, facts.Labels.IsUnknown("team") ? "?" : facts.Labels.Known.GetValueOrDefault("team", ""));
+        Assert.Equal(team, facts.Labels.IsUnknown("team") ? "?" : facts.Labels.KnownValues.GetValueOrDefault("team", ""));
         Assert.Equal(metrics, string.Join(' ', facts.Metrics));
     }
 

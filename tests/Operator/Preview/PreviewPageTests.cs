@@ -58,7 +58,7 @@ public sealed class PreviewPageTests
         var review = new Review
         {
             Head = Commit,
-            TotalClusters = 2,
+            TotalClusterCount = 2,
             Clusters =
             [
                 new(

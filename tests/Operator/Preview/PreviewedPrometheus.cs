@@ -15,7 +15,7 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
 {
     private readonly LiveRules _rules = new(TimeProvider.System, connections: null);
 
-    public PreviewLimits Limits { get; init; } = new(100, Patience.Left, TimeSpan.FromHours(1));
+    public PreviewLimits Limits { get; init; } = new(100, TestWaitLimit.Left, TimeSpan.FromHours(1));
 
     /// <summary>The clock of the preview's time limit.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -34,7 +34,7 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
             Confirmed = await PreviewManifests.RenderAsync(PreviewManifests.Read<PrometheusManifest>(running)),
             Shards = [.. shards.Select((replicas, index) => new ShardLive(index) { Replicas = [.. replicas.Select(CreateReplica)] })],
         };
-        return _rules.Read((PrometheusManifest)manifest, live);
+        return _rules.ReadSourceState((PrometheusManifest)manifest, live);
     }
 
     public void Dispose() => _rules.Dispose();

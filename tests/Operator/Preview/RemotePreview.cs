@@ -13,7 +13,7 @@ internal static class RemotePreview
         using var server = new RemoteServer(new HttpClient { BaseAddress = new(url) }, "prometheus");
         var replayer = new RuleReplayer(server, (_, expression) => expression);
         var change = new RuleChange(null, Parse(PreviewCheckout.RuleFile(before)), Parse(PreviewCheckout.RuleFile(after)), replayer);
-        var limits = new PreviewLimits(100, Patience.Left, Patience.Left)
+        var limits = new PreviewLimits(100, TestWaitLimit.Left, TestWaitLimit.Left)
         {
             History = TimeSpan.FromHours(3),
             End = BackfilledPrometheus.Start.AddMinutes(PreviewCheckout.Minutes),

@@ -171,7 +171,7 @@ public sealed class RoutingPreviewTests : IDisposable
                 ),
             ],
             [(new(Read<AlertmanagerManifest>(Alertmanager), null), servers)],
-            new(0, Patience.Left, Patience.Left),
+            new(0, TestWaitLimit.Left, TestWaitLimit.Left),
             TimeProvider.System
         ).BuildAsync(TestContext.Current.CancellationToken);
 

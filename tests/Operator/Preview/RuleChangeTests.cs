@@ -129,8 +129,8 @@ public sealed class RuleChangeTests : IAsyncLifetime
         public Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken) =>
             Task.FromResult(
                 labels.IsUnknown("team")
-                    ? new AlertRoute([]) { Conditional = [new("db", true), new("chat", true)], DependsOn = ["team"] }
-                    : new AlertRoute([new(labels.Known.GetValueOrDefault("team", "chat"), true)])
+                    ? new AlertRoute([]) { ConditionalReceivers = [new("db", true), new("chat", true)], DecidingLabels = ["team"] }
+                    : new AlertRoute([new(labels.KnownValues.GetValueOrDefault("team", "chat"), true)])
             );
     }
 }

@@ -163,7 +163,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         };
         using var server = new PreviewedPrometheus(Prometheus(), [_mock.Address])
         {
-            Limits = new(maxQueries, Patience.Left, TimeSpan.FromHours(1)),
+            Limits = new(maxQueries, TestWaitLimit.Left, TimeSpan.FromHours(1)),
             Time = time,
         };
 
@@ -284,7 +284,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
             new()
             {
                 Head = "c0ffee05",
-                TotalClusters = 1,
+                TotalClusterCount = 1,
                 Clusters = [],
                 Alerts = preview,
             },

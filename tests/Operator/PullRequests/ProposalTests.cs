@@ -247,7 +247,10 @@ public sealed class ProposalTests : IDisposable
         _git.Commit("Monitors", ("main.yaml", Selecting), ("others.yaml", others), ("one.yaml", Monitor(0, "port: web, interval: 30s")));
         var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
 
-        var proposal = memory.CheckBudget(await CompareAsync(("one.yaml", Monitor(0, "port: api, path: /all"))), isTrusted: true);
+        var proposal = memory.MeasureAndEnforceBudget(
+            await CompareAsync(("one.yaml", Monitor(0, "port: api, path: /all"))),
+            isTrusted: true
+        );
 
         Assert.InRange(proposal.Bytes, 1, 32 << 10);
         var change = Assert.Single(proposal.Changes);
@@ -281,10 +284,10 @@ public sealed class ProposalTests : IDisposable
         var changed = ("main.yaml", Selecting.Replace("replicas: 1", "replicas: 2", StringComparison.Ordinal));
         var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
         _git.Commit("An Alertmanager", ("main.yaml", Selecting));
-        var alone = memory.CheckBudget(await CompareAsync(changed), isTrusted: true);
+        var alone = memory.MeasureAndEnforceBudget(await CompareAsync(changed), isTrusted: true);
         _git.Commit("Configs", ("configs.yaml", string.Join("\n---\n", Enumerable.Range(1, 100).Select(Config))));
 
-        var withConfigs = memory.CheckBudget(await CompareAsync(changed), isTrusted: true);
+        var withConfigs = memory.MeasureAndEnforceBudget(await CompareAsync(changed), isTrusted: true);
 
         Assert.Equal(100 * IntPtr.Size, withConfigs.Bytes - alone.Bytes);
         var document = Assert.Single(withConfigs.Changes).Manifest!;
@@ -322,6 +325,6 @@ public sealed class ProposalTests : IDisposable
         using var mirror = GitMirror.Open(_git.Folder(branch), new() { Url = _git.FileUrl }, new GitNetwork(TimeProvider.System));
         Assert.IsNotType<PollResult.Failed>(await mirror.PollAsync(token));
         Assert.Equal(head, (await mirror.FetchProposalAsync($"refs/heads/{branch}", "1", token)).Commit);
-        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).Compare(mirror.Revision!, head);
+        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).CompareWithTarget(mirror.Revision!, head);
     }
 }

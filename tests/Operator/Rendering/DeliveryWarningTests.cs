@@ -59,7 +59,8 @@ public sealed class DeliveryWarningTests : IDisposable
         Assert.Contains(Read("${SITE}").Findings, finding => finding.Message.Contains(Quoted, StringComparison.Ordinal));
         Assert.Contains(value, Read(Quoted).Field("default/main", "spec.externalLabels.site"), StringComparison.Ordinal);
 
-        Reading Read(string site) => _folder.Write(("app/a.yaml", Prometheus($"externalLabels:\n    site: \"{site}\""))).Read("root");
+        FolderReadResult Read(string site) =>
+            _folder.Write(("app/a.yaml", Prometheus($"externalLabels:\n    site: \"{site}\""))).Read("root");
     }
 
     [Fact]

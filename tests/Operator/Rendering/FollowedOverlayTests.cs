@@ -192,7 +192,7 @@ public sealed class FollowedOverlayTests : IDisposable
     [InlineData("", "https://renamed.example")]
     public async Task Clusters_are_unchanged_while_a_parent_Application_is_no_longer_followed(string pin, string server)
     {
-        await using var kept = await KeptRecords.StartAsync();
+        await using var kept = await RepositoryRecordsFixture.StartAsync();
         _git.Commit(
             "Child",
             ("apps/child.yaml", Application("base", url: _git.FileUrl).Replace("name: app", "name: child", StringComparison.Ordinal))
@@ -217,9 +217,9 @@ public sealed class FollowedOverlayTests : IDisposable
     [Fact]
     public async Task Skipped_source_needs_a_confirmation_if_the_applied_revision_cannot_be_built()
     {
-        await using var kept = await KeptRecords.StartAsync();
+        await using var kept = await RepositoryRecordsFixture.StartAsync();
         var applied = _git.Commit("Unbuildable", ("base/a.yaml", null));
-        await kept.Open().WriteAsync(BulkChangeBaseline.GetRecordKey("platform"), applied, Token);
+        await kept.Open().WriteOptionalAsync(BulkChangeBaseline.GetRecordKey("platform"), applied, Token);
         CommitApplications(Application("base", "targetRevision: v1", url: _git.FileUrl));
         await using var repository = Follow(new(), records: kept.Open());
 
@@ -291,6 +291,6 @@ public sealed class FollowedOverlayTests : IDisposable
         _git.Git(_git.Work, "checkout", "--quiet", "-b", $"pull-{number}", "main");
         var head = _git.Commit("Proposal", file);
         await mirror.FetchProposalAsync($"refs/heads/pull-{number}", number, Token);
-        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).Compare(mirror.Revision!, head);
+        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).CompareWithTarget(mirror.Revision!, head);
     }
 }

@@ -68,7 +68,7 @@ public sealed class RenderChoiceTests : IDisposable
     [Tier(Tier.Test)]
     public async Task Equal_result_switches_to_Kustomize_and_a_restart_does_not_switch_back()
     {
-        await using var kept = await KeptRecords.StartAsync();
+        await using var kept = await RepositoryRecordsFixture.StartAsync();
         _git.Commit("Files", ("etcd.yaml", Etcd()), ("kustomization.yaml", Unchanged));
         await using (var upgraded = Start(kept.Open()))
         {
@@ -96,7 +96,7 @@ public sealed class RenderChoiceTests : IDisposable
     [Fact]
     public async Task Changing_the_setting_is_subject_to_the_bulk_limit_also_after_a_restart()
     {
-        await using var kept = await KeptRecords.StartAsync();
+        await using var kept = await RepositoryRecordsFixture.StartAsync();
         _git.Commit("Files", ("etcd.yaml", $"{Etcd()}---\n{Etcd("users")}"), ("kustomization.yaml", Resized));
         await using (var upgraded = Start(kept.Open(), limit: 1))
         {
@@ -113,8 +113,8 @@ public sealed class RenderChoiceTests : IDisposable
     [Theory, InlineData(RenderMode.Auto), InlineData(RenderMode.Kustomize)]
     public async Task Upgrade_does_not_expand_an_ApplicationSet_until_the_user_selects_the_new_mode(RenderMode render)
     {
-        await using var kept = await KeptRecords.StartAsync();
-        await kept.Open().WriteAsync("platform.render", "kustomize", TestContext.Current.CancellationToken);
+        await using var kept = await RepositoryRecordsFixture.StartAsync();
+        await kept.Open().WriteOptionalAsync("platform.render", "kustomize", TestContext.Current.CancellationToken);
         _git.Commit("Files", ("app/etcd.yaml", Etcd()), ("set.yaml", ApplicationSet("{list: {elements: [{path: app}]}}")));
         for (var start = 0; start < 2; start++)
         {

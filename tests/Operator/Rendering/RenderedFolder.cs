@@ -31,7 +31,7 @@ internal sealed class RenderedFolder : IDisposable
         return this;
     }
 
-    public Reading Read(string path, ManifestPolicy? policy = null)
+    public FolderReadResult Read(string path, ManifestPolicy? policy = null)
     {
         var scratch = _parent.CreateSubdirectory($"scratch-{Guid.NewGuid()}").FullName;
         var files = new WorkingFolder(Root, Root, Renderer).Read(
@@ -53,7 +53,7 @@ internal sealed class RenderedFolder : IDisposable
     public void Dispose() => _parent.Delete(recursive: true);
 }
 
-internal sealed record Reading(ImmutableArray<ClusterManifest> Manifests, ImmutableArray<Finding> Findings)
+internal sealed record FolderReadResult(ImmutableArray<ClusterManifest> Manifests, ImmutableArray<Finding> Findings)
 {
     /// <summary>The valid manifests as <c>NAMESPACE/NAME</c>, in alphabetical order.</summary>
     public string[] Names => [.. Manifests.Select(GetName).Order(StringComparer.Ordinal)];

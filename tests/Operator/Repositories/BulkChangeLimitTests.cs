@@ -135,7 +135,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [Fact]
     public async Task Changed_rule_counts_for_each_selecting_Prometheus_even_after_a_restart()
     {
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         _repository.Commit("Clusters", [("rule.yaml", Rule("up == 0")), .. Names.Select(name => ($"{name}.yaml", Prometheus(name)))]);
         await using (var first = Open(new() { Domain = "prometheus" }, records: records.Open()))
         {
@@ -178,7 +178,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [Fact]
     public async Task Held_rule_edit_supersedes_a_manifest_that_is_newer_than_the_baseline()
     {
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         var isStopped = false;
         var domain = new RecordingDomain { Domain = "prometheus" };
         await using var world = Open(domain, records: records.Open(() => isStopped));
@@ -197,7 +197,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [Fact]
     public async Task Bulk_removal_is_held_even_after_a_restart()
     {
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));
         await using (var first = Open(new(), records: records.Open()))
         {
@@ -213,7 +213,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [Fact]
     public async Task Changes_accumulate_across_commits_while_the_operator_is_suspended()
     {
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         var isStopped = false;
         await using var world = Open(new(), records: records.Open(() => isStopped));
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));
@@ -240,7 +240,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [InlineData(true)]
     public async Task Changes_committed_during_a_suspension_do_not_count_after_it_ends(bool isRestarted)
     {
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         var isStopped = false;
         await using var world = Open(new(), records: records.Open(() => isStopped));
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));

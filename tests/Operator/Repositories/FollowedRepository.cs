@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Simulates one operator process that records the desired state of its clusters without reconciling them.</summary>
 /// <param name="scopes">The scopes of all configured repositories.</param>
-internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyCollection<RepositoryScope> scopes) : IAsyncDisposable
+internal sealed class OperatorIncarnation(RecordingDomain domain, params IReadOnlyCollection<RepositoryScope> scopes) : IAsyncDisposable
 {
     public RecordingDomain Domain => domain;
 
@@ -38,7 +38,7 @@ internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyColle
 /// </summary>
 internal sealed class FollowedRepository : IAsyncDisposable
 {
-    private readonly OperatorLife _life;
+    private readonly OperatorIncarnation _life;
     private readonly GitMirror _mirror;
 
     /// <param name="limit">The maximum number of clusters that one commit may change.</param>
@@ -49,7 +49,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
     public FollowedRepository(
         string name,
         TestRepository repository,
-        OperatorLife life,
+        OperatorIncarnation life,
         int limit = 0,
         string path = "",
         string? url = null,
@@ -112,7 +112,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
         var windows = new MaintenanceWindows([], time);
         var budget = new RepositoryBudgets([name], memoryBytes: 4L << 30).Memory[name];
         reader ??= new(Modules.AllKinds);
-        records ??= KeptRecords.OpenDenied();
+        records ??= RepositoryRecordsFixture.OpenDenied();
         rollout ??= new(name, new([], 1), records, new(), time);
         return new(
             scope,

@@ -51,6 +51,6 @@ public sealed class KeptClustersTests
     private static Blocker Refuse(ManifestPolicy policy, bool wasAccepted)
     {
         var findings = new ManifestReader(Modules.AllKinds, policy: policy).Read([Orders]).Findings;
-        return Assert.Single(KeptClusters.FromFindings(findings, _ => wasAccepted)).Value;
+        return Assert.Single(KeptClusters.CreateBlockersFromErrors(findings, _ => wasAccepted)).Value;
     }
 }

@@ -52,7 +52,7 @@ public sealed class OwnershipTests : IDisposable
     {
         Define(_a, size: 1);
         Define(_b, size: 3);
-        await using var life = new OperatorLife(new(), Scope("a", _a), Scope("b", _b));
+        await using var life = new OperatorIncarnation(new(), Scope("a", _a), Scope("b", _b));
         await using var a = new FollowedRepository("a", _a, life);
         await using var b = new FollowedRepository("b", _b, life);
 
@@ -108,14 +108,14 @@ public sealed class OwnershipTests : IDisposable
     public async Task Cluster_of_an_unconfigured_repository_is_adopted_only_through_formerUrls()
     {
         Define(_b, size: 3);
-        await using (var life = new OperatorLife(CreateDomain(_a), Scope("b", _b)))
+        await using (var life = new OperatorIncarnation(CreateDomain(_a), Scope("b", _b)))
         {
             await using var b = new FollowedRepository("b", _b, life);
             Assert.Empty(await b.PassAsync());
             Assert.Contains("formerUrls under repository 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
         }
 
-        await using var next = new OperatorLife(CreateDomain(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });
+        await using var next = new OperatorIncarnation(CreateDomain(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });
         await using var successor = new FollowedRepository("b", _b, next);
         Assert.Equal(["etcd/orders with size 3"], await successor.PassAsync());
         await WaitUntilOwnedByBAsync(next);
@@ -126,7 +126,17 @@ public sealed class OwnershipTests : IDisposable
     public async Task Two_folders_of_one_repository_do_not_release_the_clusters_of_each_other()
     {
         _a.Commit("Two teams", ("one/orders.yaml", Document("orders", 1)), ("two/stock.yaml", Document("stock", 1)));
-        await using var life = new OperatorLife(new(), Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
+        await using var life = new OperatorIncarnation(
+            new(),
+            Scope("one", _a) with
+            {
+                Path = "one",
+            },
+            Scope("two", _a) with
+            {
+                Path = "two",
+            }
+        );
         await using var first = new FollowedRepository("one", _a, life, path: "one");
         await using var two = new FollowedRepository("two", _a, life, path: "two");
 
@@ -147,7 +157,17 @@ public sealed class OwnershipTests : IDisposable
         _a.Commit("Handed over", ("two/orders.yaml", Document("orders", 1)), ("one/stock.yaml", Document("stock", 1)));
         var domain = new RecordingDomain();
         domain.LiveOrigins[Orders] = new(_a.FileUrl, "one/orders.yaml");
-        await using var life = new OperatorLife(domain, Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
+        await using var life = new OperatorIncarnation(
+            domain,
+            Scope("one", _a) with
+            {
+                Path = "one",
+            },
+            Scope("two", _a) with
+            {
+                Path = "two",
+            }
+        );
         await using var first = new FollowedRepository("one", _a, life, path: "one");
         await using var two = new FollowedRepository("two", _a, life, path: "two");
 
@@ -166,7 +186,7 @@ public sealed class OwnershipTests : IDisposable
         const string Former = "https://git.example.com/former.git";
         var domain = new RecordingDomain();
         domain.LiveOrigins[Orders] = new(Former, "orders.yaml");
-        await using var life = new OperatorLife(domain, Scope("b", _b) with { FormerUrls = [Former] });
+        await using var life = new OperatorIncarnation(domain, Scope("b", _b) with { FormerUrls = [Former] });
         await using var b = new FollowedRepository("b", _b, life);
         Define(_b, size: 0);
         Assert.Equal(["etcd/orders kept"], await b.PassAsync());
@@ -191,19 +211,22 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("https://dev.azure.com/acme/team/_git/state", "git@ssh.dev.azure.com:v3/acme/other/state", false)]
     [InlineData("file:///srv/state.git", "/srv/state.git", true)]
     public void Equivalent_URLs_identify_the_same_repository(string was, string now, bool same) =>
-        Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Find(new(was, "orders.yaml")) is not null);
+        Assert.Equal(
+            same,
+            new RepositoryScopes(new RepositoryScope("a", now, "", [])).FindOwningScope(new(was, "orders.yaml")) is not null
+        );
 
     /// <summary>
     /// Waits until the cluster's objects name repository b as their source. Without this update, a restart would assign the cluster to its
     /// previous repository.
     /// </summary>
-    private Task WaitUntilOwnedByBAsync(OperatorLife life) =>
+    private Task WaitUntilOwnedByBAsync(OperatorIncarnation life) =>
         OperatorWorld.UntilAsync(
             () => Task.FromResult(life.Domain.ReportedOrigins.GetValueOrDefault(Orders)?.Repository == _b.FileUrl),
             "the cluster's objects say where they are made from"
         );
 
-    private OperatorLife Life(TestRepository origin) => new(CreateDomain(origin), Scope("a", _a), Scope("b", _b));
+    private OperatorIncarnation Life(TestRepository origin) => new(CreateDomain(origin), Scope("a", _a), Scope("b", _b));
 
     private static RecordingDomain CreateDomain(TestRepository from)
     {

@@ -16,7 +16,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public string Domain { get; init; } = "etcd";
 
-    public ViewAge? Stale => null;
+    public ViewAge? StaleView => null;
 
     /// <summary>A chronological log of the clusters that were updated, kept or released.</summary>
     public ImmutableArray<string> HandedOver
@@ -36,7 +36,7 @@ internal sealed class RecordingDomain : IClusterDomain
     /// <summary>Returns whether a manifest differs from the spec that the domain stored before the operator started.</summary>
     public Func<ClusterManifest, bool> Remembers { get; set; } = _ => false;
 
-    public bool IsChange(ClusterManifest manifest) => Remembers(manifest);
+    public bool DiffersFromAcceptedSpec(ClusterManifest manifest) => Remembers(manifest);
 
     /// <summary>The current manifest of each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, ClusterManifest> Followed { get; } = [];
@@ -117,7 +117,7 @@ internal sealed class RecordingDomain : IClusterDomain
             return true;
         }
 
-        public bool KeepAccepted(ManifestRevision source)
+        public bool TryKeepAcceptedManifest(ManifestRevision source)
         {
             domain.Kept[cluster] = source;
             domain.Note($"{cluster} kept");

@@ -63,7 +63,13 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     public void Repository_with_an_exhausted_budget_still_accepts_a_smaller_revision()
     {
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
-        var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters, KeptRecords.OpenDenied());
+        var memory = new RepositoryMemory(
+            "a",
+            budgets.Memory["a"],
+            TimeSpan.FromHours(1),
+            _clusters,
+            RepositoryRecordsFixture.OpenDenied()
+        );
         Read(memory, Clusters(100));
         budgets.Memory["b"].CreateClaim().GrowUpTo(long.MaxValue);
 
@@ -75,7 +81,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     public async Task Restart_reserves_the_previous_memory_of_a_repository_before_it_is_read()
     {
         var token = TestContext.Current.CancellationToken;
-        await using var records = await KeptRecords.StartAsync();
+        await using var records = await RepositoryRecordsFixture.StartAsync();
         var documents = Clusters(1_000);
         var (before, _) = Start();
         Read(before, documents);
@@ -100,14 +106,20 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     public async Task Repository_with_an_exhausted_budget_can_still_read_its_status_files()
     {
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
-        var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters, KeptRecords.OpenDenied());
+        var memory = new RepositoryMemory(
+            "a",
+            budgets.Memory["a"],
+            TimeSpan.FromHours(1),
+            _clusters,
+            RepositoryRecordsFixture.OpenDenied()
+        );
         Read(memory, Clusters(100));
         budgets.Memory["b"].CreateClaim().GrowUpTo(long.MaxValue);
 
         await ReadFilesAsync(Mebibyte);
         await Assert.ThrowsAsync<OverBudgetException>(() => ReadFilesAsync(4 * Mebibyte));
 
-        Task ReadFilesAsync(long bytes) => memory.ReadEarlierFilesAsync(spend => Task.Run(() => spend(bytes)));
+        Task ReadFilesAsync(long bytes) => memory.ReadEarlierStatusFilesAsync(spend => Task.Run(() => spend(bytes)));
     }
 
     [Theory]
@@ -141,6 +153,6 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     private RepositoryMemory Open(int mebibytes, int repositories, TimeSpan maxReadTime)
     {
         var budgets = new RepositoryBudgets([.. Enumerable.Range(0, repositories).Select(number => $"r{number}")], mebibytes * Mebibyte);
-        return new("r0", budgets.Memory["r0"], maxReadTime, _clusters, KeptRecords.OpenDenied());
+        return new("r0", budgets.Memory["r0"], maxReadTime, _clusters, RepositoryRecordsFixture.OpenDenied());
     }
 }

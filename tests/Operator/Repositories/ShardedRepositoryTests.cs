@@ -65,7 +65,7 @@ public sealed class ShardedRepositoryTests : IDisposable
     private static ClusterKey Key(string name) => new("etcd", "default", name);
 
     /// <summary>Creates a shard for which all clusters already exist.</summary>
-    private OperatorLife Life(int index)
+    private OperatorIncarnation Life(int index)
     {
         var domain = new RecordingDomain();
         foreach (var name in Names)

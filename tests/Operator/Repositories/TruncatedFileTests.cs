@@ -37,7 +37,7 @@ public sealed class TruncatedFileTests : IDisposable
     public async Task Cluster_after_the_cut_is_kept_until_it_is_released_deliberately(string cut)
     {
         _git.Commit("Fleet", ("fleet.yaml", Fleet));
-        await using var life = new OperatorLife(new(), Scope);
+        await using var life = new OperatorIncarnation(new(), Scope);
         await using var repository = new FollowedRepository("platform", _git, life);
         await repository.PassAsync();
 
@@ -60,7 +60,7 @@ public sealed class TruncatedFileTests : IDisposable
         var domain = new RecordingDomain();
         domain.LiveOrigins[new("etcd", "default", "c")] = new(_git.FileUrl, "fleet.yaml");
         domain.LiveOrigins[new("etcd", "default", "released-earlier")] = new(_git.FileUrl, "fleet.yaml");
-        await using var life = new OperatorLife(domain, Scope);
+        await using var life = new OperatorIncarnation(domain, Scope);
         await using var repository = new FollowedRepository("platform", _git, life);
 
         var handedOver = await repository.PassAsync();
@@ -73,7 +73,7 @@ public sealed class TruncatedFileTests : IDisposable
     public async Task File_with_an_error_releases_no_cluster_until_it_is_corrected()
     {
         _git.Commit("Fleet", ("fleet.yaml", Fleet));
-        await using var life = new OperatorLife(new(), Scope);
+        await using var life = new OperatorIncarnation(new(), Scope);
         await using var repository = new FollowedRepository("platform", _git, life);
         await repository.PassAsync();
 
@@ -88,7 +88,7 @@ public sealed class TruncatedFileTests : IDisposable
     public async Task Clean_removal_above_the_bulk_limit_is_listed_once()
     {
         _git.Commit("Fleet", ("fleet.yaml", Fleet));
-        await using var life = new OperatorLife(new(), Scope);
+        await using var life = new OperatorIncarnation(new(), Scope);
         await using var repository = new FollowedRepository("platform", _git, life, limit: 1);
         await repository.PassAsync();
 

@@ -83,7 +83,7 @@ public sealed class HealthRegressionsTests
         Assert.Empty(plan.StartingClusters);
         var remediation = plan.Holds[Key(1)].Blocker.Remediation;
         Assert.Contains(HealthCheck.Alerts.RecoveryHint!, remediation, StringComparison.Ordinal);
-        Assert.Contains(HealthApproval.Compute(_fleet.GetManifest(0)), remediation, StringComparison.Ordinal);
+        Assert.Contains(HealthApproval.ComputeDigest(_fleet.GetManifest(0)), remediation, StringComparison.Ordinal);
 
         _fleet.SetHealth(0, Passing);
         _fleet.Pass();
@@ -158,7 +158,7 @@ public sealed class HealthRegressionsTests
     {
         Change(Passing, Failing("alerts", state));
 
-        _fleet.Approvals = HealthApproval.Compute(_fleet.GetManifest(0));
+        _fleet.Approvals = HealthApproval.ComputeDigest(_fleet.GetManifest(0));
         _fleet.Commit().Pass();
 
         Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);

@@ -20,13 +20,13 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     private readonly TestRepository _git = new();
     private readonly RecordingDomain _domain = new() { Domain = "prometheus" };
     private bool _isStopped;
-    private KeptRecords _records = null!;
-    private OperatorLife _life = null!;
+    private RepositoryRecordsFixture _records = null!;
+    private OperatorIncarnation _life = null!;
     private FollowedRepository _repository = null!;
 
     public async ValueTask InitializeAsync()
     {
-        _records = await KeptRecords.StartAsync();
+        _records = await RepositoryRecordsFixture.StartAsync();
         foreach (var cluster in (ClusterKey[])[Canary, Production])
         {
             _domain.LiveOrigins[cluster] = new(_git.FileUrl, $"{cluster.Name}.yaml");
@@ -71,7 +71,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     public async Task Removing_all_waves_clears_the_stored_rollout()
     {
         Assert.NotEmpty((await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken))!);
-        var life = new OperatorLife(new() { Domain = "prometheus" }, new RepositoryScope("platform", _git.FileUrl, "", []));
+        var life = new OperatorIncarnation(new() { Domain = "prometheus" }, new RepositoryScope("platform", _git.FileUrl, "", []));
         await using var without = new FollowedRepository("platform", _git, life, records: _records.Open(), waves: new([], 1));
 
         await without.PassAsync();
@@ -294,7 +294,11 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await UpgradeAsync();
 
         Assert.Equal("v3.4.0", GetVersion(Canary));
-        Assert.Contains($"ConfigMap default/{KeptRecords.Name}", _repository.Follower.Report.Rollout!.Stopped, StringComparison.Ordinal);
+        Assert.Contains(
+            $"ConfigMap default/{RepositoryRecordsFixture.Name}",
+            _repository.Follower.Report.Rollout!.Stopped,
+            StringComparison.Ordinal
+        );
         await RestoreAccessAsync();
         Assert.Equal(("v3.5.0", "v3.4.0"), (GetVersion(Canary), GetVersion(Production)));
     }
@@ -347,7 +351,16 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     [InlineData(true)]
     public async Task Reviewed_plan_of_a_waiting_cluster_survives_a_restart_until_the_manifest_changes(bool isEditedAgain)
     {
-        var plan = new ReviewedPlan("pull request 7", Completes: true, Tolerates: null, LosesData: false, 0, 0, 0, Restart: 1);
+        var plan = new ReviewedPlan(
+            "pull request 7",
+            Completes: true,
+            ToleratedFailureCount: null,
+            LosesData: false,
+            0,
+            0,
+            0,
+            RestartCount: 1
+        );
         (string Path, string Text)[] files =
         [
             ("canary-rules.yaml", Rule("canary")),
@@ -360,7 +373,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         ]);
         _repository.Reviewed.Set(7, [(Assert.Single(read.Manifests), plan)]);
         await UpgradeAsync();
-        var whileWaiting = _domain.Sources[Production].Reviewed;
+        var whileWaiting = _domain.Sources[Production].ReviewedPlan;
 
         await RestartAsync();
         if (isEditedAgain)
@@ -373,7 +386,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
 
         Assert.Equal(isEditedAgain ? "v3.5.1" : "v3.5.0", GetVersion(Production));
-        Assert.Equal(isEditedAgain ? null : plan, _domain.Sources[Production].Reviewed);
+        Assert.Equal(isEditedAgain ? null : plan, _domain.Sources[Production].ReviewedPlan);
         Assert.Null(whileWaiting);
     }
 

@@ -15,11 +15,11 @@ public sealed class RolloutRecordTests : IAsyncLifetime
 {
     private const string Key = "platform.rollout";
 
-    private KeptRecords _records = null!;
+    private RepositoryRecordsFixture _records = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _records = await KeptRecords.StartAsync();
+    public async ValueTask InitializeAsync() => _records = await RepositoryRecordsFixture.StartAsync();
 
     public ValueTask DisposeAsync() => _records.DisposeAsync();
 
@@ -38,7 +38,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         var before = _records.Open();
         foreach (var (key, rollout) in rollouts)
         {
-            Assert.True(await before.WriteAsync(key, RolloutRecord.Write(rollout), Token));
+            Assert.True(await before.WriteOptionalAsync(key, RolloutRecord.Write(rollout), Token));
         }
 
         foreach (var (key, rollout) in rollouts)
@@ -56,10 +56,10 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     {
         var records = _records.Open();
         var last = RolloutRecord.Write(StartRollout("platform", clusters: 3));
-        await records.WriteAsync(Key, last, Token);
+        await records.WriteOptionalAsync(Key, last, Token);
 
         await Assert.ThrowsAsync<IOException>(() =>
-            records.WriteAsync(Key, RolloutRecord.Write(StartRollout("platform", clusters: 30_000)), Token)
+            records.WriteOptionalAsync(Key, RolloutRecord.Write(StartRollout("platform", clusters: 30_000)), Token)
         );
 
         Assert.Equal(last, await _records.Open().ReadAsync(Key, Token));
@@ -71,9 +71,13 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     {
         var text = RolloutRecord.Write(StartRollout("platform", clusters: 100));
 
-        await _records.Open().WriteAsync(Key, text, Token);
+        await _records.Open().WriteOptionalAsync(Key, text, Token);
 
-        var map = await _records.Client.CoreV1.ReadNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
+        var map = await _records.Client.CoreV1.ReadNamespacedConfigMapAsync(
+            RepositoryRecordsFixture.Name,
+            "default",
+            cancellationToken: Token
+        );
         Assert.Equal(text, map.Data[Key]);
     }
 
@@ -86,7 +90,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         var stored = CompactText.Encode(RolloutRecord.Write(StartRollout("platform", clusters: 1_000)));
         var map = new V1ConfigMap
         {
-            Metadata = new() { Name = KeptRecords.Name },
+            Metadata = new() { Name = RepositoryRecordsFixture.Name },
             Data = new Dictionary<string, string> { [Key] = stored[..("gzip ".Length + charactersLeft)] },
         };
         await _records.Client.CoreV1.CreateNamespacedConfigMapAsync(map, "default", cancellationToken: Token);
@@ -100,11 +104,11 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         var time = new FakeTimeProvider();
         var records = _records.Open(time: time);
         var text = RolloutRecord.Write(StartRollout("platform", clusters: 3));
-        await records.WriteAsync(Key, text, Token);
-        await _records.Client.CoreV1.DeleteNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
+        await records.WriteOptionalAsync(Key, text, Token);
+        await _records.Client.CoreV1.DeleteNamespacedConfigMapAsync(RepositoryRecordsFixture.Name, "default", cancellationToken: Token);
 
         time.Advance(TimeSpan.FromMinutes(5));
-        await records.WriteAsync(Key, text, Token);
+        await records.WriteOptionalAsync(Key, text, Token);
 
         Assert.Equal(text, await _records.Open().ReadAsync(Key, Token));
     }

@@ -18,7 +18,7 @@ public sealed class ScheduleTests
     public async Task Only_the_scheduler_ignores_a_correction_of_the_system_clock()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var clock = new TurnedClock();
+        var clock = new AdjustableClock();
         var host = await world.StartOperatorAsync("operator", clock: clock);
 
         clock.Ahead = TimeSpan.FromDays(1);

@@ -43,12 +43,12 @@ public sealed class ClusterReportStoreTests
     [Fact]
     public void Managed_cluster_is_listed_as_unobserved_until_its_first_report()
     {
-        Assert.Equal([Cluster], _known.ListUnobserved("main"));
-        Assert.Empty(_known.ListUnobserved("other"));
+        Assert.Equal([Cluster], _known.ListUnobservedClusters("main"));
+        Assert.Empty(_known.ListUnobservedClusters("other"));
 
         _known.StoreReport("main", Report("1/1 healthy"));
 
-        Assert.Empty(_known.ListUnobserved("main"));
+        Assert.Empty(_known.ListUnobservedClusters("main"));
     }
 
     private static ClusterReport Report(string summary) =>

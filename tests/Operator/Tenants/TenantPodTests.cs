@@ -46,13 +46,13 @@ public sealed class TenantPodTests
         await BeginAlertmanagerAsync(world, TeamB, replicas: 1);
 
         await world.Pods.RunAsync(TeamA, "alertmanager-main", 0, flooding.Port);
-        Assert.InRange(await floods.Task.WaitAsync(Patience.Left, Token), 0, 2L * ServerSession.MaxBytes);
+        Assert.InRange(await floods.Task.WaitAsync(TestWaitLimit.Left, Token), 0, 2L * ServerSession.MaxBytes);
         foreach (var ordinal in (int[])[1, 2, 3])
         {
             await world.Pods.RunAsync(TeamA, "alertmanager-main", ordinal, trickling.Port);
         }
 
-        await trickles.Task.WaitAsync(Patience.Left, Token);
+        await trickles.Task.WaitAsync(TestWaitLimit.Left, Token);
         await world.Pods.RunAsync(TeamB, "alertmanager-main", 0, large.Port);
 
         await OperatorWorld.UntilAsync(

@@ -130,7 +130,7 @@ public sealed class TenantTests
             Import = new(new(world.Server.Url, null), [new(0xf0, "shop-0", "http://shop-0:2380", world.Server.Url)]),
         };
 
-        map.Data[EtcdRecordJson.Key] = EtcdRecordJson.Write(forged);
+        map.Data[EtcdRecordJson.Key] = EtcdRecordJson.Serialize(forged);
         await world.Client.CoreV1.ReplaceNamespacedConfigMapAsync(map, "orders-record", TeamA, cancellationToken: Token);
 
         await OperatorWorld.UntilAsync(

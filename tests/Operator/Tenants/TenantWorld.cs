@@ -38,7 +38,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
 
     private readonly OperatorWorld _world;
     private readonly Dictionary<string, TestRepository> _repositories = new() { [TeamA] = new(), [TeamB] = new() };
-    private readonly Dictionary<string, GitLabStandIn> _forges = [];
+    private readonly Dictionary<string, FakeGitLab> _forges = [];
     private readonly ToySystem _toys = [];
     private readonly PodConnections _connections;
     private Func<Task<IHost>> _start = null!;
@@ -63,10 +63,10 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     public Kubernetes Client { get; }
 
     /// <summary>The simulated pods. A pod runs only if the test starts it.</summary>
-    public StandInPods Pods { get; }
+    public FakePods Pods { get; }
 
     /// <summary>A server that neither team runs.</summary>
-    public CalledServer Server { get; } = new();
+    public ConnectionCountingServer Server { get; } = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -91,7 +91,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         var world = new TenantWorld(await OperatorWorld.StartAsync());
         foreach (var team in world._repositories.Keys)
         {
-            world._forges[team] = await GitLabStandIn.StartAsync();
+            world._forges[team] = await FakeGitLab.StartAsync();
             await world.Client.CoreV1.CreateNamespaceAsync(new V1Namespace { Metadata = new() { Name = team } }, cancellationToken: Token);
             world.Commit(team, ("orders.yaml", Cluster("orders", team)));
         }
@@ -302,8 +302,8 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         [
             File.ReadAllText(Checkout.File("deploy", "prometheus", "definitions.yaml")),
             File.ReadAllText(Checkout.File("deploy", "prometheus", "rbac.yaml")),
-            .. ((string[])["ServiceMonitor", "PodMonitor", "Probe", "PrometheusRule"]).Select(kind => $"{MonitoringDefinitions.Of(kind)}"),
-            $"{MonitoringDefinitions.Of("ScrapeConfig", version: "v1alpha1")}",
+            .. ((string[])["ServiceMonitor", "PodMonitor", "Probe", "PrometheusRule"]).Select(kind => $"{MonitoringCrds.Of(kind)}"),
+            $"{MonitoringCrds.Of("ScrapeConfig", version: "v1alpha1")}",
             .. ((string[])[TeamA, TeamB]).Select(team => PrometheusRights.Replace("TEAM", team, StringComparison.Ordinal)),
         ];
 

@@ -9,23 +9,25 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 /// these tests do not run in parallel with other tests.
 /// </summary>
 [Tier(Tier.Test)]
-[Collection(nameof(CheckTurnTests))]
-public sealed class ToolIsolationTests : IDisposable
+[Collection(nameof(ToolCheckFairnessTests))]
+public sealed class ToolIsolationTests : IAsyncDisposable
 {
     private const long Mebibyte = 1 << 20;
     private const string HoldMemory = "{ head -c 40000000 /dev/zero; sleep 600; } | tail -c 40000000";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tools-");
     private readonly CancellationTokenSource _stopFetch = new();
+    private Task _fetch = Task.CompletedTask;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private string FirstRunFile => Path.Combine(_folder.FullName, "first-run");
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         ConfigurationTool.SharedMemory = null;
-        _stopFetch.Cancel();
+        await _stopFetch.CancelAsync();
+        await _fetch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopFetch.Dispose();
         _folder.Delete(recursive: true);
     }
@@ -53,7 +55,7 @@ public sealed class ToolIsolationTests : IDisposable
     public async Task Tool_that_exceeds_the_shared_limit_waits_for_the_fetch_and_runs_again()
     {
         var limitBytes = await MeasureTestProcessAsync() + (150 * Mebibyte);
-        var memory = new ChildMemory(limitBytes, share: 0, "limits.memoryBytes") { MaxWait = TimeSpan.FromHours(1) };
+        var memory = new ChildMemory(limitBytes, shareBytes: 0, "limits.memoryBytes") { MaxWait = TimeSpan.FromHours(1) };
         var fetch = StartFetch(memory, "sleep 600");
 
         var validation = ValidateAsync(memory, GrowInFirstRun(megabytes: 300));
@@ -69,7 +71,10 @@ public sealed class ToolIsolationTests : IDisposable
     [Fact]
     public async Task Tool_does_not_starve_behind_a_fetch_that_never_ends()
     {
-        var memory = new ChildMemory(bytes: 1, share: 100 * Mebibyte, "limits.memoryBytes") { MaxWait = TimeSpan.FromMilliseconds(200) };
+        var memory = new ChildMemory(limitBytes: 1, shareBytes: 100 * Mebibyte, "limits.memoryBytes")
+        {
+            MaxWait = TimeSpan.FromMilliseconds(200),
+        };
         var fetch = StartFetch(memory, HoldMemory);
 
         var results = await Task.WhenAll(ValidateAsync(memory, "sleep 0.5"), ValidateAsync(memory, "sleep 0.5; echo bad route; exit 1"));
@@ -112,8 +117,8 @@ public sealed class ToolIsolationTests : IDisposable
         return (pageCounts[1] - pageCounts[2]) * Environment.SystemPageSize;
     }
 
-    private Task<ChildExit> StartFetch(ChildMemory memory, string script) =>
-        ChildProcess.RunAsync(new("/bin/sh", ["-c", script]) { SharedMemory = new(memory, "git", "a") }, _stopFetch.Token);
+    private Task StartFetch(ChildMemory memory, string script) =>
+        _fetch = ChildProcess.RunAsync(new("/bin/sh", ["-c", script]) { SharedMemory = new(memory, "git", "a") }, _stopFetch.Token);
 
     private static Task<(bool IsDone, string? Error)> ValidateAsync(ChildMemory memory, string script)
     {

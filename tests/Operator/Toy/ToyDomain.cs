@@ -89,10 +89,10 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
 {
     public override string Domain => "toy";
 
-    public override bool IsChange(ClusterManifest manifest) =>
+    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         system.TryGetValue(manifest.Key, out var nodes) && nodes != ((ToyManifest)manifest).Nodes;
 
-    protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ToyDesired? before) =>
+    protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ToyDesired? previousDesired) =>
         new((ToyManifest)manifest, source.Commit);
 
     protected override Task<ToyLive> ObserveAsync(ToyDesired desired, CancellationToken cancellationToken)
@@ -122,7 +122,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         }
 
         ImmutableArray<DataEffect> effects = [new($"{desired.Document.Nodes} nodes", "more", "what the removed nodes have stored")];
-        var digest = ApprovalDigest.Compute(live.Cluster, [], effects, usedApprovals: 0);
+        var digest = ApprovalDigest.Compute(live.Cluster, [], effects, usedApprovalCount: 0);
         return desired.Document.Approvals.Contains(digest)
             ? (new Decision<ToyStep>.Act(new ToyStep.RemoveNode()), "shrink")
             : (
@@ -150,7 +150,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             Revision = desired.Commit,
             Path = desired.Document.Location.Path,
             Desired = $"{desired.Document.Nodes} nodes",
-            Phase = DecisionReport.GetPhase(decision, suspended: false),
+            Phase = DecisionReport.GetPhase(decision, isSuspended: false),
             Summary = $"{live.Nodes} nodes",
             Blocker = decision.Blocker,
         };

@@ -71,7 +71,7 @@ public sealed partial class ToyDomainTests
         var review = new Review
         {
             Head = "c0ffee05",
-            TotalClusters = 1,
+            TotalClusterCount = 1,
             Clusters = [new(Box, ManifestChangeKind.Changed, [], plan)],
         };
         Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Write(review, 10_000), StringComparison.Ordinal);

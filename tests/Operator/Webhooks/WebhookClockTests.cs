@@ -12,14 +12,20 @@ public sealed class WebhookClockTests
     [Tier(Tier.Long)]
     public async Task Standby_signature_is_accepted_once_the_clock_is_corrected()
     {
-        var clock = new TurnedClock { Ahead = TimeSpan.FromMinutes(-10) };
+        var clock = new AdjustableClock { Ahead = TimeSpan.FromMinutes(-10) };
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github", clock: clock);
-        await Hook.FirstPollAsync(host);
-        Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(host, "", headers: Hook.OfStandby("platform"))).Code);
+        var host = await WebhookFixture.StartOperatorAsync(world, "github", clock: clock);
+        await WebhookFixture.FirstPollAsync(host);
+        Assert.Equal(
+            HttpStatusCode.Unauthorized,
+            (await WebhookFixture.CallAsync(host, "", headers: WebhookFixture.OfStandby("platform"))).Code
+        );
 
         clock.Ahead = TimeSpan.Zero;
 
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "", headers: Hook.OfStandby("platform"))).Code);
+        Assert.Equal(
+            HttpStatusCode.Accepted,
+            (await WebhookFixture.CallAsync(host, "", headers: WebhookFixture.OfStandby("platform"))).Code
+        );
     }
 }

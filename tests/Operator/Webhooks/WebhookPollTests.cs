@@ -26,14 +26,14 @@ public sealed class WebhookPollTests
     public async Task Webhook_triggers_immediate_reconciliation_of_a_new_commit()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
-        await Hook.FirstPollAsync(host);
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
+        await WebhookFixture.FirstPollAsync(host);
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var orders = await File.ReadAllTextAsync(Path.Combine(world.Folder, "repository", "orders.yaml"), Token);
 
         world.Commit("invoices.yaml", _ => orders.Replace("orders", "invoices", StringComparison.Ordinal));
         var committed = TimeProvider.System.GetTimestamp();
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
+        Assert.Equal(HttpStatusCode.Accepted, (await WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}"))).Code);
 
         await OperatorWorld.UntilAsync(
             async () =>
@@ -51,7 +51,7 @@ public sealed class WebhookPollTests
     public async Task Webhook_also_triggers_a_pull_request_poll()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(
+        var host = await WebhookFixture.StartOperatorAsync(
             world,
             "github",
             pulls: new()
@@ -62,14 +62,14 @@ public sealed class WebhookPollTests
                 Interval = TimeSpan.FromHours(1),
             }
         );
-        await Hook.FirstPollAsync(host);
+        await WebhookFixture.FirstPollAsync(host);
         var scheduler = await host.Services.GetRequiredService<ISchedulerFactory>().GetScheduler(Token);
         var job = PullRequestJob.CreateKey("platform");
         await OperatorWorld.UntilAsync(async () => await scheduler.GetJobDetail(job, Token) is not null, "they are scheduled");
         var polled = new TaskCompletionSource();
         scheduler.ListenerManager.AddJobListener(new FiredJob(job, polled));
 
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
+        Assert.Equal(HttpStatusCode.Accepted, (await WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}"))).Code);
 
         await polled.Task.WaitAsync(Token);
     }
@@ -80,8 +80,8 @@ public sealed class WebhookPollTests
     public async Task Webhook_during_a_long_pass_triggers_another_pass_afterward()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
-        await Hook.FirstPollAsync(host);
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
+        await WebhookFixture.FirstPollAsync(host);
         var started = new TaskCompletionSource();
         var goOn = new TaskCompletionSource();
         var passes = 0;
@@ -93,10 +93,10 @@ public sealed class WebhookPollTests
                 goOn.Task.GetAwaiter().GetResult();
             }
         };
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
+        Assert.Equal(HttpStatusCode.Accepted, (await WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}"))).Code);
         await started.Task.WaitAsync(Token);
 
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
+        Assert.Equal(HttpStatusCode.Accepted, (await WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}"))).Code);
 
         // Wait longer than Quartz's misfire threshold.
         await Task.Delay(TimeSpan.FromSeconds(7), Token);
@@ -109,14 +109,16 @@ public sealed class WebhookPollTests
     public async Task Webhook_burst_is_rate_limited_and_coalesced_into_few_polls()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
-        await Hook.FirstPollAsync(host);
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
+        await WebhookFixture.FirstPollAsync(host);
         var polls = 0;
         OperatorWorld.State(host).Repositories.Polled += _ => Interlocked.Increment(ref polls);
         var began = TimeProvider.System.GetTimestamp();
 
         // Send the same request repeatedly, as in a replay attack.
-        var responses = await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))));
+        var responses = await Task.WhenAll(
+            Enumerable.Range(0, 500).Select(_ => WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}")))
+        );
 
         // On a busy machine, the requests take longer than one second, which allows additional polls.
         var maxPolls = 2 + (int)(TimeProvider.System.GetElapsedTime(began) / PollHints.MinInterval);
@@ -134,14 +136,18 @@ public sealed class WebhookPollTests
     public async Task Unauthenticated_requests_do_not_consume_the_webhook_rate_limit()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
-        await Hook.FirstPollAsync(host);
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
+        await WebhookFixture.FirstPollAsync(host);
 
         var strangers = await Task.WhenAll(
-            Enumerable.Range(0, WebhookRoutes.MaxCalls / 2).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}", "a guess")))
+            Enumerable
+                .Range(0, WebhookRoutes.MaxCalls / 2)
+                .Select(_ => WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}", "a guess")))
         );
         var forge = await Task.WhenAll(
-            Enumerable.Range(0, WebhookRoutes.MaxCalls * 3 / 4).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}")))
+            Enumerable
+                .Range(0, WebhookRoutes.MaxCalls * 3 / 4)
+                .Select(_ => WebhookFixture.CallAsync(host, "{}", headers: WebhookFixture.Signed("{}")))
         );
 
         Assert.All(strangers, response => Assert.Equal(HttpStatusCode.Unauthorized, response.Code));
@@ -152,27 +158,42 @@ public sealed class WebhookPollTests
     public async Task Standby_forwards_the_webhook_to_the_leader_and_does_not_poll()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var active = await Hook.StartOperatorAsync(world, "github");
-        await Hook.FirstPollAsync(active);
-        var standby = await Hook.StartOperatorAsync(world, "github", name: "standby");
+        var active = await WebhookFixture.StartOperatorAsync(world, "github");
+        await WebhookFixture.FirstPollAsync(active);
+        var standby = await WebhookFixture.StartOperatorAsync(world, "github", name: "standby");
         await OperatorWorld.UntilReadyAsync(standby);
         var polls = 0;
         OperatorWorld.State(active).Repositories.Polled += _ => Interlocked.Increment(ref polls);
 
-        Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(standby, "{}", headers: Hook.Signed("{}", "another"))).Code);
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(standby, "{}", headers: Hook.Signed("{}"))).Code);
+        Assert.Equal(
+            HttpStatusCode.Unauthorized,
+            (await WebhookFixture.CallAsync(standby, "{}", headers: WebhookFixture.Signed("{}", "another"))).Code
+        );
+        Assert.Equal(HttpStatusCode.Accepted, (await WebhookFixture.CallAsync(standby, "{}", headers: WebhookFixture.Signed("{}"))).Code);
 
         await OperatorWorld.UntilAsync(() => Task.FromResult(polls > 0), "the active replica has polled");
         Assert.False(OperatorWorld.State(standby).Repositories["platform"].IsPolled);
 
         // A forwarded request is not forwarded again, and it cannot be forged without the secret.
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await Hook.CallAsync(standby, "", headers: Hook.OfStandby("platform"))).Code);
-        Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("platform"))).Code);
-        Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("other"))).Code);
-        Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("platform", "another"))).Code);
+        Assert.Equal(
+            HttpStatusCode.ServiceUnavailable,
+            (await WebhookFixture.CallAsync(standby, "", headers: WebhookFixture.OfStandby("platform"))).Code
+        );
+        Assert.Equal(
+            HttpStatusCode.Accepted,
+            (await WebhookFixture.CallAsync(active, "", headers: WebhookFixture.OfStandby("platform"))).Code
+        );
         Assert.Equal(
             HttpStatusCode.Unauthorized,
-            (await Hook.CallAsync(active, "{}", headers: [(LeaderClient.ForwardedHeader, "1"), Hook.Signed("{}")])).Code
+            (await WebhookFixture.CallAsync(active, "", headers: WebhookFixture.OfStandby("other"))).Code
+        );
+        Assert.Equal(
+            HttpStatusCode.Unauthorized,
+            (await WebhookFixture.CallAsync(active, "", headers: WebhookFixture.OfStandby("platform", "another"))).Code
+        );
+        Assert.Equal(
+            HttpStatusCode.Unauthorized,
+            (await WebhookFixture.CallAsync(active, "{}", headers: [(LeaderClient.ForwardedHeader, "1"), WebhookFixture.Signed("{}")])).Code
         );
     }
 
@@ -184,14 +205,14 @@ public sealed class WebhookPollTests
         leadership.SetOtherHolderUrl(isKnown ? new(LoopbackPorts.RefusingUrl) : null);
         using var calls = new WebhookForwarder(leadership, TimeProvider.System);
 
-        Assert.False(await calls.ForwardAsync("platform", [Hook.Secret], Token));
+        Assert.False(await calls.ForwardAsync("platform", [WebhookFixture.Secret], Token));
     }
 
     [Fact]
     public async Task Oversized_body_is_rejected_with_413_and_is_not_buffered()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
         using var connection = await ConnectAsync(host.Services.GetRequiredService<HttpEndpoint>().Address!);
         var response = ReadResponseAsync(connection);
         var before = GC.GetTotalMemory(forceFullCollection: true);
@@ -220,7 +241,7 @@ public sealed class WebhookPollTests
     public async Task Slow_body_times_out_with_408()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await Hook.StartOperatorAsync(world, "github");
+        var host = await WebhookFixture.StartOperatorAsync(world, "github");
         using var connection = await ConnectAsync(host.Services.GetRequiredService<HttpEndpoint>().Address!);
         var response = ReadResponseAsync(connection);
 
@@ -271,7 +292,7 @@ public sealed class WebhookPollTests
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Parse(address.Host), address.Port, Token);
-        var (name, value) = Hook.Signed("{}");
+        var (name, value) = WebhookFixture.Signed("{}");
         await socket.SendAsync(
             Encoding.ASCII.GetBytes(
                 $"POST /webhooks/platform HTTP/1.1\r\nHost: operator\r\n{name}: {value}\r\nTransfer-Encoding: chunked\r\n\r\n"

@@ -18,7 +18,7 @@ public abstract partial class AdmissionTests
         await RestoreAsync(session, name);
         if (isReclaimedFirst)
         {
-            await session.Objects.ReclaimAsync(Set(name), Token);
+            await session.Objects.ReclaimFieldOwnershipAsync(Set(name), Token);
             Assert.Equal(ObjectLabels.FieldManager, Assert.Single((await session.ReadAsync(name)).Metadata.ManagedFields).Manager);
         }
 
@@ -59,7 +59,7 @@ public abstract partial class AdmissionTests
         var next = Set(name, memory: "512Mi");
         next.Spec.Template.Spec.Containers[0].Resources.Requests.Remove("cpu");
         next.Metadata.Annotations.Remove(ObjectLabels.SpecHashAnnotation);
-        next = RenderedHash.WithHash(next);
+        next = RenderedHash.AddHashAnnotation(next);
         Assert.DoesNotContain(await session.CompareAsync(next), fact => fact.IsDrift);
 
         await session.ApplyAsync(next);

@@ -155,7 +155,7 @@ public abstract partial class AdmissionTests(AdmittingApi api)
         await session.EditAsync(Name, """{"spec":{"replicas":5}}""");
         var newer = Set(Name);
         newer.Spec.Template.Spec.Containers[0].Args = ["--new"];
-        RenderedHash.WithHash(newer);
+        RenderedHash.AddHashAnnotation(newer);
 
         await session.RevertAsync(newer, sameDesired: true);
 
@@ -228,7 +228,7 @@ public abstract partial class AdmissionTests(AdmittingApi api)
     private static string GetTemplate(V1StatefulSet set) => KubernetesJson.Serialize(set.Spec.Template);
 
     private static V1StatefulSet Set(string name, string memory = "128Mi") =>
-        RenderedHash.WithHash(
+        RenderedHash.AddHashAnnotation(
             KubernetesYaml.Deserialize<V1StatefulSet>(
                 $$"""
                 apiVersion: apps/v1

@@ -35,7 +35,7 @@ public sealed class PodConnectionsTests
 
         await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
-        var error = Assert.Throws<CommandException>(connections.EnsureReached);
+        var error = Assert.Throws<CommandException>(connections.ThrowIfMembersUnreachable);
         Assert.StartsWith($"cannot reach a-0.a.default.svc:2379: {words}", error.Message, StringComparison.Ordinal);
     }
 
@@ -52,9 +52,12 @@ public sealed class PodConnectionsTests
         await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
         Assert.Equal("served", await QueryAsync(connections, "a-1"));
 
-        connections.EnsureReached();
-        Assert.Equal("a-0 is not responding to requests forwarded through the API server", connections.DescribeUnresponsive(["a-0"]));
-        Assert.Null(connections.DescribeUnresponsive([]));
+        connections.ThrowIfMembersUnreachable();
+        Assert.Equal(
+            "a-0 is not responding to requests forwarded through the API server",
+            connections.DescribeUnresponsiveMembers(["a-0"])
+        );
+        Assert.Null(connections.DescribeUnresponsiveMembers([]));
     }
 
     [Fact]
@@ -89,8 +92,8 @@ public sealed class PodConnectionsTests
         // After one direct connection has succeeded, a failed connection means that the member is unresponsive.
         Assert.Equal("served", await QueryAsync(connections, new Uri($"http://127.0.0.1:{new Uri(api.Urls.Single()).Port}/served")));
         await Assert.ThrowsAnyAsync<Exception>(() => QueryAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
-        connections.EnsureReached();
-        Assert.Null(connections.DescribeUnresponsive(["a-0"]));
+        connections.ThrowIfMembersUnreachable();
+        Assert.Null(connections.DescribeUnresponsiveMembers(["a-0"]));
     }
 
     /// <summary>The pod may be gone, and the other connections stay open, so no later attempt clears the error.</summary>
@@ -123,7 +126,7 @@ public sealed class PodConnectionsTests
         status = 403;
         await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
-        Assert.Throws<CommandException>(connections.EnsureReached);
+        Assert.Throws<CommandException>(connections.ThrowIfMembersUnreachable);
         Assert.Throws<CommandException>(() => connections.EnsurePortForwardingWorks("default"));
         connections.EnsurePortForwardingWorks("other");
     }

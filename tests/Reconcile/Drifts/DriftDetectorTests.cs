@@ -17,13 +17,13 @@ public sealed class DriftDetectorTests : IAsyncLifetime
 
     private static readonly OwnerId Owner = new("default");
 
-    private HandEdits _api = null!;
+    private ManualEditRunner _api = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        _api = await HandEdits.StartAsync(Owner, Token);
+        _api = await ManualEditRunner.StartAsync(Owner, Token);
         await _api.Objects.ApplyAsync(_api.Objects.Kinds.StatefulSets, RenderSet(Declared), Token);
         var template = RenderSet("image: 'mirror.example/server:1', args: [--injected]").Spec.Template;
         var pod = new V1Pod { Metadata = template.Metadata, Spec = template.Spec };

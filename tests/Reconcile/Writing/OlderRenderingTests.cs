@@ -48,7 +48,7 @@ public sealed class OlderRenderingTests
         var newer = Set("newer");
         newer.Spec.Template.Spec.DnsPolicy = "ClusterFirstWithHostNet";
         newer.Spec.Template.Spec.Containers[0].Args = ["--new"];
-        var drifts = ObjectDrift.Compare(newer, await ReadAsync(), sameDesired: true);
+        var drifts = ObjectDrift.Compare(newer, await ReadAsync(), isManifestUnchanged: true);
         Assert.Equal(
             ["spec.replicas", "spec.template.metadata.labels.app"],
             drifts.Where(fact => fact.Reverts).Select(fact => fact.Path).Order(StringComparer.Ordinal)
@@ -59,7 +59,7 @@ public sealed class OlderRenderingTests
         Assert.Equal(2, after.Spec.Replicas);
         Assert.Equal(KubernetesJson.Serialize(before.Spec.Template), KubernetesJson.Serialize(after.Spec.Template));
         Assert.Equal("older", after.GetAnnotation(ObjectLabels.SpecHashAnnotation));
-        Assert.DoesNotContain(ObjectDrift.Compare(newer, after, sameDesired: true), fact => fact.Reverts);
+        Assert.DoesNotContain(ObjectDrift.Compare(newer, after, isManifestUnchanged: true), fact => fact.Reverts);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
 

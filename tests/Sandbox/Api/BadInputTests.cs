@@ -72,11 +72,11 @@ public sealed class BadInputTests
     [MemberData(nameof(KindNames))]
     public void Arbitrary_value_in_any_field_is_rejected_or_stored(string name)
     {
-        var defined = DefinedKind.Read(JsonNode.Parse(Definition)!.AsObject());
+        var defined = CrdKind.Read(JsonNode.Parse(Definition)!.AsObject());
         var kind = Kinds.BuiltIn.FirstOrDefault(kind => kind.Kind == name) ?? defined;
         var home = kind.Namespaced ? "default" : "";
         var store = new Store(historyLimit: 10, watchBuffer: 10);
-        FirstObjects.Create(store, TimeProvider.System);
+        BootstrapObjects.Create(store, TimeProvider.System);
         var writes = new Writes(store, TimeProvider.System);
         writes.Create(kind, home, Least(kind, "least"), new("test"));
         writes.Create(kind, home, Least(kind, "name"), new("test"));

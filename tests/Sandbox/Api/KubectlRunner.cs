@@ -72,7 +72,7 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
     {
         using var process = Start(arguments);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        deadline.CancelAfter(Patience.Left);
+        deadline.CancelAfter(TestWaitLimit.Left);
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         try

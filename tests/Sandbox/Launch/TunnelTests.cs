@@ -33,7 +33,7 @@ public sealed class TunnelTests : IAsyncLifetime
     {
         // Each end of the tunnel stops when its input is closed.
         _streams.ForEach(stream => stream.Socket.Shutdown(SocketShutdown.Send));
-        await Task.WhenAll(_ends).WaitAsync(Patience.Left, CancellationToken.None);
+        await Task.WhenAll(_ends).WaitAsync(TestWaitLimit.Left, CancellationToken.None);
         _tunnels.ForEach(tunnel => tunnel.Dispose());
         _streams.ForEach(stream => stream.Dispose());
         _entrance.Dispose();

@@ -140,7 +140,13 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         );
         await kubectl.RunAsync(null, "delete", "statefulset", "web");
         await kubectl.RunAsync(null, "delete", "persistentvolumeclaim", "--all");
-        await kubectl.RunAsync(null, "wait", "--for=delete", $"persistentvolume/{volume}", $"--timeout={Patience.Left.TotalSeconds:0}s");
+        await kubectl.RunAsync(
+            null,
+            "wait",
+            "--for=delete",
+            $"persistentvolume/{volume}",
+            $"--timeout={TestWaitLimit.Left.TotalSeconds:0}s"
+        );
 
         Task<string> GetAsync(string resource, string fields) => kubectl.RunAsync(null, "get", resource, "-o", $"jsonpath={fields}");
 

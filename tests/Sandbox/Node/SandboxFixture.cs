@@ -61,7 +61,7 @@ public sealed class SandboxFixture : IAsyncLifetime
             return;
         }
 
-        using var deadline = new CancellationTokenSource(Patience.Left);
+        using var deadline = new CancellationTokenSource(TestWaitLimit.Left);
         if (await NamespaceSupport.ProblemAsync(deadline.Token) is { } problem)
         {
             _skip = problem;
@@ -99,7 +99,7 @@ public sealed class SandboxFixture : IAsyncLifetime
         await _stop.CancelAsync();
         if (_run is not null)
         {
-            await _run.WaitAsync(Patience.Left, CancellationToken.None);
+            await _run.WaitAsync(TestWaitLimit.Left, CancellationToken.None);
         }
 
         _stop.Dispose();

@@ -132,7 +132,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     [Fact]
     public async Task Only_the_Git_process_over_its_memory_share_is_terminated()
     {
-        _children = new(bytes: 1, 16 * Mebibyte, "limits.memoryBytes");
+        _children = new(limitBytes: 1, 16 * Mebibyte, "limits.memoryBytes");
         const string Growing = "[ \"$1\" = fetch ] || exec git \"$@\"; { head -c 40000000 /dev/zero; sleep 600; } | tail -c 40000000";
         using var network = new GitNetwork(TimeProvider.System, _first.Program(Growing));
         using var first = Open("first", _first, network);

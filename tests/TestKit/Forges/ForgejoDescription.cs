@@ -42,7 +42,7 @@ public sealed class ForgejoDescription(JsonElement root)
     }
 
     /// <summary>Returns the ways in which a request or its response violates the specification.</summary>
-    public List<string> Faults(HttpRequest request, string path, JsonObject body, StandInResponse actual)
+    public List<string> Faults(HttpRequest request, string path, JsonObject body, FakeGitHubResponse actual)
     {
         var faults = new List<string>();
         if (Operation.Find(root, request.Method, path) is not { } operation)

@@ -23,7 +23,7 @@ public sealed class GitLabJobs
     /// <summary>The branches that the token's user cannot merge into.</summary>
     public HashSet<string> ProtectedBranches { get; } = [];
 
-    public GitLabTestPipeline AddPipeline(string commit, string reference, long project = GitLabStandIn.Id)
+    public GitLabTestPipeline AddPipeline(string commit, string reference, long project = FakeGitLab.Id)
     {
         _forcedHead = null;
         _pipelines.Add(new(_pipelines.Count + 500, project, commit, reference));
@@ -40,7 +40,7 @@ public sealed class GitLabJobs
     internal IEnumerable<GitLabTestPipeline> ListPipelines(int number) =>
         _pipelines
             .Where(pipeline =>
-                pipeline.Ref == GitLabStandIn.SourceBranch
+                pipeline.Ref == FakeGitLab.SourceBranch
                 || pipeline.Ref.StartsWith($"refs/merge-requests/{number}/", StringComparison.Ordinal)
             )
             .OrderByDescending(pipeline => (pipeline.Source == "merge_request_event", pipeline.Id));
@@ -49,7 +49,7 @@ public sealed class GitLabJobs
     internal IEnumerable<GitLabJob> Latest(string commit, string name) =>
         _all.Where(job => job.Commit == commit && job.Name == name).GroupBy(job => job.Pipeline).Select(jobs => jobs.Last());
 
-    internal StandInResponse Post(long project, string commit, string user, JsonObject body)
+    internal FakeGitHubResponse Post(long project, string commit, string user, JsonObject body)
     {
         if (Contended > 0)
         {
@@ -86,7 +86,7 @@ public sealed class GitLabJobs
         }
 
         // Like older GitLab versions, make any pipeline of the source branch the head pipeline when it receives a status.
-        _forcedHead = reference == GitLabStandIn.SourceBranch ? pipeline : _forcedHead;
+        _forcedHead = reference == FakeGitLab.SourceBranch ? pipeline : _forcedHead;
 
         var job = _all.Find(job =>
             job.Pipeline == pipeline.Id && job.Name == name && job.User == user && job.State is "pending" or "running"
@@ -109,7 +109,7 @@ public sealed class GitLabJobs
         return new(201, job.ToJson().ToJsonString(), []);
     }
 
-    private static StandInResponse Refuse(int status, string message) =>
+    private static FakeGitHubResponse Refuse(int status, string message) =>
         new(status, new JsonObject { ["message"] = message }.ToJsonString(), []);
 }
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.TestKit.Forges;
 
-/// <summary>A pipeline in <see cref="GitLabStandIn"/>.</summary>
+/// <summary>A pipeline in <see cref="FakeGitLab"/>.</summary>
 public sealed record GitLabTestPipeline(long Id, long Project, string Commit, string Ref)
 {
     public string Source { get; set; } = Ref.StartsWith("refs/merge-requests/", StringComparison.Ordinal) ? "merge_request_event" : "push";

@@ -12,7 +12,7 @@ namespace GitOpsOperator.TestKit.Forges;
 /// <summary>
 /// A real Gitea server with one repository. scripts/binaries.sh fetches it. Tests must open pull requests in numerical order.
 /// </summary>
-public sealed class GiteaServer : IForgeStandIn
+public sealed class GiteaServer : IForgeTestServer
 {
     public const string Skipped = "Gitea is missing. To download it, run scripts/binaries.sh gitea";
 

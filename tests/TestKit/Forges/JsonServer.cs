@@ -46,7 +46,7 @@ public abstract class JsonServer : IAsyncDisposable
     /// <summary>
     /// A hook that runs before each request is handled. If the hook returns a response, the server sends that response instead.
     /// </summary>
-    public Func<HttpRequest, StandInResponse?> Before { get; set; } = _ => null;
+    public Func<HttpRequest, FakeGitHubResponse?> Before { get; set; } = _ => null;
 
     protected Uri Root => new(_app.Urls.Single() + "/");
 
@@ -56,20 +56,20 @@ public abstract class JsonServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    protected static StandInResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
+    protected static FakeGitHubResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
 
-    protected static StandInResponse Refuse(int status, string message) => Json(status, new JsonObject { ["message"] = message });
+    protected static FakeGitHubResponse Refuse(int status, string message) => Json(status, new JsonObject { ["message"] = message });
 
     protected Task ListenAsync() => _app.StartAsync();
 
     /// <summary>Handles a request. Calls to this method are serialized.</summary>
-    protected abstract StandInResponse Respond(HttpRequest request, JsonObject body);
+    protected abstract FakeGitHubResponse Respond(HttpRequest request, JsonObject body);
 
     private async Task HandleAsync(HttpContext context)
     {
         using var reader = new StreamReader(context.Request.Body);
         var body = await reader.ReadToEndAsync();
-        StandInResponse response;
+        FakeGitHubResponse response;
         try
         {
             response = Before(context.Request) ?? RespondSerially(context.Request, body);
@@ -96,7 +96,7 @@ public abstract class JsonServer : IAsyncDisposable
         }
     }
 
-    private StandInResponse RespondSerially(HttpRequest request, string body)
+    private FakeGitHubResponse RespondSerially(HttpRequest request, string body)
     {
         lock (_lock)
         {

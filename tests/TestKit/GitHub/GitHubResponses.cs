@@ -8,10 +8,10 @@ namespace GitOpsOperator.TestKit.GitHub;
 /// <summary>Builds HTTP responses with GitHub's pagination links and ETags.</summary>
 internal static class GitHubResponses
 {
-    public static StandInResponse NotFound { get; } =
+    public static FakeGitHubResponse NotFound { get; } =
         new(404, """{"message":"Not Found","documentation_url":"https://docs.github.com/rest","status":"404"}""", []);
 
-    public static StandInResponse Page(Uri api, HttpRequest request, List<JsonObject> all)
+    public static FakeGitHubResponse Page(Uri api, HttpRequest request, List<JsonObject> all)
     {
         var size = int.TryParse(request.Query["per_page"], out var specified) ? specified : 30;
         var page = int.TryParse(request.Query["page"], out var at) ? at : 1;
@@ -31,9 +31,9 @@ internal static class GitHubResponses
         return links.Count == 0 ? response : response with { Headers = new() { ["Link"] = string.Join(", ", links) } };
     }
 
-    public static StandInResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
+    public static FakeGitHubResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
 
-    public static StandInResponse Tagged(HttpRequest request, StandInResponse response)
+    public static FakeGitHubResponse Tagged(HttpRequest request, FakeGitHubResponse response)
     {
         if (request.Method != "GET" || response.Status != 200)
         {

@@ -8,7 +8,7 @@ namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Generates random valid manifests of one kind. The generator starts from a base manifest and sets random fields to values from
-/// <see cref="Forms"/>. The same seed always produces the same manifest. Concurrent tests must not share an instance.
+/// <see cref="ValueFormats"/>. The same seed always produces the same manifest. Concurrent tests must not share an instance.
 /// </summary>
 /// <param name="kinds">The kinds that the manifest reader recognizes.</param>
 /// <param name="usual">The base manifests, as YAML. Each must be a short, valid manifest of the kind.</param>
@@ -174,7 +174,7 @@ public sealed class ManifestGenerator(IEnumerable<ManifestKind> kinds, ManifestF
 
                 return Enter(name, items[random.Next(items.Count)]!, list.Item, random);
             case FieldType.MapType map:
-                var key = Pick(Forms.ListKeys(name), random);
+                var key = Pick(ValueFormats.ListKeys(name), random);
                 var entries = node.AsObject();
                 entries[key] ??= Smallest(name, map.Value);
                 return Enter(name, entries[key]!, map.Value, random);
@@ -196,11 +196,11 @@ public sealed class ManifestGenerator(IEnumerable<ManifestKind> kinds, ManifestF
             FieldType.ListType list => new JsonArray([.. Some(random).Select(_ => Value(name, list.Item, random))]),
             FieldType.MapType map => new JsonObject(
                 Some(random)
-                    .Select(_ => Pick(Forms.ListKeys(name), random))
+                    .Select(_ => Pick(ValueFormats.ListKeys(name), random))
                     .Distinct()
                     .Select(key => KeyValuePair.Create(key, Value(name, map.Value, random)))
             ),
-            _ => Pick(Forms.Of(name, type), random).DeepClone(),
+            _ => Pick(ValueFormats.Of(name, type), random).DeepClone(),
         };
     }
 
@@ -215,8 +215,8 @@ public sealed class ManifestGenerator(IEnumerable<ManifestKind> kinds, ManifestF
                     .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)Smallest(field.Name, field.Type)))
             ),
             FieldType.ListType list => new JsonArray(Smallest(name, list.Item)),
-            FieldType.MapType map => new JsonObject { [Forms.ListKeys(name)[0]] = Smallest(name, map.Value) },
-            _ => Forms.Of(name, type)[0].DeepClone(),
+            FieldType.MapType map => new JsonObject { [ValueFormats.ListKeys(name)[0]] = Smallest(name, map.Value) },
+            _ => ValueFormats.Of(name, type)[0].DeepClone(),
         };
 
     /// <summary>Returns a sequence of zero to three items.</summary>

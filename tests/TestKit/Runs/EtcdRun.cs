@@ -65,7 +65,7 @@ internal sealed class EtcdRun : IAsyncDisposable
         string version,
         CancellationToken cancellationToken,
         string? kubeAssets = null,
-        GitHubStandIn? forge = null,
+        FakeGitHub? forge = null,
         string? binaries = null,
         bool inPod = false,
         string listen = "",
@@ -121,13 +121,13 @@ internal sealed class EtcdRun : IAsyncDisposable
     public ValueTask DisposeAsync() => Sandbox.DisposeAsync();
 
     private static async Task<IReadOnlyList<string>> ConfigureReviewsAsync(
-        GitHubStandIn forge,
+        FakeGitHub forge,
         string folder,
         CancellationToken cancellationToken
     )
     {
         var tokenFile = Path.Combine(folder, "token");
-        await File.WriteAllTextAsync(tokenFile, GitHubStandIn.Token + "\n", cancellationToken);
+        await File.WriteAllTextAsync(tokenFile, FakeGitHub.Token + "\n", cancellationToken);
         return
         [
             "pullRequests:",
@@ -150,7 +150,7 @@ internal sealed class EtcdRun : IAsyncDisposable
         );
         await Sandbox.KubectlAsync(["apply", "-k", overlay], cancellationToken);
         await Sandbox.KubectlAsync(
-            ["-n", OperatorAccess.Namespace, "rollout", "status", "deployment/gitops-operator", Patience.Argument],
+            ["-n", OperatorAccess.Namespace, "rollout", "status", "deployment/gitops-operator", TestWaitLimit.Argument],
             cancellationToken
         );
     }

@@ -48,8 +48,8 @@ internal static class EtcdRunFaults
         return run.Environment.HoldAsync(point, resource, cancellationToken);
     }
 
-    public static Task<BoundaryWalk> WalkAsync(this EtcdRun run, CancellationToken cancellationToken) =>
-        BoundaryWalk.BeginAsync(run.Sandbox, cancellationToken);
+    public static Task<CrashAtEveryWrite> WalkAsync(this EtcdRun run, CancellationToken cancellationToken) =>
+        CrashAtEveryWrite.BeginAsync(run.Sandbox, cancellationToken);
 
     /// <summary>Raises a CORRUPT alarm through etcd's HTTP API, because etcdctl can only disarm alarms.</summary>
     /// <param name="through">The member that receives the request.</param>

@@ -43,8 +43,8 @@ internal static class EtcdRunKubernetes
 
     public static async Task UntilPodReadyAsync(this EtcdRun run, string pod, CancellationToken cancellationToken)
     {
-        await run.KubectlAsync(["wait", $"pod/{pod}", "--for=create", Patience.Argument], cancellationToken);
-        await run.KubectlAsync(["wait", $"pod/{pod}", "--for=condition=Ready", Patience.Argument], cancellationToken);
+        await run.KubectlAsync(["wait", $"pod/{pod}", "--for=create", TestWaitLimit.Argument], cancellationToken);
+        await run.KubectlAsync(["wait", $"pod/{pod}", "--for=condition=Ready", TestWaitLimit.Argument], cancellationToken);
     }
 
     /// <summary>Waits until the kubelet has restarted a member's container at least once.</summary>

@@ -43,7 +43,7 @@ internal sealed class MonitoringRecordingAudit(string recording)
         }
 
         Assert.True(passes.Count > 0, "nothing was recorded");
-        var plans = new PlanKept(passes.Select(ToPlannedPass));
+        var plans = new PlanAdherenceChecker(passes.Select(ToPlannedPass));
         Assert.True(plans.Broken.Count == 0, string.Join('\n', plans.Broken));
     }
 

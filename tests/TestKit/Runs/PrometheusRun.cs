@@ -73,7 +73,8 @@ internal sealed class PrometheusRun : IAsyncDisposable
 
     public Task KillOperatorAsync() => Environment.KillOperatorAsync();
 
-    public Task<BoundaryWalk> WalkAsync(CancellationToken cancellationToken) => BoundaryWalk.BeginAsync(_sandbox, cancellationToken);
+    public Task<CrashAtEveryWrite> WalkAsync(CancellationToken cancellationToken) =>
+        CrashAtEveryWrite.BeginAsync(_sandbox, cancellationToken);
 
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         _sandbox.KubectlAsync(arguments, cancellationToken);

@@ -71,7 +71,7 @@ internal sealed class RunWatchdog(Func<string?> findExit, Func<string> readProgr
     private async Task<string> WatchAsync(CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
-        var timeLeft = Patience.Left;
+        var timeLeft = TestWaitLimit.Left;
         var stall = new StallTimer(StallLimit, TimeProvider.System);
         while (TimeProvider.System.GetElapsedTime(start) < timeLeft)
         {

@@ -90,7 +90,7 @@ internal sealed class SandboxRun : IAsyncDisposable
         await Environment.KillOperatorAsync();
 
         // The sandbox can report unused permissions only while the roles exist.
-        await OperatorRights.NoteAsync(Environment);
+        await OperatorPermissionAudit.NoteAsync(Environment);
         IsOperatorUninstalled = true;
         await KubectlAsync(["delete", "--ignore-not-found", "-k", Checkout.Deploy], cancellationToken);
     }
@@ -101,7 +101,7 @@ internal sealed class SandboxRun : IAsyncDisposable
         {
             if (!IsOperatorUninstalled && Environment.FindUnexpectedExit() is null)
             {
-                await OperatorRights.NoteAsync(Environment);
+                await OperatorPermissionAudit.NoteAsync(Environment);
                 await AssertNoDriftCommittedAsync();
             }
         }

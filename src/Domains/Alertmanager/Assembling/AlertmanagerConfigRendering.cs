@@ -45,9 +45,9 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
     private async Task<BaseConfiguration> ReadBaseFromSecretAsync(CancellationToken cancellationToken)
     {
         var secretName = manifest.Spec["configSecret"].NonEmptyText;
-        var secret = new ReferencedObject(IsSecret: true, manifest.Key.Namespace, manifest.BaseSecret);
+        var secret = new ReferencedObject(IsSecret: true, manifest.Key.Namespace, manifest.BaseSecretName);
         var secrets = await contents.RequireAsync([secret], cancellationToken);
-        return BaseConfiguration.FromSecret(secrets[secret], $"{secret.Namespace}/{secret.Name}", isNamed: secretName is not null);
+        return BaseConfiguration.FromSecret(secrets[secret], $"{secret.Namespace}/{secret.Name}", isRequired: secretName is not null);
     }
 
     private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? baseResource, CancellationToken cancellationToken)
@@ -70,7 +70,7 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
         }
 
         var @base = BaseConfiguration.FromConfig(rendered, baseSpec, version, entries);
-        string[] missingReferences = [.. rendered.Missing, .. entries.Missing];
+        string[] missingReferences = [.. rendered.MissingKeys, .. entries.MissingKeys];
         if (missingReferences.Length > 0)
         {
             throw new InvalidDataException(

@@ -18,7 +18,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     public static string GetName(ConfigRendering config) => $"{AlertmanagerConfigKind.KindName} {config.Config.Name}";
 
     /// <summary>Adds every AlertmanagerConfig that the Alertmanager can select, and renders the selected ones.</summary>
-    public async Task SelectAsync(
+    public async Task SelectAndRenderConfigsAsync(
         ISelectableObjects? cluster,
         AlertmanagerConfigRendering rendering,
         ReferencedContents contents,
@@ -31,7 +31,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
             GitManifests = manifest.Configs,
             InvalidKeys = manifest.BrokenConfigs,
             Unread = manifest.Unread,
-            ListLoaded = () => _recoveredConfigs.Paths,
+            ListLoadedResources = () => _recoveredConfigs.PathsByConfig,
             FindKind = key => key.Domain == AlertmanagerConfigKind.DomainName ? AlertmanagerConfigKind.KindName : null,
         };
 
@@ -58,25 +58,27 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     }
 
     /// <summary>Returns the AlertmanagerConfigs to merge into a base configuration, each in the form that is in use.</summary>
-    public IReadOnlyList<ConfigRendering> ListMerged(BaseConfiguration @base)
+    public IReadOnlyList<ConfigRendering> ListConfigsToMerge(BaseConfiguration @base)
     {
         List<ConfigRendering> currentConfigs =
         [
             .. ListConfigs(ResourceForm.Current).Select(resource => _currentRenderingsByName[resource.Name]),
         ];
         var lastKnownGoodKeys = ListConfigs(ResourceForm.LastKnownGood).Select(resource => resource.Key);
-        return [.. currentConfigs, .. _recoveredConfigs.Read(lastKnownGoodKeys, @base, currentConfigs)];
+        return [.. currentConfigs, .. _recoveredConfigs.RecoverConfigs(lastKnownGoodKeys, @base, currentConfigs)];
     }
 
     /// <summary>Returns the last known good form of an AlertmanagerConfig, or null if it has none.</summary>
     public ConfigRendering? FindLastKnownGood(ConfigRendering config, BaseConfiguration @base) =>
-        _recoveredConfigs.Paths.ContainsKey(config.Config.Key) ? _recoveredConfigs.Read([config.Config.Key], @base, [])[0] : null;
+        _recoveredConfigs.PathsByConfig.ContainsKey(config.Config.Key)
+            ? _recoveredConfigs.RecoverConfigs([config.Config.Key], @base, [])[0]
+            : null;
 
-    public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> merged)
+    public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> mergedConfigs)
     {
         var resourcesByKey = ListConfigs(ResourceForm.Current, ResourceForm.LastKnownGood).ToLookup(resource => resource.Key);
         var sourcesByName = ImmutableSortedDictionary.CreateBuilder<string, ConfigSource>(StringComparer.Ordinal);
-        foreach (var rendering in merged)
+        foreach (var rendering in mergedConfigs)
         {
             foreach (var path in resourcesByKey[rendering.Config.Key].Select(resource => resource.Path).OfType<string>())
             {
@@ -88,7 +90,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     }
 
     protected override bool HasLastKnownGood(Candidate resource) =>
-        IsBase(resource) ? confirmed is not null : _recoveredConfigs.Paths.ContainsKey(resource.Key);
+        IsBase(resource) ? confirmed is not null : _recoveredConfigs.PathsByConfig.ContainsKey(resource.Key);
 
     private static MissingReference? FindMissingReference(ConfigRendering config, ReferencedContents contents)
     {
@@ -97,10 +99,12 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
             return new(readError, IsMissing: false);
         }
 
-        return config.Missing.Count == 0 ? null : new($"cannot find {string.Join(", ", config.Missing.Distinct())}", IsMissing: true);
+        return config.MissingKeys.Count == 0
+            ? null
+            : new($"cannot find {string.Join(", ", config.MissingKeys.Distinct())}", IsMissing: true);
     }
 
     private IEnumerable<Candidate> ListConfigs(params ResourceForm[] forms) => ListResources(forms).Where(resource => !IsBase(resource));
 
-    private bool IsBase(Candidate resource) => $"{resource.Key.Namespace}/{resource.Key.Name}" == manifest.BaseConfig;
+    private bool IsBase(Candidate resource) => $"{resource.Key.Namespace}/{resource.Key.Name}" == manifest.BaseConfigName;
 }

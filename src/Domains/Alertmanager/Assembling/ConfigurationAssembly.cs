@@ -32,7 +32,9 @@ internal sealed class ConfigurationAssembly(
     )
     {
         var rendered = await RenderVariantsAsync(manifest, live, cancellationToken);
-        return MountedTemplates.FindError(rendered, live) is { } error ? new(null, error, rendered.Selection, rendered.Notes) : rendered;
+        return MountedTemplates.FindTemplateError(rendered, live) is { } error
+            ? new(null, error, rendered.Selection, rendered.Notes)
+            : rendered;
     }
 
     private async Task<RenderedConfiguration> RenderVariantsAsync(
@@ -108,7 +110,7 @@ internal sealed class ConfigurationAssembly(
             return null;
         }
 
-        if (LastKnownGoodBase.Read(confirmedFiles) is not { } @base)
+        if (LastKnownGoodBase.RecoverFrom(confirmedFiles) is not { } @base)
         {
             return null;
         }
@@ -133,7 +135,7 @@ internal sealed class ConfigurationAssembly(
         var contents = new ReferencedContents(referencedObjects);
         var rendering = new AlertmanagerConfigRendering(manifest, version, contents);
         var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incompleteResources);
-        await ledger.SelectAsync(cluster, rendering, contents, cancellationToken);
+        await ledger.SelectAndRenderConfigsAsync(cluster, rendering, contents, cancellationToken);
 
         // The last text that the merge validates is the text that it returns.
         ToolResult? lastValidation = null;
@@ -152,10 +154,10 @@ internal sealed class ConfigurationAssembly(
                 baseWithoutTemplates = await rendering.RenderBaseAsync(ledger.Base, cancellationToken);
             }
 
-            var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
+            var @base = await MountedTemplates.AddTemplatesToBaseAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
             var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAndRememberAsync).MergeOrRejectConfigsAsync();
-            ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
-            return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = lastValidation };
+            ledger.AddWarnings(ListWarnings(@base, ledger.ListConfigsToMerge(@base)));
+            return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.MissingMessage, Validation = lastValidation };
         }
         catch (InvalidDataException exception)
         {
@@ -213,7 +215,7 @@ internal sealed class ConfigurationAssembly(
 
         // It is common to use AlertmanagerConfigs without a Secret for the base configuration, so that setup needs no warning.
         var isBaseExpected = @base.HasSecret || mergedConfigs.All(config => config.Route is null);
-        if (isBaseExpected && @base.Missing is { } missingBaseMessage)
+        if (isBaseExpected && @base.MissingMessage is { } missingBaseMessage)
         {
             warnings.Add($"{missingBaseMessage}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
         }

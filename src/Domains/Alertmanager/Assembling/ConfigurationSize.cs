@@ -23,13 +23,13 @@ internal sealed class ConfigurationSize
     public ConfigurationSize(
         MergedConfiguration merger,
         IReadOnlyDictionary<string, string> baseFiles,
-        IReadOnlyList<ConfigRendering> merged
+        IReadOnlyList<ConfigRendering> mergedConfigs
     )
     {
         _merger = merger;
         _baseFiles = baseFiles;
-        _mergedConfigs = merged;
-        _referenceCountsByFileName = merged
+        _mergedConfigs = mergedConfigs;
+        _referenceCountsByFileName = mergedConfigs
             .SelectMany(config => config.Files.Keys)
             .CountBy(file => file)
             .ToDictionary(StringComparer.Ordinal);
@@ -45,7 +45,7 @@ internal sealed class ConfigurationSize
     /// Chooses the AlertmanagerConfigs to revert or skip so that the configuration fits into its Secret (see
     /// <see cref="SecretSpaceAllocation"/>).
     /// </summary>
-    public IReadOnlyList<(ConfigRendering Config, bool HasGrown)> ChooseToHoldBack(
+    public IReadOnlyList<(ConfigRendering Config, bool HasGrown)> ChooseConfigsToHoldBack(
         Func<ConfigRendering, ConfigRendering?> findLastKnownGood,
         long excessBytes
     )
@@ -59,7 +59,7 @@ internal sealed class ConfigurationSize
             contributions.Add(new(config.Config.Name, currentBytes, lastKnownGoodBytes));
         }
 
-        var choices = SecretSpaceAllocation.ChooseToHoldBack(contributions, excessBytes);
+        var choices = SecretSpaceAllocation.ChooseResourcesToHoldBack(contributions, excessBytes);
         return [.. choices.Select(choice => (configsByName[choice.Name], choice.HasGrown))];
     }
 

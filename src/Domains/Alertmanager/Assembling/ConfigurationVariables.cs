@@ -28,7 +28,7 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
     }
 
     private string DescribeUnexpandedVariable(string name) =>
-        ReloaderVariables.DescribeProblem(name, _variables.FindProblem(name, "the Alertmanager manifest", allowSecrets: true)!);
+        ReloaderVariables.DescribeProblem(name, _variables.FindExpansionProblem(name, "the Alertmanager manifest", allowSecrets: true)!);
 
     public async Task<ConfigRendering> ExpandAsync(ConfigRendering config, CancellationToken cancellationToken)
     {
@@ -46,7 +46,7 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
             Intervals = [.. config.Intervals.Select(expansion.Expand)],
             Inhibitions = [.. config.Inhibitions.Select(expansion.Expand)],
             References = config.References.Union(references).ToHashSet(),
-            Missing = [.. config.Missing, .. missingKeys],
+            MissingKeys = [.. config.MissingKeys, .. missingKeys],
         };
         return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expandedConfig;
     }

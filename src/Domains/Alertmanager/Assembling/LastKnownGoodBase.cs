@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal static class LastKnownGoodBase
 {
     /// <summary>Returns the base configuration, or null if the list of merged AlertmanagerConfigs was not recorded.</summary>
-    public static BaseConfiguration? Read(ConfigurationFiles activeFiles)
+    public static BaseConfiguration? RecoverFrom(ConfigurationFiles activeFiles)
     {
         if (activeFiles.Sources is not { } sources)
         {
@@ -25,7 +25,7 @@ internal static class LastKnownGoodBase
         {
             // The first line contains the digest of the other files.
             var textWithoutDigestLine = activeFiles.Text[(activeFiles.Text.IndexOf('\n', StringComparison.Ordinal) + 1)..];
-            return new(root, textWithoutDigestLine, activeFiles.Others);
+            return new(root, textWithoutDigestLine, activeFiles.OtherFiles);
         }
 
         var baseRoot = RemoveMergedSections(root, sources);
@@ -33,7 +33,9 @@ internal static class LastKnownGoodBase
 
         // If the configuration never mentions a file by name, assign the file to the base configuration. The base configuration may load
         // templates through a glob pattern.
-        var baseFiles = activeFiles.Others.Where(file => ReferencesFile(baseText, file.Key) || !ReferencesFile(activeFiles.Text, file.Key));
+        var baseFiles = activeFiles.OtherFiles.Where(file =>
+            ReferencesFile(baseText, file.Key) || !ReferencesFile(activeFiles.Text, file.Key)
+        );
         return new(baseRoot, baseText, baseFiles.ToImmutableDictionary());
     }
 

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// </summary>
 internal static class MountedTemplates
 {
-    public static async Task<BaseConfiguration> AddToAsync(
+    public static async Task<BaseConfiguration> AddTemplatesToBaseAsync(
         BaseConfiguration @base,
         AlertmanagerManifest manifest,
         ReferencedContents contents,
@@ -58,7 +58,7 @@ internal static class MountedTemplates
     /// fallback configuration nor a rollback can help.
     /// </summary>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
-    public static string? FindError(RenderedConfiguration rendered, AlertmanagerLive? live)
+    public static string? FindTemplateError(RenderedConfiguration rendered, AlertmanagerLive? live)
     {
         ConfigurationFiles[] variants =
         [
@@ -76,7 +76,7 @@ internal static class MountedTemplates
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
             var parseErrorPrefix = $"template: {template.FileName}:";
-            var isNameUnique = !variants[0].Others.ContainsKey(template.FileName);
+            var isNameUnique = !variants[0].OtherFiles.ContainsKey(template.FileName);
             if (isNameUnique && replicaErrors.Find(message => message.Contains(parseErrorPrefix, StringComparison.Ordinal)) is { } error)
             {
                 return $"invalid {template}: a replica rejected the template: {error}";

@@ -6,17 +6,18 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>Recovers AlertmanagerConfigs from the last known good configuration, which is parsed only if a resource is needed.</summary>
-internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, ConfigurationFiles? confirmed)
+internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, ConfigurationFiles? confirmedFiles)
 {
     /// <summary>The merged AlertmanagerConfigs with their files in Git. A file is null if an older release did not record it.</summary>
-    public IReadOnlyDictionary<ClusterKey, string?> Paths =>
+    public IReadOnlyDictionary<ClusterKey, string?> PathsByConfig =>
         field ??= ReceiversByOwner
             .Select(receivers => receivers.Key)
-            .Union(confirmed?.Sources?.Keys ?? [])
-            .Where(name => name != SuspectResources.ManifestKey && name != manifest.BaseConfig)
-            .ToDictionary(ParseName, name => confirmed!.Sources?.GetValueOrDefault(name)?.Path);
+            .Union(confirmedFiles?.Sources?.Keys ?? [])
+            .Where(name => name != SuspectResources.ManifestKey && name != manifest.BaseConfigName)
+            .ToDictionary(ParseName, name => confirmedFiles!.Sources?.GetValueOrDefault(name)?.Path);
 
-    private ConfigMapping Root => field ??= (confirmed is null ? null : ConfigParser.Parse(confirmed.Text) as ConfigMapping) ?? [];
+    private ConfigMapping Root =>
+        field ??= (confirmedFiles is null ? null : ConfigParser.Parse(confirmedFiles.Text) as ConfigMapping) ?? [];
 
     private ILookup<string, ConfigMapping> ReceiversByOwner => field ??= GroupByOwner("receivers");
 
@@ -27,8 +28,12 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
             .SelectMany(ResourceDigests.ListReceivers, (route, receiver) => (Owner: ResourceDigests.GetOwner(receiver), Route: route))
             .ToLookup(ownedRoute => ownedRoute.Owner, ownedRoute => ownedRoute.Route);
 
-    /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="Paths"/>.</param>
-    public ImmutableArray<ConfigRendering> Read(IEnumerable<ClusterKey> keys, BaseConfiguration @base, IEnumerable<ConfigRendering> current)
+    /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="PathsByConfig"/>.</param>
+    public ImmutableArray<ConfigRendering> RecoverConfigs(
+        IEnumerable<ClusterKey> keys,
+        BaseConfiguration @base,
+        IEnumerable<ConfigRendering> currentConfigs
+    )
     {
         var merger = MergedConfiguration.Create(manifest);
         var recoveredConfigs = new List<ConfigRendering>();
@@ -42,7 +47,7 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
             }
 
             // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
-            unclaimedRules ??= FindInhibitionsMissingFrom(merger.Merge(@base.Root, current));
+            unclaimedRules ??= FindInhibitionsMissingFrom(merger.Merge(@base.Root, currentConfigs));
             ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Where(rule => merger.MayOwnInhibition(config, rule))];
             unclaimedRules.ExceptWith(claimedRules);
             recoveredConfigs.Add(RecoverConfig(config, claimedRules));
@@ -60,7 +65,7 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     private ConfigRendering RecoverConfig(AlertmanagerConfigManifest config, ImmutableArray<ConfigMapping> inhibitions)
     {
         var receiversText = string.Concat(ReceiversByOwner[config.Name].Select(ConfigWriter.Write));
-        var referencedFiles = confirmed!.Others.Where(file =>
+        var referencedFiles = confirmedFiles!.OtherFiles.Where(file =>
             receiversText.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal)
         );
         return new(
@@ -82,7 +87,7 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     /// </summary>
     private ImmutableArray<ConfigMapping>? FindRecordedInhibitions(string name)
     {
-        var sources = confirmed!.Sources;
+        var sources = confirmedFiles!.Sources;
         if (sources is null || !sources.TryGetValue(name, out var configSource))
         {
             return null;

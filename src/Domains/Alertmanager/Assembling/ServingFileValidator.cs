@@ -38,7 +38,7 @@ internal static class ServingFileValidator
             .. references
                 .Where(reference => FindValue(reference.Entry) is null)
                 .Select(reference => $"{reference.Section}.{reference.Field}: {reference.Entry.Describe(namespaceName)} is missing"),
-            .. files.Select(file => file.FindError(namespaceName, FindValue)).OfType<string>(),
+            .. files.Select(file => file.FindKeyPairError(namespaceName, FindValue)).OfType<string>(),
         ];
         return errors.Length == 0 ? null : string.Join("; ", errors);
     }

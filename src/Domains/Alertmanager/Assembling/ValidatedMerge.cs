@@ -23,7 +23,7 @@ internal sealed class ValidatedMerge(
     private string BaseSource =>
         manifest.Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name
             ? $"AlertmanagerConfig {manifest.Key.Namespace}/{name} with spec.alertmanagerConfiguration"
-            : $"Secret {manifest.Key.Namespace}/{manifest.BaseSecret}, key {ConfigurationFiles.ConfigurationKey}";
+            : $"Secret {manifest.Key.Namespace}/{manifest.BaseSecretName}, key {ConfigurationFiles.ConfigurationKey}";
 
     /// <exception cref="InvalidDataException">The base configuration cannot be used.</exception>
     public async Task<ConfigurationFiles> MergeOrRejectConfigsAsync()
@@ -36,7 +36,7 @@ internal sealed class ValidatedMerge(
         ConfigurationFiles? files = null;
         while (files is null)
         {
-            files = await CreateFilesOrRejectAsync(ledger.ListMerged(@base));
+            files = await CreateFilesOrRejectAsync(ledger.ListConfigsToMerge(@base));
         }
 
         return files;
@@ -111,7 +111,7 @@ internal sealed class ValidatedMerge(
     private void RejectMostGrownConfigs(IReadOnlyList<ConfigRendering> mergedConfigs, long excessBytes)
     {
         var size = new ConfigurationSize(MergedConfiguration.Create(manifest), @base.Files, mergedConfigs);
-        var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excessBytes);
+        var heldBackConfigs = size.ChooseConfigsToHoldBack(config => ledger.FindLastKnownGood(config, @base), excessBytes);
         if (heldBackConfigs.Count == 0)
         {
             throw new InvalidDataException(
@@ -139,7 +139,7 @@ internal sealed class ValidatedMerge(
             return false;
         }
 
-        var digests = ResourceDigests.GetDigests(files);
+        var digests = ResourceDigests.ComputeDigestsByOwner(files);
         var isAnyRejected = false;
         foreach (var config in mergedConfigs.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
         {
@@ -155,10 +155,10 @@ internal sealed class ValidatedMerge(
 
     private InvalidDataException CreateBaseError(ConfigRendering config, string error)
     {
-        var source = manifest.BaseConfig is null
-            ? $"Secret {manifest.Key.Namespace}/{manifest.BaseSecret}"
+        var source = manifest.BaseConfigName is null
+            ? $"Secret {manifest.Key.Namespace}/{manifest.BaseSecretName}"
             : "spec.alertmanagerConfiguration";
-        var cause = @base.Missing ?? $"the base configuration in {source} has changed";
+        var cause = @base.MissingMessage ?? $"the base configuration in {source} has changed";
         return new($"{cause}, which would remove {AlertmanagerLedger.GetName(config)} from the configuration: {error}");
     }
 

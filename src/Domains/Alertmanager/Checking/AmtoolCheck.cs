@@ -82,7 +82,7 @@ public sealed class AmtoolCheck : IDisposable
             var versionOrder = (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
             var result = ToolResult
                 .Interpret($"amtool {toolVersion}", versionOrder, isDone, error)
-                .MaskSecrets(message => SensitiveConfigValues.MaskIn(message, text));
+                .MaskSecrets(message => SensitiveConfigValues.MaskInMessage(message, text));
             if (isDone)
             {
                 CacheResult(key, result);

@@ -13,10 +13,10 @@ internal static class BaseSecretValidator
     /// <summary>Returns the server's base configuration, or null if the Secrets do not determine it.</summary>
     public static string? FindConfiguration(AlertmanagerManifest server, IEnumerable<SecretManifest> secrets) =>
         UsesBaseSecret(server)
-            ? SecretManifest.FindValue(secrets, server.Key.Namespace, server.BaseSecret, ConfigurationFiles.ConfigurationKey)
+            ? SecretManifest.FindValue(secrets, server.Key.Namespace, server.BaseSecretName, ConfigurationFiles.ConfigurationKey)
             : null;
 
-    public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerManifest> servers, IEnumerable<SourceFile> files)
+    public static IEnumerable<Finding> ValidateBaseSecrets(IReadOnlyCollection<AlertmanagerManifest> servers, IEnumerable<SourceFile> files)
     {
         if (servers.Count == 0)
         {
@@ -26,7 +26,11 @@ internal static class BaseSecretValidator
         var findings = new List<Finding>();
         foreach (var secret in SecretManifest.ReadAll(files))
         {
-            foreach (var server in servers.Where(server => UsesBaseSecret(server) && secret.MayBe(server.Key.Namespace, server.BaseSecret)))
+            foreach (
+                var server in servers.Where(server =>
+                    UsesBaseSecret(server) && secret.MayHaveNamespacedName(server.Key.Namespace, server.BaseSecretName)
+                )
+            )
             {
                 findings.AddRange(ValidateBaseSecret(secret, server));
             }
@@ -35,7 +39,7 @@ internal static class BaseSecretValidator
         return findings;
     }
 
-    private static bool UsesBaseSecret(AlertmanagerManifest server) => server is { BaseConfig: null, AwaitsSpec: false };
+    private static bool UsesBaseSecret(AlertmanagerManifest server) => server is { BaseConfigName: null, AwaitsSpec: false };
 
     private static IEnumerable<Finding> ValidateBaseSecret(SecretManifest secret, AlertmanagerManifest server)
     {
@@ -79,7 +83,7 @@ internal static class BaseSecretValidator
         foreach (var reference in ReloaderVariables.FindReferences(root, ""))
         {
             var serverName = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
-            if (variables.FindProblem(reference.Text, serverName, allowSecrets: true) is { } problem)
+            if (variables.FindExpansionProblem(reference.Text, serverName, allowSecrets: true) is { } problem)
             {
                 findings.Add(ReloaderVariables.CreateWarning(reference, problem));
             }

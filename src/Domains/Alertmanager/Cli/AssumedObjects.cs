@@ -36,7 +36,7 @@ internal sealed class AssumedObjects(AlertmanagerManifest server, string? baseTe
     public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         var entries = _keysByName[reference.Name].Distinct().ToDictionary(key => key, _ => Placeholder);
-        if (reference == new ReferencedObject(IsSecret: true, server.Key.Namespace, server.BaseSecret))
+        if (reference == new ReferencedObject(IsSecret: true, server.Key.Namespace, server.BaseSecretName))
         {
             entries[ConfigurationFiles.ConfigurationKey] = baseText ?? AssumedBase;
         }

@@ -26,14 +26,14 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
     public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,
-        ParseResult parsed,
+        ParseResult parseResult,
         CancellationToken cancellationToken
     )
     {
         var servers = state.Manifests.OfType<AlertmanagerManifest>().ToList();
         var findings = state
             .Findings.Where(IsInvalidTemplate)
-            .Concat(BaseSecretValidator.Check(servers, files))
+            .Concat(BaseSecretValidator.ValidateBaseSecrets(servers, files))
             .Select(finding => IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding)
             .ToList();
         if (servers.Count == 0)
@@ -43,7 +43,7 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
 
         var secrets = SecretManifest.ReadAll(files);
         var skippedChecks = new List<string>();
-        var amtoolLocation = parsed.GetValue(_amtoolOption);
+        var amtoolLocation = parseResult.GetValue(_amtoolOption);
         var standalone = await StandaloneTool.FindAsync("amtool", amtoolLocation, defaultAmtool, cancellationToken);
         using var amtool = new AmtoolCheck(amtoolLocation ?? defaultAmtool, standalone);
         foreach (var server in servers.Where(server => !server.AwaitsSpec))
@@ -74,27 +74,27 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
         // Certificates are not part of the configuration, and placeholders would fail their checks.
         var serverWithoutCertificates = server with
         {
-            Spec = server.Spec.With(new() { ["web"] = null, ["clusterTLS"] = null }),
+            Spec = server.Spec.WithFields(new() { ["web"] = null, ["clusterTLS"] = null }),
         };
         var assembly = new ConfigurationAssembly(amtool, objects, TimeProvider.System);
         var resourcesByName = server
-            .Configs.Where(config => config.Name != server.BaseConfig && server.MaySelect(config))
+            .Configs.Where(config => config.Name != server.BaseConfigName && server.MaySelect(config))
             .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterManifest (config) => config);
         var rendered = await assembly.RenderAsync(serverWithoutCertificates, live: null, cancellationToken);
         var renderingFindings = new RenderingFindings(server, rendered, resourcesByName);
-        var assumesBase = baseText is null && server.BaseConfig is null && resourcesByName.Count > 0;
+        var assumesBase = baseText is null && server.BaseConfigName is null && resourcesByName.Count > 0;
         string[] assumptions = assumesBase
             ? [$"Not checked: the global settings that the receivers of {server.Key} need, because no file has its base configuration."]
             : [];
         return new(
             [.. renderingFindings.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
-            [.. renderingFindings.ListNotChecked(_amtoolOption.Name), .. assumptions]
+            [.. renderingFindings.ListSkippedCheckNotes(_amtoolOption.Name), .. assumptions]
         );
     }
 
     private static string? FindMissingInput(AlertmanagerManifest server)
     {
-        if (server.BaseConfig is { } baseName && !server.Configs.Any(config => config.Name == baseName))
+        if (server.BaseConfigName is { } baseName && !server.Configs.Any(config => config.Name == baseName))
         {
             return "the AlertmanagerConfig in spec.alertmanagerConfiguration is not among the valid manifests";
         }

@@ -9,16 +9,21 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
 /// </summary>
 /// <param name="Text">The original text, which is used unchanged if no AlertmanagerConfig is merged.</param>
-/// <param name="Missing">
+/// <param name="MissingMessage">
 /// A message that reports a missing Secret or configuration key, or null if both exist. If either is missing, the operator uses a default
 /// base configuration that sends no notifications.
 /// </param>
-internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadOnlyDictionary<string, string> Files, string? Missing = null)
+internal sealed record BaseConfiguration(
+    ConfigMapping Root,
+    string Text,
+    IReadOnlyDictionary<string, string> Files,
+    string? MissingMessage = null
+)
 {
     private const string NullReceiverName = "null";
 
     /// <summary>
-    /// True if the base configuration is <see cref="Missing"/> although its Secret exists. For example, the key in the Secret may be
+    /// True if the base configuration is <see cref="MissingMessage"/> although its Secret exists. For example, the key in the Secret may be
     /// misspelled.
     /// </summary>
     public bool HasSecret { get; init; }
@@ -78,25 +83,25 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     private static bool IsMergedReceiverName(string name) => name.Count(letter => letter == '/') >= 2;
 
     /// <summary>Reads the base configuration from the entries of a Secret. The entries are null if the Secret is missing.</summary>
-    /// <param name="secret">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
-    /// <param name="isNamed">True if the manifest references the Secret explicitly. The Secret is then required.</param>
+    /// <param name="secretName">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
+    /// <param name="isRequired">True if the manifest references the Secret explicitly. The Secret is then required.</param>
     /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
-    public static BaseConfiguration FromSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
+    public static BaseConfiguration FromSecret(IReadOnlyDictionary<string, string>? entries, string secretName, bool isRequired)
     {
         var yaml = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
         if (string.IsNullOrWhiteSpace(yaml))
         {
             var missingMessage = entries is null
-                ? $"Secret {secret} is missing"
-                : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secret} is missing or empty";
-            if (isNamed)
+                ? $"Secret {secretName} is missing"
+                : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secretName} is missing or empty";
+            if (isRequired)
             {
                 throw new InvalidDataException($"spec.configSecret: {missingMessage}");
             }
 
             return FromText(DefaultConfiguration, ImmutableDictionary<string, string>.Empty) with
             {
-                Missing = missingMessage,
+                MissingMessage = missingMessage,
                 HasSecret = entries is not null,
             };
         }
@@ -108,7 +113,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
         catch (InvalidDataException exception)
         {
-            throw new InvalidDataException($"{ConfigurationFiles.ConfigurationKey} in Secret {secret} {exception.Message}");
+            throw new InvalidDataException($"{ConfigurationFiles.ConfigurationKey} in Secret {secretName} {exception.Message}");
         }
     }
 

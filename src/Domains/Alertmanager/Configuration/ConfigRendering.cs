@@ -21,7 +21,7 @@ internal sealed partial record ConfigRendering(
     ImmutableArray<ConfigMapping> Inhibitions,
     IReadOnlyDictionary<string, string> Files,
     IReadOnlySet<ReferencedObject> References,
-    IReadOnlyList<string> Missing,
+    IReadOnlyList<string> MissingKeys,
     IReadOnlyList<string> Notes
 )
 {
@@ -84,7 +84,7 @@ internal sealed partial record ConfigRendering(
             [.. spec["inhibitRules"].Items.Select(RenderInhibition)],
             entries.Files,
             entries.References,
-            entries.Missing,
+            entries.MissingKeys,
             [.. renderer.Notes, .. unsupportedNotes]
         )
         {
@@ -155,7 +155,7 @@ internal sealed partial record ConfigRendering(
         AddListIfNotEmpty(route, "mute_time_intervals", routeSpec["muteTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
         if (routeSpec["activeTimeIntervals"].Count > 0)
         {
-            var isSupported = renderer.CheckFieldSupport("Route", "activeTimeIntervals");
+            var isSupported = renderer.AcceptFieldOrWarn("Route", "activeTimeIntervals");
             if (isSupported)
             {
                 var intervalNames = routeSpec["activeTimeIntervals"].Texts.Select(name => QualifyName(config, name));

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// The configuration. Its first line contains the digest of the other files and of the mounted templates, so the text changes whenever
 /// any of them changes.
 /// </param>
-public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<string, string> Others) : ServerFiles
+public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<string, string> OtherFiles) : ServerFiles
 {
     /// <summary>
     /// The directory of these files in the pod. prometheus-operator mounts the templates of the base configuration in the same directory.
@@ -23,7 +23,7 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public const string ConfigurationKey = "alertmanager.yaml";
 
-    public IEnumerable<KeyValuePair<string, string>> All => Others.Append(new(ConfigurationKey, Text));
+    public IEnumerable<KeyValuePair<string, string>> All => OtherFiles.Append(new(ConfigurationKey, Text));
 
     /// <summary>
     /// The merged AlertmanagerConfigs, keyed by <c>NAMESPACE/NAME</c>. Null if the list was not stored with this configuration, as in older

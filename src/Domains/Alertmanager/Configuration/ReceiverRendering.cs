@@ -58,7 +58,7 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
                 continue;
             }
 
-            var isSupported = CheckFieldSupport(type, field.Name);
+            var isSupported = AcceptFieldOrWarn(type, field.Name);
             if (isSupported && RenderValue(value, field.Type, type, field.Name) is { } node)
             {
                 rendered.Add(GetNativeName(type, field.Name), node);
@@ -85,7 +85,7 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     }
 
     /// <summary>Returns true if the Alertmanager version supports a field. Otherwise, records a warning and returns false.</summary>
-    public bool CheckFieldSupport(string type, string field)
+    public bool AcceptFieldOrWarn(string type, string field)
     {
         var minVersion = VersionGates.FindMinVersion(type, field);
         if (minVersion is null || version >= minVersion.Value)

@@ -23,7 +23,7 @@ internal sealed class ReferencedEntries(
 
     public IReadOnlySet<ReferencedObject> References => _references;
 
-    public IReadOnlyList<string> Missing => _missingKeys;
+    public IReadOnlyList<string> MissingKeys => _missingKeys;
 
     /// <summary>Returns the value of a Secret key, or an empty string if the key is missing.</summary>
     public string ResolveSecret(SpecNode selector) => ResolveEntry(isSecret: true, selector).Value;

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// <summary>Computes a digest of each AlertmanagerConfig's contribution to the configuration, keyed by <c>NAMESPACE/NAME</c>.</summary>
 internal static class ResourceDigests
 {
-    public static ImmutableSortedDictionary<string, string> GetDigests(ConfigurationFiles files)
+    public static ImmutableSortedDictionary<string, string> ComputeDigestsByOwner(ConfigurationFiles files)
     {
         var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
         var rootRoute = root["route"] as ConfigMapping ?? [];
@@ -77,7 +77,7 @@ internal static class ResourceDigests
     /// <summary>Computes the digest of a configuration section, including the contents of the files that it references.</summary>
     private static string ComputeDigest(string sectionText, ConfigurationFiles files)
     {
-        var referencedFiles = files.Others.Where(file =>
+        var referencedFiles = files.OtherFiles.Where(file =>
             sectionText.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal)
         );
         var fileNamesAndContents = referencedFiles.SelectMany(file => new[] { file.Key, file.Value });

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static partial class SensitiveConfigValues
 {
-    public static string MaskIn(string message, string configuration)
+    public static string MaskInMessage(string message, string configuration)
     {
         var secrets = new HashSet<string>(StringComparer.Ordinal);
         try

@@ -6,6 +6,6 @@ internal sealed class AlertmanagerDrift(ServerComparison context) : ServerStateD
 {
     protected override string ProcessTarget => "alertmanager/members";
 
-    protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica) =>
+    protected override (string? Published, string Loaded) GetConfigurationIds(ShardLive shard, ReplicaLive replica) =>
         (shard.ConfigurationDigest, "a different configuration");
 }

@@ -27,7 +27,7 @@ public sealed record AlertmanagerDesired(
         this with
         {
             Layout = Layout with { UsesSeparateFileNames = live.UsesSeparateFileNames },
-            Manifest = Manifest with { Running = live.KeptVersion ?? live.Version },
+            Manifest = Manifest with { RunningVersion = live.KeptVersion ?? live.Version },
         };
 
     public override ClusterManifest Source => Manifest;

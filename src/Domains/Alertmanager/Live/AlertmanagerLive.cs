@@ -46,7 +46,7 @@ public sealed record AlertmanagerLive : ServersLive
 
     public override RenderingOutcome Outcome => Rendered;
 
-    public override IEnumerable<string> ListKnownTexts(int shard) =>
+    public override IEnumerable<string> ListKnownConfigurationTexts(int shard) =>
         new[] { Confirmed, Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback }
             .OfType<ConfigurationFiles>()
             .Select(files => files.Text);

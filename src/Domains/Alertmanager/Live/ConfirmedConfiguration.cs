@@ -30,26 +30,29 @@ public static class ConfirmedConfiguration
 
     /// <param name="serializedManifest">The manifest as serialized by <see cref="StoredManifest"/>, or null to omit it.</param>
     public static Dictionary<string, byte[]> CreateSecretData(
-        ConfigurationFiles? confirmed,
-        RejectedFiles? rejected,
+        ConfigurationFiles? confirmedFiles,
+        RejectedFiles? rejection,
         byte[]? serializedManifest = null,
         SuspectResources? suspects = null
     )
     {
-        var secretData = (confirmed?.All ?? []).ToDictionary(file => FilePrefix + file.Key, file => Encoding.UTF8.GetBytes(file.Value));
-        if (rejected is not null)
+        var secretData = (confirmedFiles?.All ?? []).ToDictionary(
+            file => FilePrefix + file.Key,
+            file => Encoding.UTF8.GetBytes(file.Value)
+        );
+        if (rejection is not null)
         {
-            secretData[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
+            secretData[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejection);
         }
 
         AddIfFits(secretData, StoredManifest.Entry, serializedManifest);
-        if (confirmed?.Sources is { } sources)
+        if (confirmedFiles?.Sources is { } sources)
         {
             AddIfFits(secretData, SourcesKey, JsonSerializer.SerializeToUtf8Bytes(sources));
         }
 
         AddIfFits(secretData, SuspectResources.SecretKey, suspects?.Serialize());
-        if (confirmed?.Spec is { Exists: true } spec)
+        if (confirmedFiles?.Spec is { Exists: true } spec)
         {
             AddIfFits(secretData, SpecKey, Encoding.UTF8.GetBytes(spec.ToString()));
         }

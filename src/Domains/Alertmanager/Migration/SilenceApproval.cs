@@ -38,12 +38,12 @@ public sealed class SilenceApproval : ISilenceApproval
         var name = AlertmanagerManifest.GetStatefulSetName(manifest.Key);
         try
         {
-            var set = await client.AppsV1.ReadNamespacedStatefulSetAsync(
+            var statefulSet = await client.AppsV1.ReadNamespacedStatefulSetAsync(
                 name,
                 manifest.Key.Namespace,
                 cancellationToken: cancellationToken
             );
-            return ComputeDigest((AlertmanagerManifest)manifest, set);
+            return ComputeDigest((AlertmanagerManifest)manifest, statefulSet);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -55,10 +55,10 @@ public sealed class SilenceApproval : ISilenceApproval
         }
     }
 
-    internal static string? ComputeDigest(AlertmanagerManifest manifest, V1StatefulSet set)
+    internal static string? ComputeDigest(AlertmanagerManifest manifest, V1StatefulSet statefulSet)
     {
-        var liveGossip = GossipGroup.FromArguments(set.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
-        if (!liveGossip.IsAlone || set.Spec.VolumeClaimTemplates is { Count: > 0 })
+        var liveGossip = GossipGroup.FromArguments(statefulSet.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
+        if (!liveGossip.IsAlone || statefulSet.Spec.VolumeClaimTemplates is { Count: > 0 })
         {
             return null;
         }
@@ -68,9 +68,9 @@ public sealed class SilenceApproval : ISilenceApproval
         var desiredGossip = GossipGroup.FromArguments(AlertmanagerArguments.Render(desired));
         return ApprovalDigest.Compute(
             manifest.Key,
-            [set.Metadata.Uid],
+            [statefulSet.Metadata.Uid],
             [AlertmanagerLosses.CreateGossipLoss(desiredGossip, reason: "")],
-            usedApprovals: 0
+            usedApprovalCount: 0
         );
     }
 }

@@ -10,9 +10,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 /// <summary>Keeps a replica that has alerts running until the new pod template has proven that it receives alerts too.</summary>
 internal static class AlertCanary
 {
-    public static Decision<ServerStep>? RestartOutdated(AlertmanagerComparison context)
+    public static Decision<ServerStep>? DecideOutdatedReplicaRestart(AlertmanagerComparison context)
     {
-        var decision = ReplicaRules.RestartOutdated(context);
+        var decision = ReplicaRules.DecideOutdatedRestart(context);
         if (decision is not Act { Step: ServerStep.Restart restart })
         {
             return decision;
@@ -24,7 +24,7 @@ internal static class AlertCanary
         }
 
         var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
-        var updatedReplicas = context.Pods.CurrentReplicas.Select(pod => pod.Replica).ToList();
+        var updatedReplicas = context.Pods.UpToDateReplicas.Select(pod => pod.Replica).ToList();
         var mayHaveAlerts = nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true };
         var isUpdateProven = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
         var canary = updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });
@@ -37,7 +37,7 @@ internal static class AlertCanary
             ServerBlockers.CanaryWorse,
             $"the operator finds no alerts on the updated replica {context.Names.GetPodName(canary.Ordinal)}, so restarting "
                 + $"{context.Names.GetPodName(nextReplica.Ordinal)} could stop all notifications. The operator has paused the rollout",
-            $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. {HealthApproval.Describe(context.Desired.Source)}"
+            $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. {HealthApproval.DescribeRemediation(context.Desired.Source)}"
         );
     }
 }

@@ -9,7 +9,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 public static class AlertmanagerPlanner
 {
     private static readonly ServerPlanner<AlertmanagerComparison> Planner = new(
-        new() { AfterReloads = [new("restore-silences", DecideSilenceRestore)], RestartOutdated = AlertCanary.RestartOutdated },
+        new()
+        {
+            AfterReloads = [new("restore-silences", DecideSilenceRestore)],
+            DecideOutdatedRestart = AlertCanary.DecideOutdatedReplicaRestart,
+        },
         context => AlertmanagerForecast.ForecastPlan(context.Desired with { Reviewed = null }, context.Live with { HeldChange = null })
     );
 
@@ -44,7 +48,7 @@ public static class AlertmanagerPlanner
             return null;
         }
 
-        var isRollingOut = !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any();
+        var isRollingOut = !context.Pods.ShardsWithWorkload.All(context.Pods.IsWorkloadAsDesired) || context.Pods.OutdatedReplicas.Any();
         if (isRollingOut)
         {
             return null;

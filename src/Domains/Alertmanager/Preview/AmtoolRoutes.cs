@@ -32,8 +32,8 @@ internal sealed class AmtoolRoutes : IAlertRoutes
         _root = root;
         _version = version;
         _amtool = amtool;
-        _receiversByAlias = AssignAliases(root.All.Select(route => route.Receiver), "receiver");
-        _matchersByProbeAlias = AssignAliases(root.All.SelectMany(route => route.Matchers), "probe");
+        _receiversByAlias = AssignAliases(root.SelfAndDescendants.Select(route => route.Receiver), "receiver");
+        _matchersByProbeAlias = AssignAliases(root.SelfAndDescendants.SelectMany(route => route.Matchers), "probe");
         _configuration = WriteConfiguration();
         Digest = ContentDigest.Compute([_configuration, .. _receiversByAlias.Values.Select(receiver => $"{receiver}")]);
     }
@@ -43,8 +43,11 @@ internal sealed class AmtoolRoutes : IAlertRoutes
     public async Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken)
     {
         // Omit the labels that no route reads, so that similar alerts share a cached result.
-        var routedLabelNames = _matchersByProbeAlias.Values.Select(matcher => matcher.Label).Distinct().Where(labels.Known.ContainsKey);
-        var arguments = routedLabelNames.Select(name => ConfigRendering.FormatMatcher(name, "=", labels.Known[name]));
+        var routedLabelNames = _matchersByProbeAlias
+            .Values.Select(matcher => matcher.Label)
+            .Distinct()
+            .Where(labels.KnownValues.ContainsKey);
+        var arguments = routedLabelNames.Select(name => ConfigRendering.FormatMatcher(name, "=", labels.KnownValues[name]));
         var matchedAliases = await _amtool.TestRoutesAsync(_version, _configuration, [.. arguments], cancellationToken);
         var receivers = matchedAliases.Where(_receiversByAlias.ContainsKey).Select(alias => _receiversByAlias[alias]).Distinct().ToList();
         if (receivers.Count == 0)

@@ -53,7 +53,7 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
             return CreateUnknownRoutes($"receivers are unknown, because {error.Message}");
         }
 
-        var (baseRootBefore, baseRootAfter) = comparison.SelectBase(liveRoot);
+        var (baseRootBefore, baseRootAfter) = comparison.SelectBaseRoutesAndAddNotes(liveRoot);
         var merger = new RouteMerger(checkout, liveRoot);
         var amtool = new AmtoolRouting(_ => amtoolPath, RoutingValidation.InstallAdvice);
         var routesBefore = CreateAmtoolRoutes(merger.Merge(baseRootBefore, checkout.Before), amtool);

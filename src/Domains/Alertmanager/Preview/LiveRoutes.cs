@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, KubernetesView view)
 {
     /// <summary>Returns the routes that the operator would publish, or null if the manifests produce no configuration.</summary>
-    public static RouteNode? ReadProposed(AlertmanagerLive live)
+    public static RouteNode? ReadProposedRootRoute(AlertmanagerLive live)
     {
         // If the base configuration disappears, the operator keeps the last known good one instead of publishing the default.
         var rendered = live.Rendered;
@@ -27,9 +27,9 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     }
 
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
-    public AlertRouterState Read(AlertmanagerVersion? version, AlertmanagerLive live)
+    public AlertRouterState ReadRouterState(AlertmanagerVersion? version, AlertmanagerLive live)
     {
-        var proposedRoutes = CreateAmtoolRoutes(ReadProposed(live), version);
+        var proposedRoutes = CreateAmtoolRoutes(ReadProposedRootRoute(live), version);
         var activeRoutes = CreateAmtoolRoutes(ParseRootRoute(live.Confirmed), version);
         return new(proposedRoutes, activeRoutes);
     }
@@ -39,7 +39,11 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
 
     /// <summary>Returns true if a Service selects the Alertmanager's pods. Helm charts create their own Services.</summary>
     /// <exception cref="KubernetesCallException">The API server refused to return the Service.</exception>
-    public async Task<bool> ReceivesAsync(AlertmanagerManifest manifest, AlertDestination destination, CancellationToken cancellationToken)
+    public async Task<bool> IsSelectedByServiceAsync(
+        AlertmanagerManifest manifest,
+        AlertDestination destination,
+        CancellationToken cancellationToken
+    )
     {
         // The client library does not escape names in URLs, so an invalid name could address another object.
         if (destination.Namespace != manifest.Key.Namespace || !MetadataStyle.Object.IsValidName(destination.Service))

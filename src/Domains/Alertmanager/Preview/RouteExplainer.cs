@@ -39,12 +39,12 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
     public ImmutableArray<Option> Options => [_amtoolOption, _baseFileOption];
 
-    public Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken)
+    public Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parseResult, CancellationToken cancellationToken)
     {
         var alertmanager = (AlertmanagerManifest)manifest;
-        var root = MergeRoutes(alertmanager, parsed);
+        var root = MergeRoutes(alertmanager, parseResult);
         List<string> lines = [.. alertmanager.Configs.Select(config => DescribeSelection(alertmanager, config))];
-        if (root is null && alertmanager.BaseConfig is { } baseName)
+        if (root is null && alertmanager.BaseConfigName is { } baseName)
         {
             lines.Add($"! rejected: spec.alertmanagerConfiguration: cannot find AlertmanagerConfig {baseName}, or it has no route");
         }
@@ -52,7 +52,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
         {
             lines.Add("! rejected: the base configuration has no route");
         }
-        else if (alertmanager.BaseConfig is null && parsed.GetValue(_baseFileOption) is null)
+        else if (alertmanager.BaseConfigName is null && parseResult.GetValue(_baseFileOption) is null)
         {
             lines.Add(
                 $"! the base configuration is stored in a Secret, so its routes are unknown. To include them, set {_baseFileOption.Name}"
@@ -79,7 +79,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
     private RouteNode? MergeRoutes(AlertmanagerManifest manifest, ParseResult parsed)
     {
-        var @base = manifest.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFileOption)) : RenderBaseConfig(manifest);
+        var @base = manifest.BaseConfigName is null ? ReadBaseFile(parsed.GetValue(_baseFileOption)) : RenderBaseConfig(manifest);
         if (RouteNode.ReadRoot(@base) is null)
         {
             return null;
@@ -112,7 +112,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
     private static ConfigMapping? RenderBaseConfig(AlertmanagerManifest manifest)
     {
-        var baseConfig = manifest.Configs.FirstOrDefault(config => config.Name == manifest.BaseConfig);
+        var baseConfig = manifest.Configs.FirstOrDefault(config => config.Name == manifest.BaseConfigName);
         var rendering = baseConfig is null ? null : RenderWithoutSecrets(manifest, baseConfig);
         return rendering?.Route is null
             ? null
@@ -128,7 +128,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
         );
 
     private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
-        config.Name == manifest.BaseConfig
+        config.Name == manifest.BaseConfigName
             ? (false, "this resource is the base configuration (spec.alertmanagerConfiguration)")
             : ConfigSelection.Evaluate(manifest, config, namespaceLabels: null);
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Merges the AlertmanagerConfigs of a checkout into routes, without an Alertmanager manifest. The server's routes show which resources it
 /// has merged, because their receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.
 /// </summary>
-internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
+internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRoot)
 {
     public RouteNode? Merge(RouteNode? root, CheckoutVersion version)
     {
@@ -25,12 +25,13 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
             root = RouteNode.ReadRoot(ConfigParser.Parse(RouteExplainer.UnknownBase))!;
         }
 
-        var liveConfigRoutes = (live?.Routes ?? []).Where(IsMergedConfigRoute).ToList();
+        var liveConfigRoutes = (liveRoot?.Routes ?? []).Where(IsMergedConfigRoute).ToList();
         var configRoutes = liveConfigRoutes.FindAll(route => !configNames.Contains(FindConfigName(route)!));
         foreach (var (configName, yaml) in RenderYamlByConfigName(version).Where(config => configNames.Contains(config.Key)))
         {
             var route = RouteNode.ReadRoot(ConfigParser.Parse(yaml))!;
-            var isBaseConfig = configName == FindConfigName(root) || ListServers(version).Any(server => server.BaseConfig == configName);
+            var isBaseConfig =
+                configName == FindConfigName(root) || ListServers(version).Any(server => server.BaseConfigName == configName);
             if (isBaseConfig)
             {
                 root = route;
@@ -52,7 +53,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
         var oldYamlByName = RenderYamlByConfigName(checkout.Before);
         var newYamlByName = RenderYamlByConfigName(checkout.After);
         var allNames = oldYamlByName.Keys.Union(newYamlByName.Keys);
-        if (live is null)
+        if (liveRoot is null)
         {
             return [.. allNames];
         }
@@ -87,7 +88,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
     }
 
     private bool IsMergedConfigRoute(RouteNode route) =>
-        route.Continues && FindConfigName(route) is { } name && name != FindConfigName(live!);
+        route.Continues && FindConfigName(route) is { } name && name != FindConfigName(liveRoot!);
 
     private static string? FindConfigName(RouteNode route) =>
         route.Receiver.Name.Split('/') is [var namespaceName, var name, _, ..] ? $"{namespaceName}/{name}" : null;
@@ -100,7 +101,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
         var yamlByConfigName = new Dictionary<string, string>();
         foreach (var config in version.Manifests.Resources.OfType<AlertmanagerConfigManifest>())
         {
-            var rendering = RoutingFiles.Render(config);
+            var rendering = RoutingFiles.RenderWithoutSecrets(config);
             if (rendering.Route is { } route)
             {
                 var configuration = new ConfigMapping { { "route", route }, { "receivers", new ConfigSequence(rendering.Receivers) } };

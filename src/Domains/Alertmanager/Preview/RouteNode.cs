@@ -15,7 +15,7 @@ internal sealed record RouteNode(
     /// <summary>The values that Alertmanager's YAML 1.1 parser reads as true.</summary>
     private static readonly HashSet<string> TrueValues = new(["true", "yes", "on", "y"], StringComparer.OrdinalIgnoreCase);
 
-    public IEnumerable<RouteNode> All => Routes.SelectMany(route => route.All).Prepend(this);
+    public IEnumerable<RouteNode> SelfAndDescendants => Routes.SelectMany(route => route.SelfAndDescendants).Prepend(this);
 
     /// <summary>Returns the root route of a configuration, or null if the configuration has no route.</summary>
     public static RouteNode? ReadRoot(ConfigNode? configuration)

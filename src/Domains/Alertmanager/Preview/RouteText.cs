@@ -55,7 +55,7 @@ internal static class RouteText
             return null;
         }
 
-        var isBaseConfig = $"{namespaceName}/{configName}" == manifest.BaseConfig;
+        var isBaseConfig = $"{namespaceName}/{configName}" == manifest.BaseConfigName;
         if (isBaseConfig || !manifest.RestrictsToNamespace(namespaceName))
         {
             return null;

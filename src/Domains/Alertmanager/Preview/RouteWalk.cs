@@ -28,9 +28,9 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         return route with
         {
             Receivers = [.. receivers.Intersect(certainReceivers)],
-            Conditional = [.. conditionalReceivers],
-            DependsOn = [.. _decidingLabels.Distinct()],
-            Conditions = ContentDigest.Compute(_conditions.Order(StringComparer.Ordinal)),
+            ConditionalReceivers = [.. conditionalReceivers],
+            DecidingLabels = [.. _decidingLabels.Distinct()],
+            ConditionsDigest = ContentDigest.Compute(_conditions.Order(StringComparer.Ordinal)),
         };
     }
 
@@ -85,7 +85,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         var failingMatchers = route
             .Matchers.Where(matcher => !labels.IsUnknown(matcher.Label) && !satisfiedMatchers.Contains(matcher))
             .ToList();
-        var failsOnPresentLabel = failingMatchers.Exists(matcher => labels.Known.ContainsKey(matcher.Label));
+        var failsOnPresentLabel = failingMatchers.Exists(matcher => labels.KnownValues.ContainsKey(matcher.Label));
         if (!failsOnPresentLabel)
         {
             _missingLabels.AddRange(failingMatchers.Select(matcher => matcher.Label));

@@ -47,7 +47,7 @@ internal sealed class RoutingComparison
     }
 
     /// <summary>Prefers a changed file to the server's routes, and the server's routes to an unchanged file.</summary>
-    public BaseRoutes SelectBase(RouteNode? liveRoot)
+    public BaseRoutes SelectBaseRoutesAndAddNotes(RouteNode? liveRoot)
     {
         var baseSources = _sourcePairs.FindAll(source => source.Latest.IsBase);
         var changedSources = baseSources.FindAll(source => source.IsChanged);

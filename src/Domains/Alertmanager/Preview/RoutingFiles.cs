@@ -45,7 +45,7 @@ internal static partial class RoutingFiles
         return sources.ToDictionary(source => source.Id);
     }
 
-    public static ConfigRendering Render(AlertmanagerConfigManifest config) =>
+    public static ConfigRendering RenderWithoutSecrets(AlertmanagerConfigManifest config) =>
         ConfigRendering.Render(
             config,
             AlertmanagerVersion.Default,
@@ -78,7 +78,7 @@ internal static partial class RoutingFiles
             return [ReadPartialConfiguration(values)];
         }
 
-        var embeddedFile = node is YamlScalar scalar ? file.FindEmbedded(scalar) : null;
+        var embeddedFile = node is YamlScalar scalar ? file.FindEmbeddedFile(scalar) : null;
         return embeddedFile is not null && IsConfiguration(embeddedFile) ? ReadConfiguration(embeddedFile, errors) : [];
     }
 
@@ -140,7 +140,7 @@ internal static partial class RoutingFiles
     private static RoutingSource ReadManifest(AlertmanagerConfigManifest config)
     {
         const string ParentReceiverName = "parent";
-        var rendering = Render(config);
+        var rendering = RenderWithoutSecrets(config);
         var receiverSpecsByName = config
             .Spec["receivers"]
             .Items.DistinctBy(spec => spec["name"].Text)

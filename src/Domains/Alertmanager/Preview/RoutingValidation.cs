@@ -14,7 +14,7 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 {
     public const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
-    public async Task ValidateAsync(RoutingSource source, RoutingSource? former, CancellationToken cancellationToken)
+    public async Task ValidateAsync(RoutingSource source, RoutingSource? baseSource, CancellationToken cancellationToken)
     {
         if (amtool is null)
         {
@@ -30,12 +30,12 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 
         // The base is deployed, so its error comes from a placeholder, a chart's defaults, or a field that this amtool does not know.
         string? baseError = null;
-        if (former is not null)
+        if (baseSource is not null)
         {
-            (_, baseError) = await RunCheckConfigAsync(former.Text, cancellationToken);
+            (_, baseError) = await RunCheckConfigAsync(baseSource.Text, cancellationToken);
         }
 
-        var hasValidBase = former is not null && baseError is null;
+        var hasValidBase = baseSource is not null && baseError is null;
         var mayLackChartDefaults = !hasValidBase || AlertingText.IsTemplate(source.Text);
         if (source.IsPartial && mayLackChartDefaults)
         {
@@ -43,7 +43,7 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
             return;
         }
 
-        var message = SensitiveConfigValues.MaskIn(RemovePositions(error), source.Text);
+        var message = SensitiveConfigValues.MaskInMessage(RemovePositions(error), source.Text);
         var baseHasSameError = RemovePositions(baseError ?? "") == RemovePositions(error);
         if (!hasFinished || baseHasSameError)
         {

@@ -146,5 +146,5 @@ internal static class AlertmanagerArguments
     }
 
     private static string? ReadUnlessRejectedZero(AlertmanagerDesired desired, string field) =>
-        desired.Spec[field].NonEmptyText is { } value && !FlagFieldValidator.IsRefusedZero(desired.Version, value) ? value : null;
+        desired.Spec[field].NonEmptyText is { } value && !FlagFieldValidator.IsRejectedZeroDuration(desired.Version, value) ? value : null;
 }

@@ -64,8 +64,8 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
             ServerContainer.RenderPort("mesh-tcp", AlertmanagerNames.ClusterPort, "TCP"),
             ServerContainer.RenderPort("mesh-udp", AlertmanagerNames.ClusterPort, "UDP"),
         ];
-        container.ReadinessProbe = _server.RenderProbe("-/ready", failures: 10, delay: 3);
-        container.LivenessProbe = _server.RenderProbe("-/healthy", failures: 10);
+        container.ReadinessProbe = _server.RenderProbe("-/ready", failureThreshold: 10, initialDelaySeconds: 3);
+        container.LivenessProbe = _server.RenderProbe("-/healthy", failureThreshold: 10);
         container.VolumeMounts =
         [
             ConfigurationMount,

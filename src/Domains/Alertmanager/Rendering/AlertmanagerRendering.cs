@@ -47,7 +47,7 @@ public static class AlertmanagerRendering
             ]
         );
         service.Spec.PublishNotReadyAddresses = true;
-        return portNames.WithHash(service);
+        return portNames.AddHashAnnotation(service);
     }
 
     public static V1Secret RenderConfigSecret(AlertmanagerDesired desired, ConfigurationFiles files) =>

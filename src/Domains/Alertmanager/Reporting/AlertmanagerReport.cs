@@ -22,7 +22,12 @@ public static class AlertmanagerReport
                 ["replicas"] = desired.Replicas,
                 ["paused"] = desired.Paused,
             },
-            Conditions = [CreateReadyCondition(live), ServerConditions.CreateDegraded(context), ServerConditions.CreateConfirmed(context)],
+            Conditions =
+            [
+                CreateReadyCondition(live),
+                ServerConditions.CreateDegradedCondition(context),
+                ServerConditions.CreateConfirmedCondition(context),
+            ],
             Health = new(desired, live, [HealthCheck.Notifications]),
             GetRole = _ => "notifying",
             DescribeProcess = (_, replica) =>

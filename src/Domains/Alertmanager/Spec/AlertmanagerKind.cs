@@ -118,7 +118,7 @@ public sealed class AlertmanagerKind : ManifestKind
         var variables = new ReloaderVariables(parsedSpec, @namespace);
         foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[BaseConfigField], spec.GetPath(BaseConfigField)))
         {
-            if (variables.FindProblem(reference.Text, "this manifest", allowSecrets: true) is { } problem)
+            if (variables.FindExpansionProblem(reference.Text, "this manifest", allowSecrets: true) is { } problem)
             {
                 spec.Findings.Add(ReloaderVariables.CreateWarning(reference, problem));
             }

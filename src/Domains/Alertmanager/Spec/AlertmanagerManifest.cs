@@ -26,13 +26,13 @@ public sealed record AlertmanagerManifest(
     public override bool IsSuspended => Spec["paused"].Boolean == true;
 
     public AlertmanagerVersion Version =>
-        AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
+        AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : RunningVersion ?? AlertmanagerVersion.Default;
 
     /// <summary>
     /// The last known good Alertmanager version, which applies if the manifest specifies no version. Null if that version is unknown or the
     /// cluster was not observed.
     /// </summary>
-    public AlertmanagerVersion? Running { get; init; }
+    public AlertmanagerVersion? RunningVersion { get; init; }
 
     /// <summary>The AlertmanagerConfigs whose manifests in Git are invalid. Their last known good versions remain active.</summary>
     public ImmutableArray<ClusterKey> BrokenConfigs { get; init; } = [];
@@ -47,10 +47,10 @@ public sealed record AlertmanagerManifest(
     /// The <c>NAMESPACE/NAME</c> of the AlertmanagerConfig that serves as the base configuration. Null if the base configuration comes from
     /// a Secret.
     /// </summary>
-    public string? BaseConfig => Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name ? $"{Key.Namespace}/{name}" : null;
+    public string? BaseConfigName => Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name ? $"{Key.Namespace}/{name}" : null;
 
-    /// <summary>The name of the Secret that holds the base configuration, unless <see cref="BaseConfig"/> is set.</summary>
-    public string BaseSecret => Spec["configSecret"].NonEmptyText ?? $"alertmanager-{Key.Name}";
+    /// <summary>The name of the Secret that holds the base configuration, unless <see cref="BaseConfigName"/> is set.</summary>
+    public string BaseSecretName => Spec["configSecret"].NonEmptyText ?? $"alertmanager-{Key.Name}";
 
     /// <summary>
     /// The fields of this manifest and of every AlertmanagerConfig in Git that the Alertmanager references or may select.
@@ -85,7 +85,7 @@ public sealed record AlertmanagerManifest(
 
     public override IEnumerable<(string Field, string Namespace)> SelectedNamespaces =>
         NamespaceLabels
-            .ListNamed(Spec["alertmanagerConfigNamespaceSelector"])
+            .ListNamespacesSelectedByName(Spec["alertmanagerConfigNamespaceSelector"])
             .Select(name => ("spec.alertmanagerConfigNamespaceSelector", name));
 
     public override (string Field, string Name)? ServiceAccount =>
@@ -94,25 +94,25 @@ public sealed record AlertmanagerManifest(
     /// <summary>Returns the StatefulSet name, which follows the naming scheme of prometheus-operator.</summary>
     public static string GetStatefulSetName(ClusterKey cluster) => $"alertmanager-{cluster.Name}";
 
-    public override ClusterManifest WithLastKnownGood(ClusterManifest before)
+    public override ClusterManifest WithLastKnownGood(ClusterManifest previousManifest)
     {
-        var configs = Unread.KeepLastKnownGood(Configs, ((AlertmanagerManifest)before).Configs, BrokenConfigs);
+        var configs = Unread.KeepLastKnownGood(Configs, ((AlertmanagerManifest)previousManifest).Configs, BrokenConfigs);
         return this with { Configs = configs, BrokenConfigs = UnreadFiles.ListInvalidOrRetainedKeys(BrokenConfigs, Configs, configs) };
     }
 
-    public override ClusterManifest WithSpecFrom(ClusterManifest other) =>
+    public override ClusterManifest WithSpecFrom(ClusterManifest specSource) =>
         this with
         {
-            Spec = ((AlertmanagerManifest)other).Spec,
-            Fields = base.Fields.SetItems(other.DesiredFields),
-            UnknownFields = other.UnknownFields,
+            Spec = ((AlertmanagerManifest)specSource).Spec,
+            Fields = base.Fields.SetItems(specSource.DesiredFields),
+            UnknownFields = specSource.UnknownFields,
             AwaitsSpec = false,
         };
 
     public bool Equals(AlertmanagerManifest? other) =>
         base.Equals(other)
         && Spec == other.Spec
-        && Running == other.Running
+        && RunningVersion == other.RunningVersion
         && Configs.SequenceEqual(other.Configs)
         && BrokenConfigs.SequenceEqual(other.BrokenConfigs)
         && Unread.Equals(other.Unread);
@@ -133,8 +133,8 @@ public sealed record AlertmanagerManifest(
         };
 
     internal bool MaySelect(AlertmanagerConfigManifest config) =>
-        config.Name == BaseConfig
-        || PossibleSelection.Includes(
+        config.Name == BaseConfigName
+        || PossibleSelection.MaySelect(
             Spec["alertmanagerConfigSelector"],
             Spec["alertmanagerConfigNamespaceSelector"],
             Key.Namespace,

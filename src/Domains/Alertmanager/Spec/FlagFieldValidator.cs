@@ -48,7 +48,7 @@ internal static class FlagFieldValidator
         }
 
         var zeroDurationFields = DurationFields.Where(field =>
-            parsedSpec[field].NonEmptyText is { } duration && IsRefusedZero(version, duration)
+            parsedSpec[field].NonEmptyText is { } duration && IsRejectedZeroDuration(version, duration)
         );
         foreach (var field in zeroDurationFields)
         {
@@ -61,7 +61,7 @@ internal static class FlagFieldValidator
     }
 
     /// <summary>Alertmanager 0.34 and later does not start if a duration is zero.</summary>
-    public static bool IsRefusedZero(AlertmanagerVersion version, string value) =>
+    public static bool IsRejectedZeroDuration(AlertmanagerVersion version, string value) =>
         version.Minor >= 34 && value.All(letter => letter is '0' or 'h' or 'm' or 's');
 
     private static bool IsWebUrl(string url)

@@ -42,7 +42,7 @@ internal static class SelectedConfigValidator
     private static IEnumerable<Finding> CheckForServer(AlertmanagerConfigManifest config, AlertmanagerManifest server)
     {
         var serverName = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
-        var isBaseConfig = config.Name == server.BaseConfig;
+        var isBaseConfig = config.Name == server.BaseConfigName;
         var variableFindings = CheckVariables(config, server.ReadVariables(), serverName, allowSecrets: isBaseConfig);
         if (isBaseConfig || !server.RestrictsToNamespace(config))
         {
@@ -74,7 +74,7 @@ internal static class SelectedConfigValidator
     {
         foreach (var reference in config.VariableReferences)
         {
-            if (variables.FindProblem(reference.Text, serverName, allowSecrets) is { } problem)
+            if (variables.FindExpansionProblem(reference.Text, serverName, allowSecrets) is { } problem)
             {
                 yield return ReloaderVariables.CreateWarning(reference, problem, config.Key);
             }

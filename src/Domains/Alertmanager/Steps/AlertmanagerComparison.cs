@@ -21,7 +21,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
 
     public override AlertmanagerProcessComparison Processes => field ??= new(this);
 
-    public override ImmutableArray<DataEffect> Losses => AlertmanagerLosses.Find(this);
+    public override ImmutableArray<DataEffect> Losses => AlertmanagerLosses.FindDataLosses(this);
 
     public override Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
         AlertmanagerLosses.CreateApprovalBlocker(this, losses, digest);

@@ -56,7 +56,7 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
         IsPublished(files) ? [] : [.. shards.Where(shard => shard == 0)];
 
     public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
-        ResourceDigests.GetDigests((ConfigurationFiles)files);
+        ResourceDigests.ComputeDigestsByOwner((ConfigurationFiles)files);
 
     public override ImmutableArray<ConfiguredItem> ListItems(ServerFiles files) =>
         [.. ((ConfigurationFiles)files).ListReceivers().Select(name => new ConfiguredItem(ConfiguredKind.Receiver, name))];

@@ -11,14 +11,14 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// </summary>
 internal static class AlertmanagerLosses
 {
-    public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) =>
+    public static ImmutableArray<DataEffect> FindDataLosses(AlertmanagerComparison context) =>
         [.. context.Takeover.Losses, .. FindSilenceLosses(context)];
 
     /// <summary>
     /// Returns true if the operator copies the silences of a single replica that prometheus-operator runs without gossip. An approval of
     /// their loss takes precedence.
     /// </summary>
-    public static bool CarriesSilencesOver(AlertmanagerComparison context)
+    public static bool WillCopySilences(AlertmanagerComparison context)
     {
         if (context.Live.Replicas is not [var onlyReplica])
         {
@@ -32,11 +32,13 @@ internal static class AlertmanagerLosses
         }
 
         var canBeQueried = onlyReplica is { Server.IsAssumed: false } or { Terminating: true };
-        return canBeQueried && context is { Desired: { Replicas: 1, ListensLocally: false }, Pods.Claim: null } && !IsLossApproved(context);
+        return canBeQueried
+            && context is { Desired: { Replicas: 1, ListensLocally: false }, Pods.DesiredClaim: null }
+            && !IsLossApproved(context);
     }
 
     public static string ComputeSilenceApproval(AlertmanagerComparison context) =>
-        context.ComputeApproval([.. context.Takeover.Losses, .. FindPodLosses(context)]);
+        context.ComputeApprovalDigest([.. context.Takeover.Losses, .. FindPodLosses(context)]);
 
     private static bool IsLossApproved(AlertmanagerComparison context) =>
         FindPodLosses(context).Any(loss => context.Live.Approval.Effects.Contains(loss.Name))
@@ -65,7 +67,7 @@ internal static class AlertmanagerLosses
     private static ImmutableArray<DataEffect> FindSilenceLosses(AlertmanagerComparison context)
     {
         var set = context.Live.Set;
-        if (set is null || CarriesSilencesOver(context))
+        if (set is null || WillCopySilences(context))
         {
             return [];
         }
@@ -142,7 +144,7 @@ internal static class AlertmanagerLosses
     /// </summary>
     private static IEnumerable<DataEffect> FindFirstVolumeLosses(AlertmanagerComparison context, ShardSetLive set)
     {
-        if (context.Pods.Claim is null || context.Desired.Replicas == 0 || !HasOnlyOneCopyOfData(context.Live, set))
+        if (context.Pods.DesiredClaim is null || context.Desired.Replicas == 0 || !HasOnlyOneCopyOfData(context.Live, set))
         {
             return [];
         }
@@ -165,7 +167,7 @@ internal static class AlertmanagerLosses
             return set.Replicas == 1 && replicas.Exists(replica => replica.HoldsData);
         }
 
-        return replicas is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.IsBlockedBy(onlyReplica);
+        return replicas is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.RequiresClaimMissingFrom(onlyReplica);
     }
 
     private static string DescribeLabel(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";

@@ -30,6 +30,6 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
             cancellationToken
         );
 
-    public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
+    public override V1Secret? RenderPublishedSecret(ShardLive shard, string? generation) =>
         shard.Index == 0 && context.Files.Published is { } published ? AlertmanagerRendering.RenderConfigSecret(Desired, published) : null;
 }

@@ -31,7 +31,7 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
             return context.Desired.Replicas;
         }
 
-        var needsTemporaryPeer = Outdated.Any(pod => CanHandOverData(pod.Replica)) || IsFirstReplicaUnsynchronized;
+        var needsTemporaryPeer = OutdatedReplicas.Any(pod => CanHandOverData(pod.Replica)) || IsFirstReplicaUnsynchronized;
         return needsTemporaryPeer ? 2 : 1;
     }
 
@@ -47,14 +47,14 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
                 return false;
             }
 
-            return !IsRolledOut || Outdated.Any();
+            return !IsRolledOut || OutdatedReplicas.Any();
         }
     }
 
     public override ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica) =>
         new AlertmanagerStep.RestartMember(shard.Index, replica.Ordinal, replica.PodUid)
         {
-            SavesSilences = AlertmanagerLosses.CarriesSilencesOver(context),
+            SavesSilences = AlertmanagerLosses.WillCopySilences(context),
         };
 
     public override ServerStep.ApplySet CreateApplyStep(int shard, int replicas, bool isNew) =>

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
 public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context) : ProcessComparison
 {
-    public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
+    public override bool RunsPublishedFiles(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { ReloadSucceeded: true } server && server.LoadedHash == context.Files.Published?.LoadedHash;
 
     /// <summary>Returns true if another replica can stop without interrupting or duplicating notifications, or losing silences.</summary>

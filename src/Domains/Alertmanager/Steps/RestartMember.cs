@@ -13,7 +13,7 @@ public static partial class AlertmanagerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var saveFailure = SavesSilences ? await RestoreSilences.SaveAsync(execution, Ordinal, cancellationToken) : null;
+            var saveFailure = SavesSilences ? await RestoreSilences.SaveSilencesAsync(execution, Ordinal, cancellationToken) : null;
             return saveFailure ?? await base.ExecuteAsync(execution, cancellationToken);
         }
 

@@ -56,7 +56,11 @@ public static partial class AlertmanagerStep
             };
 
         /// <returns>Null on success, or otherwise the reason to wait.</returns>
-        internal static async Task<StepOutcome?> SaveAsync(ServerExecution execution, int ordinal, CancellationToken cancellationToken)
+        internal static async Task<StepOutcome?> SaveSilencesAsync(
+            ServerExecution execution,
+            int ordinal,
+            CancellationToken cancellationToken
+        )
         {
             var address = execution.Live.FindShard(0)!.Replicas.First(replica => replica.Ordinal == ordinal).Address!;
             try

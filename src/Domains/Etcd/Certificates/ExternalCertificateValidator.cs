@@ -15,7 +15,7 @@ internal static class ExternalCertificateValidator
     /// <returns>
     /// The PEM certificate of the issuing CA, or an error message if validation fails. The message has no trailing period.
     /// </returns>
-    public static (string? Authority, string? Error) Check(V1Secret secret, bool isServer, DateTimeOffset now)
+    public static (string? Authority, string? Error) ValidateAndFindSigningCa(V1Secret secret, bool isServer, DateTimeOffset now)
     {
         var secretDescription = $"Secret {secret.Metadata.Name}";
         var (certificate, loadError) = CertificateSecret.LoadCertificate(secret);
@@ -47,7 +47,7 @@ internal static class ExternalCertificateValidator
                 return (Authority: null, Error: $"the certificate in {secretDescription} {DescribeMissingSigner(certificate, secret)}");
             }
 
-            if (CertificateAuthority.FindError(signer) is { } caError)
+            if (CertificateAuthority.FindUnusableCaReason(signer) is { } caError)
             {
                 return (Authority: null, Error: $"the CA certificate ({CertificateSecret.TrustKey}) in {secretDescription} {caError}");
             }

@@ -48,18 +48,18 @@ internal static class CheckSnapshotCommand
     }
 
     /// <exception cref="CommandException">The desired etcd version cannot safely start from the snapshot.</exception>
-    internal static void EnsureCompatible(string path, EtcdVersion desired)
+    internal static void EnsureCompatible(string path, EtcdVersion desiredVersion)
     {
         // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
         // newly created etcd cluster initially reports an old cluster version even if its members are newer.
         if (
             ReadVersion(path) is { } snapshotVersion
-            && snapshotVersion.HasNewerMinorThan(desired)
-            && EtcdVersionRules.CheckSnapshot(snapshotVersion, desired) is { } refusal
+            && snapshotVersion.HasNewerMinorThan(desiredVersion)
+            && EtcdVersionRules.FindSnapshotBlocker(snapshotVersion, desiredVersion) is { } refusal
         )
         {
             throw new CommandException(
-                $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desired}: {refusal.Reason}. Set "
+                $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desiredVersion}: {refusal.Reason}. Set "
                     + $"spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
             );
         }

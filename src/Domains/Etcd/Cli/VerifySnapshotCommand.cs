@@ -49,7 +49,12 @@ internal static class VerifySnapshotCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var testRestore = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
+                var testRestore = await QueryRestoredServerAsync(
+                    parsed.GetRequiredValue(url),
+                    StartupTimeout,
+                    TimeProvider.System,
+                    cancellationToken
+                );
                 var objectStore = parsed.GetValue(store) is { } storeJson ? StoreCommands.ParseStore(storeJson) : null;
                 if (objectStore is null)
                 {
@@ -87,7 +92,7 @@ internal static class VerifySnapshotCommand
 
     /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of etcd's data.</summary>
     /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
-    internal static async Task<TestRestoreResult> QueryAsync(
+    internal static async Task<TestRestoreResult> QueryRestoredServerAsync(
         string url,
         TimeSpan timeout,
         TimeProvider time,
@@ -98,7 +103,7 @@ internal static class VerifySnapshotCommand
         return await PollUntilServingAsync(() => ReadContentAsync(etcd, cancellationToken), timeout, time, cancellationToken);
     }
 
-    /// <inheritdoc cref="QueryAsync" path="/exception"/>
+    /// <inheritdoc cref="QueryRestoredServerAsync" path="/exception"/>
     internal static async Task<TestRestoreResult> PollUntilServingAsync(
         Func<Task<TestRestoreContent?>> query,
         TimeSpan timeout,

@@ -47,7 +47,7 @@ internal sealed class FaultChecks(TimeProvider time)
     /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
     /// exhausted.
     /// </summary>
-    public PlanForecast Check(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
+    public PlanForecast AddFaultAnalysis(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         if (!plan.MajorSteps.Any() || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
         {
@@ -103,7 +103,7 @@ internal sealed class FaultChecks(TimeProvider time)
         var findings = SimulateFaults(desired, live, hashes);
         var desiredWithoutChange = desired with { Source = live.Record?.Accepted ?? desired.Source };
         var baselineFindings = desiredWithoutChange.Spec == desired.Spec ? findings : SimulateFaults(desiredWithoutChange, live, hashes);
-        return findings with { BaselineOutcomes = [.. baselineFindings.Outcomes.Keys] };
+        return findings with { BaselineOutcomes = [.. baselineFindings.FaultCountByOutcome.Keys] };
     }
 
     private FaultFindings SimulateFaults(EtcdDesired desired, EtcdLive live, EtcdHashes hashes)
@@ -133,8 +133,8 @@ internal sealed class FaultChecks(TimeProvider time)
     private static string FormatMemberKey(MemberLive member) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{member.Entry?.IsLearner} {member.Endpoint.GetType().Name} {member.StatefulSet is null} {member.Boot?.Sealed} "
-                + $"{member.Claim is null} {member.Pod?.DataLost} {member.Pod?.NodeNotReadyReason is null}"
+            $"{member.Entry?.IsLearner} {member.Endpoint.GetType().Name} {member.StatefulSet is null} {member.Boot?.IsSealed} "
+                + $"{member.Claim is null} {member.Pod?.IsDataLost} {member.Pod?.NodeNotReadyReason is null}"
         );
 
     private static string FormatStepKey(PlannedStep step)

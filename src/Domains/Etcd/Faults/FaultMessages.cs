@@ -8,7 +8,7 @@ internal static class FaultMessages
         new(
             string.Join(". ", ListConclusions(findings)),
             [.. ListDetails(findings)],
-            findings.States,
+            findings.StateCount,
             findings.StatesWithQuorum,
             findings.IsComplete
         );
@@ -16,21 +16,21 @@ internal static class FaultMessages
     private static IEnumerable<string> ListConclusions(FaultFindings findings)
     {
         yield return FormatHeadline(findings);
-        if (findings.StoppedByRepair > 0)
+        if (findings.DelayedQuorumLossCount > 0)
         {
             yield return "Some of the simulated faults cause a temporary write outage during a later step";
         }
 
         var newBlockers = findings
-            .Outcomes.Keys.Except(findings.BaselineOutcomes)
-            .Where(outcome => outcome is not (FaultFindings.AsPlanned or FaultFindings.Never or FaultFindings.Unknown))
+            .FaultCountByOutcome.Keys.Except(findings.BaselineOutcomes)
+            .Where(outcome => outcome is not (FaultFindings.AsPlanned or FaultFindings.EndlessLoop or FaultFindings.Unknown))
             .ToArray();
         if (newBlockers.Length > 0)
         {
             yield return $"Some of the simulated faults require manual recovery [{string.Join(", ", newBlockers)}]";
         }
 
-        if (findings.Outcomes.ContainsKey(FaultFindings.Never))
+        if (findings.FaultCountByOutcome.ContainsKey(FaultFindings.EndlessLoop))
         {
             yield return "Some of the simulated faults make the operator loop forever. This is a bug in the operator";
         }
@@ -43,15 +43,15 @@ internal static class FaultMessages
 
     private static string FormatHeadline(FaultFindings findings)
     {
-        if (findings.WeakSteps.IsEmpty)
+        if (findings.StepsWithQuorumLoss.IsEmpty)
         {
             return "Writes continue if any single member fails";
         }
 
-        var stepCountIncludingStart = findings.Steps + 1;
-        return findings.WeakSteps.Length == stepCountIncludingStart
+        var stepCountIncludingStart = findings.StepCount + 1;
+        return findings.StepsWithQuorumLoss.Length == stepCountIncludingStart
             ? "If a member fails at any point, writes stop until quorum is restored"
-            : $"If a member fails {DescribeFailureTimes(findings.WeakSteps)}, writes stop until quorum is restored";
+            : $"If a member fails {DescribeFailureTimes(findings.StepsWithQuorumLoss)}, writes stop until quorum is restored";
     }
 
     private static string DescribeFailureTimes(ImmutableArray<int> steps)
@@ -82,25 +82,25 @@ internal static class FaultMessages
             + $"{Plural.Format(findings.InjectionPoints, "point")} in the plan. It tested a crash, "
             + "data loss and node loss for each member, and an operator crash during each step";
         var limitNote = findings.IsComplete ? "" : " before it reached its limit";
-        yield return $"The simulation explored {Plural.Format(findings.States, "state")} ({findings.StatesWithQuorum} with quorum)"
+        yield return $"The simulation explored {Plural.Format(findings.StateCount, "state")} ({findings.StatesWithQuorum} with quorum)"
             + limitNote;
 
-        var totalFaults = Plural.Format(findings.Outcomes.Values.Sum(), "fault");
-        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {totalFaults}, "
+        var totalFaults = Plural.Format(findings.FaultCountByOutcome.Values.Sum(), "fault");
+        yield return $"For {findings.FaultCountByOutcome.GetValueOrDefault(FaultFindings.AsPlanned)} of {totalFaults}, "
             + "the plan completes without manual recovery";
-        foreach (var (outcome, count) in findings.Outcomes.Where(outcome => outcome.Key != FaultFindings.AsPlanned))
+        foreach (var (outcome, count) in findings.FaultCountByOutcome.Where(outcome => outcome.Key != FaultFindings.AsPlanned))
         {
             yield return outcome switch
             {
-                FaultFindings.Never => $"For {count} of {totalFaults}, the operator loops forever. This is a bug in the operator",
+                FaultFindings.EndlessLoop => $"For {count} of {totalFaults}, the operator loops forever. This is a bug in the operator",
                 FaultFindings.Unknown => $"For {count} of {totalFaults}, the simulation stopped before the outcome was known",
                 _ => $"For {count} of {totalFaults}, the cluster requires manual recovery [{outcome}]",
             };
         }
 
-        if (findings.StoppedByRepair > 0)
+        if (findings.DelayedQuorumLossCount > 0)
         {
-            yield return $"For {findings.StoppedByRepair} of {totalFaults}, a later step causes a temporary write outage";
+            yield return $"For {findings.DelayedQuorumLossCount} of {totalFaults}, a later step causes a temporary write outage";
         }
 
         yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "

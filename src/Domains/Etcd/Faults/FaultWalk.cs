@@ -43,7 +43,7 @@ internal sealed class FaultWalk(
         foreach (var (stepNumber, faultyState) in moments.SelectMany(ListScenarios).ToArray())
         {
             var outcome = SimulateRecovery(faultyState);
-            faultCountByOutcome[outcome.End] = faultCountByOutcome.GetValueOrDefault(outcome.End) + 1;
+            faultCountByOutcome[outcome.Name] = faultCountByOutcome.GetValueOrDefault(outcome.Name) + 1;
             if (!EtcdModel.HasQuorum(faultyState))
             {
                 stepsWithQuorumLoss.Add(stepNumber);
@@ -67,7 +67,7 @@ internal sealed class FaultWalk(
     }
 
     private static IEnumerable<Scenario> ListScenarios(Moment moment) =>
-        InjectFaults(moment).Select(faultyState => new Scenario(moment.Number, faultyState with { Settled = false }));
+        InjectFaults(moment).Select(faultyState => new Scenario(moment.StepNumber, faultyState with { IsSettled = false }));
 
     private (List<Moment> Moments, int Steps) SimulatePlan(EtcdLive initialState)
     {
@@ -170,7 +170,7 @@ internal sealed class FaultWalk(
     private VisitedState RecordVisit(string stateKey, EtcdLive live)
     {
         // If this state is visited again before its outcome is known, the path is an endless cycle.
-        _outcomeByStateKey[stateKey] = new(FaultFindings.Never, LosesQuorum: false);
+        _outcomeByStateKey[stateKey] = new(FaultFindings.EndlessLoop, LosesQuorum: false);
         _stateCount++;
         var hasQuorum = EtcdModel.HasQuorum(live);
         if (hasQuorum)
@@ -254,7 +254,7 @@ internal sealed class FaultWalk(
         Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));
 
     /// <param name="LosesQuorum">Whether the cluster lacks quorum in this state or a later one.</param>
-    private readonly record struct Outcome(string End, bool LosesQuorum);
+    private readonly record struct Outcome(string Name, bool LosesQuorum);
 
     private readonly record struct Transition(EtcdLive? NextState, EtcdStep? Step = null, string? FinalOutcome = null);
 
@@ -262,7 +262,7 @@ internal sealed class FaultWalk(
 
     private readonly record struct Scenario(int StepNumber, EtcdLive FaultyState);
 
-    /// <param name="Number">The number of the most recently started step.</param>
+    /// <param name="StepNumber">The number of the most recently started step.</param>
     /// <param name="Step">The operator's next step. Null if the model advances without the operator.</param>
-    private sealed record Moment(EtcdLive Live, int Number, EtcdStep? Step, EtcdLive? After);
+    private sealed record Moment(EtcdLive Live, int StepNumber, EtcdStep? Step, EtcdLive? After);
 }

@@ -12,20 +12,22 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// </summary>
 internal static class LossForecast
 {
-    /// <param name="locations">
+    /// <param name="locationByIndex">
     /// The location of each member by index, such as <c>node worker-1</c>. Members in the same location are lost together. If null, each
     /// member is lost separately, along with its data.
     /// </param>
     public static ImmutableArray<PlanForecast> ForecastLosses(
         EtcdDesired desired,
         EtcdLive live,
-        IReadOnlyDictionary<int, string>? locations,
+        IReadOnlyDictionary<int, string>? locationByIndex,
         EtcdHashes hashes
     )
     {
         var names = new EtcdNames(live.Cluster);
         var memberIndexes = live.Members.Where(member => member is { Pod: not null, Entry: not null }).Select(member => member.Index);
-        var losses = locations is null ? ListMemberLosses(names, memberIndexes) : ListLocationLosses(names, memberIndexes, locations);
+        var losses = locationByIndex is null
+            ? ListMemberLosses(names, memberIndexes)
+            : ListLocationLosses(names, memberIndexes, locationByIndex);
         return [.. losses.Select(loss => ForecastLoss(desired, live, loss, hashes))];
     }
 

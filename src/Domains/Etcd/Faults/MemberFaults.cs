@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 
 internal static class MemberFaults
 {
-    public static IEnumerable<(string Description, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
+    public static IEnumerable<(string Description, Func<MemberLive, MemberLive> Change)> ListPossibleFaults(MemberLive member)
     {
         if (member.Pod is not null)
         {
@@ -48,7 +48,7 @@ internal static class MemberFaults
     public static MemberLive WithoutData(MemberLive member)
     {
         var stoppedMember = MakeUnresponsive(member);
-        return stoppedMember with { Pod = stoppedMember.Pod! with { DataLost = member.Boot is { Sealed: true } } };
+        return stoppedMember with { Pod = stoppedMember.Pod! with { IsDataLost = member.Boot is { IsSealed: true } } };
     }
 
     /// <summary>Returns the member's simulated state after its node has become unreachable. The node may never recover.</summary>

@@ -34,7 +34,7 @@ public sealed record EtcdLive
     public OtherOperator? OtherWriter { get; init; }
 
     /// <summary>True if the cluster cannot be created because its namespace does not exist.</summary>
-    public bool NamespaceMissing { get; init; }
+    public bool IsNamespaceMissing { get; init; }
 
     /// <summary>The result of the dry run for a pending manifest's pod. Null if the pod is unchanged or was accepted.</summary>
     public PodCheck? PodCheck { get; init; }
@@ -43,13 +43,13 @@ public sealed record EtcdLive
     /// The Kubernetes objects whose names conflict with this cluster's objects and that lack the operator's owner label. Each entry has the
     /// format <c>Kind/name</c>.
     /// </summary>
-    public ImmutableArray<string> Foreign { get; init; } = [];
+    public ImmutableArray<string> ForeignObjects { get; init; } = [];
 
     /// <summary>
     /// A Service or StatefulSet that has the same name as the cluster, in the format <c>Kind/name</c>. Null if there is no such object.
     /// Other etcd operators always create such an object, but this operator never does.
     /// </summary>
-    public string? Namesake { get; init; }
+    public string? SameNamedObject { get; init; }
 
     public SharedObjectsLive Shared { get; init; } = new(PeerServiceHash: null, ClientServiceHash: null, DisruptionBudgetHash: null);
 
@@ -66,13 +66,13 @@ public sealed record EtcdLive
     /// One member's local copy of the etcd member list. The operator uses this copy only to look up peer URLs, never to determine
     /// membership. The value is set only if the cluster has lost quorum and uses TLS, which includes a migration to or from TLS.
     /// </summary>
-    public MembershipLive? ListOfOne { get; init; }
+    public MembershipLive? LocalMembership { get; init; }
 
     /// <summary>
     /// The members that serve linearizable reads but did not return the same etcd member list as <see cref="Membership"/>. The operator
     /// queries each member individually.
     /// </summary>
-    public ImmutableArray<OtherListLive> OtherLists { get; init; } = [];
+    public ImmutableArray<OtherListLive> DivergentMemberLists { get; init; } = [];
 
     /// <summary>All members that have a Kubernetes object or an entry in the etcd member list, sorted by index.</summary>
     public ImmutableArray<MemberLive> Members { get; init; } = [];
@@ -140,7 +140,7 @@ public sealed record EtcdLive
     /// The details of the snapshot to restore, if that snapshot is on another cluster's snapshot PVC. The details come from the other
     /// cluster's record ConfigMap. Null if the manifest references no such snapshot or the other cluster's record does not list the file.
     /// </summary>
-    public KeptSnapshot? KeptElsewhere { get; init; }
+    public KeptSnapshot? SnapshotInOtherCluster { get; init; }
 
     /// <summary>The file name of a snapshot that a user has requested or that is due on schedule. Null if no snapshot is needed.</summary>
     [JsonPropertyName("AskedSnapshot")]
@@ -187,7 +187,7 @@ public sealed record EtcdLive
     /// <summary>
     /// The scheduled start time of the maintenance that is currently due. Null if no maintenance is due or the maintenance is complete.
     /// </summary>
-    public DateTimeOffset? MaintenanceDue { get; init; }
+    public DateTimeOffset? MaintenanceDueAt { get; init; }
 
     /// <summary>All active alarms, including those of removed members. Any alarm blocks all writes.</summary>
     [JsonIgnore]
@@ -207,7 +207,7 @@ public sealed record EtcdLive
     /// True if membership, leadership and health have been stable for the settle time. The settle time is the minimum wait between two
     /// changes to the cluster.
     /// </summary>
-    public required bool Settled { get; init; }
+    public required bool IsSettled { get; init; }
 
     /// <summary>
     /// The time until the cluster counts as stable, or null if the cluster is already stable. The operator uses this value only to schedule

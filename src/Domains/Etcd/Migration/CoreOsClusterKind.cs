@@ -26,7 +26,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     protected override string SpecType => "CoreOsSpec";
 
-    protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
+    protected override void Translate(SpecSection spec, TranslatedSpec translated, string clusterName)
     {
         translated.SetField(TranslatedSpec.CreateText(spec.Location, DefaultRepository), spec.GetPath("repository"), "image", "repository");
         translated.CopyField(spec, "repository", "image", "repository");
@@ -57,11 +57,11 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         translated.SetField(TranslatedSpec.CreateScalar(spec.Location, "true"), spec.GetPath("pod"), "storage", "ephemeral");
         if (spec.GetSection("pod") is { } pod)
         {
-            TranslatePod(pod, translated, cluster);
+            TranslatePod(pod, translated, clusterName);
         }
     }
 
-    private static void TranslatePod(SpecSection pod, TranslatedSpec translated, string cluster)
+    private static void TranslatePod(SpecSection pod, TranslatedSpec translated, string clusterName)
     {
         translated.CopyField(pod, "labels", "podLabels");
         translated.CopyField(pod, "annotations", "podAnnotations");
@@ -69,7 +69,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         translated.CopyField(pod, "tolerations", "tolerations");
         translated.CopyField(pod, "resources", "resources");
         translated.CopyField(pod, "securityContext", "podTemplate", "spec", "securityContext");
-        TranslateAffinity(pod, translated, cluster);
+        TranslateAffinity(pod, translated, clusterName);
         TranslateClaim(pod, translated);
         TranslateEnvironment(pod, translated);
         WarnIfSet(pod, "busyboxImage", "ignored, because this operator does not use an init container to wait for DNS");
@@ -77,18 +77,24 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         WarnIfSet(pod, "ClusterDomain", "ignored, because member addresses do not include the cluster domain");
     }
 
-    private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string cluster)
+    private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string clusterName)
     {
         var hasAntiAffinity = pod["antiAffinity"].Boolean == true;
         if (pod.Has("affinity"))
         {
-            var selectors = new MemberSelectors(("etcd_cluster", cluster, ObjectLabels.Cluster), ("app", "etcd", ObjectLabels.Application));
+            var selectors = new MemberSelectors(
+                ("etcd_cluster", clusterName, ObjectLabels.Cluster),
+                ("app", "etcd", ObjectLabels.Application)
+            );
             translated.SetField(selectors.Translate(pod.Mapping["affinity"]!), pod.GetPath("affinity"), "affinity");
         }
         else if (hasAntiAffinity)
         {
             var location = pod.GetLocation("antiAffinity");
-            var memberLabels = TranslatedSpec.CreateMapping(location, (ObjectLabels.Cluster, TranslatedSpec.CreateText(location, cluster)));
+            var memberLabels = TranslatedSpec.CreateMapping(
+                location,
+                (ObjectLabels.Cluster, TranslatedSpec.CreateText(location, clusterName))
+            );
             var term = TranslatedSpec.CreateMapping(
                 location,
                 ("labelSelector", TranslatedSpec.CreateMapping(location, ("matchLabels", memberLabels))),
@@ -187,7 +193,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             "valueFrom",
             "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of valueFrom"
         );
-        reader.ValidateRemaining(variable);
+        reader.ValidateRemainingFields(variable);
 
         // etcd treats an empty variable as unset.
         if (string.IsNullOrEmpty(flagValue))

@@ -20,7 +20,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
 
     protected override string SpecType => "EtcdIoSpec";
 
-    protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
+    protected override void Translate(SpecSection spec, TranslatedSpec translated, string clusterName)
     {
         translated.CopyField(spec, "size", "size");
         translated.CopyField(spec, "imageRegistry", "image", "repository");
@@ -30,11 +30,11 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         ForeignFlag.AddToSpec(translated, ParseCommandLineFlags(spec));
         if (spec.GetSection("podTemplate") is { } template)
         {
-            TranslatePodTemplate(template, translated, cluster);
+            TranslatePodTemplate(template, translated, clusterName);
         }
     }
 
-    private static void TranslatePodTemplate(SpecSection template, TranslatedSpec translated, string cluster)
+    private static void TranslatePodTemplate(SpecSection template, TranslatedSpec translated, string clusterName)
     {
         if (template.GetSection("metadata") is { } metadata)
         {
@@ -48,7 +48,10 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             translated.CopyField(pod, "tolerations", "tolerations");
             if (pod.Has("affinity"))
             {
-                var selectors = new MemberSelectors(("app", cluster, ObjectLabels.Cluster), ("controller", cluster, ObjectLabels.Cluster));
+                var selectors = new MemberSelectors(
+                    ("app", clusterName, ObjectLabels.Cluster),
+                    ("controller", clusterName, ObjectLabels.Cluster)
+                );
                 translated.SetField(selectors.Translate(pod.Mapping["affinity"]!), pod.GetPath("affinity"), "affinity");
             }
         }

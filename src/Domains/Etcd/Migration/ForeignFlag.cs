@@ -48,7 +48,7 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
     /// <summary>Returns the path of the field in <c>spec.options</c> that replaces the flag, or null if the flag has none.</summary>
     private static string[]? FindDedicatedOptionPath(string flagName)
     {
-        if (EtcdOptions.Numbers.FirstOrDefault(option => option.Flag == flagName) is { } numericOption)
+        if (EtcdOptions.NumericOptions.FirstOrDefault(option => option.Flag == flagName) is { } numericOption)
         {
             return [numericOption.Name];
         }

@@ -33,14 +33,14 @@ internal abstract class OtherClusterKind : ManifestKind
         var reader = CreateReader(spec.Findings);
         var foreignSpec = reader.OpenSection(spec, SpecType);
         Translate(foreignSpec, translated, metadata?.Key.Name ?? "");
-        reader.ValidateRemaining(foreignSpec);
-        return translated.Read(metadata, OperatorName);
+        reader.ValidateRemainingFields(foreignSpec);
+        return translated.ReadAsNativeManifest(metadata, OperatorName);
     }
 
     protected static SpecReader CreateReader(FindingList findings) => new(findings, Table.Value);
 
-    /// <param name="cluster">The cluster's name, or an empty string if the manifest has no valid name.</param>
-    protected abstract void Translate(SpecSection spec, TranslatedSpec translated, string cluster);
+    /// <param name="clusterName">The cluster's name, or an empty string if the manifest has no valid name.</param>
+    protected abstract void Translate(SpecSection spec, TranslatedSpec translated, string clusterName);
 
     /// <summary>
     /// Reports an error if the manifest sets the field. Use this method for an unsupported field that cannot be ignored without changing

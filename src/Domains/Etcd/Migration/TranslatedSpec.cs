@@ -72,7 +72,7 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
     /// <summary>Creates an unquoted scalar, whose YAML type is inferred from its text.</summary>
     public static YamlScalar CreateScalar(SourceLocation location, string text) => new(location, text, plain: true);
 
-    public EtcdClusterManifest? Read(Metadata? metadata, string operatorName)
+    public EtcdClusterManifest? ReadAsNativeManifest(Metadata? metadata, string operatorName)
     {
         var findings = new FindingList();
         var manifest = NativeKind.Read(metadata, new(_spec, Root, findings)) as EtcdClusterManifest;

@@ -13,7 +13,7 @@ internal static class CommonDecisions
     /// Runs the quorum safety checks for <paramref name="step"/>. If all checks pass, returns a decision to run that step. If
     /// <paramref name="preparation"/> is set, it runs instead.
     /// </summary>
-    public static Decision<EtcdStep> RunIfSafe<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
+    public static Decision<EtcdStep> DecideGatedStep<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
         where TGated : EtcdStep, IGatedStep
     {
         var gateResult = context.Gate(context, step);
@@ -28,7 +28,7 @@ internal static class CommonDecisions
             return new Progress($"safety checks to pass: {failedCheck.Message} (next step: {sentence})");
         }
 
-        return UnrunnableMemberRules.FindBlocker(context)
+        return UnrunnableMemberRules.DecideUnrunnableVoterBlocker(context)
             ?? new Blocked(failedCheck.Rule, $"cannot {sentence}: {failedCheck.Message}", GetRemediation(failedCheck));
     }
 
@@ -47,11 +47,11 @@ internal static class CommonDecisions
             _ => "The operator resumes automatically when the members are reachable and healthy",
         };
 
-    public static Progress AwaitRecreation(EtcdPlanningContext context, MemberLive member) =>
+    public static Progress DecideRecreationWait(EtcdPlanningContext context, MemberLive member) =>
         new($"StatefulSet {context.GetName(member.Index)} to be deleted so that it can be recreated");
 
     /// <summary>Returns whether a healthy quorum holds the data, so that advice may discard the data of an unhealthy member.</summary>
-    public static bool HasOtherCopies(EtcdPlanningContext context) => context.Live.Membership is not null && context.HasHealthyQuorum;
+    public static bool HasHealthyDataCopies(EtcdPlanningContext context) => context.Live.Membership is not null && context.HasHealthyQuorum;
 
     /// <summary>Returns the instruction for adding an approval to the cluster's manifest, as part of a sentence.</summary>
     public static Remedy DescribeApproval(EtcdPlanningContext context, string digest, params ImmutableArray<string> members) =>
@@ -61,7 +61,7 @@ internal static class CommonDecisions
         ApprovalAdvice.Describe(approval, context.Desired.Approvals, $"the manifest in {context.Desired.Source.Path}");
 
     /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
-    public static Decision<EtcdStep>? DeleteClaim(EtcdPlanningContext context, int index, ClaimLive? claim) =>
+    public static Decision<EtcdStep>? DecideClaimDeletion(EtcdPlanningContext context, int index, ClaimLive? claim) =>
         claim switch
         {
             null => null,
@@ -70,7 +70,7 @@ internal static class CommonDecisions
         };
 
     /// <param name="description">A sentence that describes the approved action. The text has no trailing period.</param>
-    public static Blocked BlockUnreadApproval(EtcdPlanningContext context, string description) =>
+    public static Blocked CreateUnreadApprovalBlocker(EtcdPlanningContext context, string description) =>
         new(
             EtcdBlockers.ApprovalUnread,
             $"{description}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been "
@@ -85,7 +85,7 @@ internal static class CommonDecisions
     /// and the Raft log position. The recorded position never decreases. The write also records whether the current rollout is complete,
     /// and lists the members that do not run the accepted manifest yet.
     /// </summary>
-    public static Decision<EtcdStep> WriteRecord(
+    public static Decision<EtcdStep> DecideRecordWrite(
         EtcdPlanningContext context,
         EtcdRecord record,
         string reason,
@@ -118,17 +118,17 @@ internal static class CommonDecisions
     private static bool IsBehindRecord(LogPosition position, EtcdRecord record) =>
         record.LastLogPosition is { } recordedPosition && position.IsBehind(recordedPosition);
 
-    public static Decision<EtcdStep> WriteIntent(EtcdPlanningContext context, EtcdIntent intent, string reason) =>
-        WriteRecord(context, context.Record with { Intent = intent }, reason);
+    public static Decision<EtcdStep> DecideIntentWrite(EtcdPlanningContext context, EtcdIntent intent, string reason) =>
+        DecideRecordWrite(context, context.Record with { Intent = intent }, reason);
 
-    public static Decision<EtcdStep> ClearIntent(EtcdPlanningContext context, string reason) =>
-        WriteRecord(context, context.Record with { Intent = null }, reason);
+    public static Decision<EtcdStep> DecideIntentRemoval(EtcdPlanningContext context, string reason) =>
+        DecideRecordWrite(context, context.Record with { Intent = null }, reason);
 
     /// <summary>
     /// Returns the write that announces the next member change of a rollout. The write marks the rollout as begun, so that the rollout can
     /// finish outside the maintenance window. A repair neither begins the rollout nor waits for the window.
     /// </summary>
-    public static EtcdStep.WriteRecord AnnounceIntent(EtcdRecord record, EtcdIntent intent, string reason) =>
+    public static EtcdStep.WriteRecord CreateIntentAnnouncement(EtcdRecord record, EtcdIntent intent, string reason) =>
         intent.IsRepair
             ? new(record with { Intent = intent }, reason)
             : new(record with { Intent = intent, HasStarted = true }, reason) { Purpose = RecordPurpose.PlannedDisruption };

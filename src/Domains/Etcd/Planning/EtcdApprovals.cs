@@ -76,12 +76,12 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
     }
 
     /// <summary>The digest changes if another member starts to respond, or if the surviving member's applied Raft index changes.</summary>
-    public string HashMemberRecovery(string incarnation, int survivorIndex, ulong appliedIndex, IEnumerable<int> unresponsive) =>
+    public string HashMemberRecovery(string incarnation, int survivorIndex, ulong appliedIndex, IEnumerable<int> unresponsiveIndexes) =>
         ComputeDigest(
             [incarnation],
             (
                 Invariant($"go on with {Names.GetMemberName(survivorIndex)} at index {appliedIndex}"),
-                $"without {string.Join(", ", unresponsive.Select(Names.GetMemberName))}"
+                $"without {string.Join(", ", unresponsiveIndexes.Select(Names.GetMemberName))}"
             )
         );
 
@@ -111,6 +111,6 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
             cluster,
             storageIds,
             effects.Select(effect => new DataEffect(effect.Name, effect.Before, "")),
-            usedApprovals: 0
+            usedApprovalCount: 0
         );
 }

@@ -35,7 +35,7 @@ public static class EtcdPlanner
     )
     {
         var context = new EtcdPlanningContext(desired, live, hashes, gate);
-        var (decision, rule, _) = SelectionMode.Normal.Select(context, PlannerRules.All);
+        var (decision, rule, _) = SelectionMode.Normal.SelectDecision(context, PlannerRules.All);
         if (decision is null || rule is null)
         {
             return (new Decision<EtcdStep>.Converged(), RuleTable<EtcdPlanningContext, EtcdStep>.Converged);
@@ -43,8 +43,8 @@ public static class EtcdPlanner
 
         // A cluster can be blocked for months, and members and clients reject expired certificates.
         var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused;
-        var mayRenew = isBlocked && !rule.HasAny(RuleTraits.StopsRenewal);
-        if (mayRenew && CertificateRules.RenewExpiring(context) is { } renewal)
+        var mayRenew = isBlocked && !rule.HasAnyTrait(RuleTraits.StopsRenewal);
+        if (mayRenew && CertificateRules.DecideCertificateRenewal(context) is { } renewal)
         {
             return (renewal, PlannerRules.Certificates);
         }
@@ -68,13 +68,13 @@ public static class EtcdPlanner
         }
 
         var context = new EtcdPlanningContext(desired, live, hashes, QuorumGateChecks.CheckStep) { IsPostponed = true };
-        if (CertificateRules.RenewExpiring(context) is { } renewal)
+        if (CertificateRules.DecideCertificateRenewal(context) is { } renewal)
         {
             return (renewal, PlannerRules.Certificates);
         }
 
         var mode = SelectionMode.ForPostponedStep(context, mayRun);
-        var selection = mode.Select(context, PlannerRules.All);
+        var selection = mode.SelectDecision(context, PlannerRules.All);
         var isRestoreWithheld = selection is { Decision: null, Rule.Traits: RuleTraits.Restores };
         if (isRestoreWithheld)
         {

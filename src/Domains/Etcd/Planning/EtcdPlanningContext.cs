@@ -76,9 +76,9 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// <summary>The total number of voters in etcd, including the original voters of a cluster that is being imported.</summary>
     public int VoterCount => Voters.Length + ForeignVoters.Length;
 
-    public int HealthyCount => Voters.Count(MemberHealth.IsHealthyVoter) + ForeignVoters.Count(member => member.IsHealthy);
+    public int HealthyVoterCount => Voters.Count(MemberHealth.IsHealthyVoter) + ForeignVoters.Count(member => member.IsHealthy);
 
-    public bool HasHealthyQuorum => HealthyCount >= Quorum.GetMajority(VoterCount);
+    public bool HasHealthyQuorum => HealthyVoterCount >= Quorum.GetMajority(VoterCount);
 
     /// <summary>
     /// The leader that all responding etcd members agree on. Null if the members disagree or no member responds. Also null if the leader is
@@ -105,7 +105,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// record. Divergence is ruled out if all members report the same etcd member list and that list contains every known member.
     /// </summary>
     public LogPosition? CertainPosition =>
-        Live.OtherLists.IsEmpty && Live.Members.All(member => member.Entry is not null) ? Position : null;
+        Live.DivergentMemberLists.IsEmpty && Live.Members.All(member => member.Entry is not null) ? Position : null;
 
     /// <summary>The status responses of the members in the etcd member list.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
@@ -121,8 +121,8 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
 
     public string GetName(int index) => Names.GetMemberName(index);
 
-    public BlockerFix SuggestPodDeletion(string pod, bool isForced = false) =>
-        new BlockerFix.DeletePod(Live.Cluster.Namespace, pod, isForced);
+    public BlockerFix SuggestPodDeletion(string podName, bool isForced = false) =>
+        new BlockerFix.DeletePod(Live.Cluster.Namespace, podName, isForced);
 
     public EtcdApprovals Digests => new(Desired.Cluster);
 
@@ -186,7 +186,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// </summary>
     public IEnumerable<MemberLive> StoppedVoters =>
         Live
-            .Members.Where(member => Live.Membership is null ? member.Boot is { Sealed: true } : member.Entry is { IsLearner: false })
+            .Members.Where(member => Live.Membership is null ? member.Boot is { IsSealed: true } : member.Entry is { IsLearner: false })
             .Where(MemberHealth.IsStopped);
 
     /// <summary>

@@ -21,8 +21,8 @@ internal sealed record SelectionMode(
     {
         var allowedTraits = isRestarting ? RuleTraits.Routine | RuleTraits.Restarts : RuleTraits.Routine;
         return new(
-            Allows: (rule, _) => rule.HasAny(allowedTraits),
-            AfterWithholding: (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
+            Allows: (rule, _) => rule.HasAnyTrait(allowedTraits),
+            AfterWithholding: (mode, rule) => rule.HasAnyTrait(RuleTraits.RevertsDrift) ? mode : null
         );
     }
 
@@ -37,16 +37,19 @@ internal sealed record SelectionMode(
         var mayGrow = record.FailedJoins == 0 || context.Voters.Length < record.Voters;
         var allowedTraits = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
         var fallbackMode = record is { Intent: null, Successor: null }
-            ? new SelectionMode(Allows: (rule, step) => rule.HasAny(allowedTraits) && mayRun(step), AfterWithholding: (mode, _) => mode)
+            ? new SelectionMode(
+                Allows: (rule, step) => rule.HasAnyTrait(allowedTraits) && mayRun(step),
+                AfterWithholding: (mode, _) => mode
+            )
             : null;
         return new(
             Allows: (_, step) => mayRun(step),
-            AfterWithholding: (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : fallbackMode
+            AfterWithholding: (mode, rule) => rule.HasAnyTrait(RuleTraits.StopsCluster) ? mode : fallbackMode
         );
     }
 
     /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>
-    public Selection Select(EtcdPlanningContext context, IEnumerable<PlannerRule> rules)
+    public Selection SelectDecision(EtcdPlanningContext context, IEnumerable<PlannerRule> rules)
     {
         var mode = this;
         EtcdStep? withheldStep = null;
@@ -60,7 +63,7 @@ internal sealed record SelectionMode(
             var step = (decision as Decision<EtcdStep>.Act)?.Step;
             if (step is null || mode.Allows(rule, step))
             {
-                return new(AddedSettingRules.BlockStart(context, decision) ?? decision, rule, withheldStep);
+                return new(AddedSettingRules.DecideStartBlocker(context, decision) ?? decision, rule, withheldStep);
             }
 
             withheldStep ??= step;
@@ -78,5 +81,5 @@ internal sealed record SelectionMode(
 
 /// <param name="Decision">The selected decision, or null if no rule was selected.</param>
 /// <param name="Rule">The rule at which the search ended, or null if all rules were evaluated.</param>
-/// <param name="Withheld">The first step that the mode did not allow, or null if it withheld no step.</param>
-internal readonly record struct Selection(Decision<EtcdStep>? Decision, PlannerRule? Rule, EtcdStep? Withheld);
+/// <param name="WithheldStep">The first step that the mode did not allow, or null if it withheld no step.</param>
+internal readonly record struct Selection(Decision<EtcdStep>? Decision, PlannerRule? Rule, EtcdStep? WithheldStep);

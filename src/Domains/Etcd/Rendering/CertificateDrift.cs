@@ -29,7 +29,10 @@ internal static class CertificateDrift
         var isGeneratedCaBroken = tls.ExternalSecret is null && authority.Error is not null;
         if (isGeneratedCaBroken)
         {
-            var missingCa = ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate");
+            var missingCa = ObjectDrift.CreateMissingObjectFact(
+                $"Secret/{names.Authority}",
+                "restore the Secret, or change spec.tls.rotate"
+            );
             facts.Add(missingCa with { Live = "missing or unusable" });
         }
 
@@ -51,7 +54,7 @@ internal static class CertificateDrift
         return facts;
     }
 
-    private static bool UsesTls(MemberLive member) => (member.StatefulSet?.Trusted ?? member.Pod?.Trusted) is not null;
+    private static bool UsesTls(MemberLive member) => (member.StatefulSet?.TrustedKeys ?? member.Pod?.TrustedKeys) is not null;
 
     private static bool HasUsedPeerTls(EtcdLive live, MemberLive member) =>
         member.Claim is not null && live.Record!.Encrypted is { } encrypted && encrypted.Indexes.Contains(member.Index);
@@ -65,12 +68,12 @@ internal static class CertificateDrift
     /// <summary>A member does not use its Secret's trust bundle, so the operator does not keep that copy current.</summary>
     private static string[] ListPossiblyEditedKeys(CertificateLive certificate, AuthorityLive authority, bool isClient)
     {
-        if (!authority.Trusted.Contains(certificate.Issuer))
+        if (!authority.TrustedKeys.Contains(certificate.Issuer))
         {
             return [CertificateSecret.CertificateKey, CertificateSecret.PrivateKey];
         }
 
-        return isClient && certificate.Trusted != authority.Trusted ? [CertificateSecret.TrustKey] : [];
+        return isClient && certificate.TrustedKeys != authority.TrustedKeys ? [CertificateSecret.TrustKey] : [];
     }
 
     private static IEnumerable<DriftFact> FindEditedKeys(V1Secret secret, string[] suspectKeys)
@@ -104,7 +107,7 @@ internal static class CertificateDrift
                 return FindEditedKeys(secret, ListPossiblyEditedKeys(certificate, authority, isClient));
             }
 
-            return [ObjectDrift.DescribeMissing($"Secret/{secretName}", Reissued)];
+            return [ObjectDrift.CreateMissingObjectFact($"Secret/{secretName}", Reissued)];
         }
     }
 }

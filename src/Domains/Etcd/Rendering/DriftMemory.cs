@@ -28,7 +28,7 @@ internal sealed class DriftMemory
     public bool IsRecreating { get; private set; }
 
     /// <summary>The operator labels the template before the pod, and can be interrupted or restarted in between.</summary>
-    public bool AwaitsRole(int index) => _indexesAwaitingVoterLabel?.Contains(index) ?? true;
+    public bool IsAwaitingVoterLabel(int index) => _indexesAwaitingVoterLabel?.Contains(index) ?? true;
 
     public void Observe(EtcdLive live)
     {
@@ -52,25 +52,25 @@ internal sealed class DriftMemory
 
     private bool HasNotReceivedVoterLabel(MemberLive member)
     {
-        if (member.Pod is not { VoterRole: false })
+        if (member.Pod is not { HasVoterRole: false })
         {
             return false;
         }
 
-        return member.StatefulSet is { VoterRole: false } || AwaitsRole(member.Index);
+        return member.StatefulSet is { HasVoterRole: false } || IsAwaitingVoterLabel(member.Index);
     }
 
     /// <summary>
     /// Classifies the differences in users and roles as a pending change until etcd has matched the accepted manifest once.
     /// </summary>
-    public IEnumerable<DriftFact> AttributeAuthChanges(EtcdAuth? accepted, EtcdLive live, DriftFact[] facts)
+    public IEnumerable<DriftFact> TrackAndMarkPendingAuthChanges(EtcdAuth? acceptedAuth, EtcdLive live, DriftFact[] facts)
     {
         if (facts.Length == 0 && live.Record is { HasAuth: true })
         {
-            _appliedAuth = new(accepted);
+            _appliedAuth = new(acceptedAuth);
         }
 
-        var isChangePending = _appliedAuth is { } appliedAuth && appliedAuth.Value != accepted;
+        var isChangePending = _appliedAuth is { } appliedAuth && appliedAuth.Value != acceptedAuth;
         if (!isChangePending)
         {
             return facts;
@@ -80,7 +80,7 @@ internal sealed class DriftMemory
     }
 
     /// <summary>Returns the variables that were removed from a boot ConfigMap after the running etcd process had loaded them.</summary>
-    public IEnumerable<DriftFact> TrackLoadedSettings(int memberIndex, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
+    public IEnumerable<DriftFact> TrackRemovedSettingsStillInUse(int memberIndex, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
     {
         var etcdStatus = pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd");
         var startedAt = etcdStatus?.State?.Running?.StartedAt;

@@ -15,7 +15,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
     public void Forget(ClusterKey cluster) => _memoryByCluster.TryRemove(cluster, out _);
 
     public static bool CanCompare(EtcdLive live) =>
-        live is { Record: { ClusterId: not null, Accepted: not null, Deleted: null }, Foreign.IsEmpty: true };
+        live is { Record: { ClusterId: not null, Accepted: not null, Deleted: null }, ForeignObjects.IsEmpty: true };
 
     public async Task<ImmutableArray<DriftFact>> DetectAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         {
             facts.AddRange(EtcdStateDrift.CompareMembership(target, live, new EtcdNames(live.Cluster), record));
             var authFacts = EtcdStateDrift.CompareAuthentication(target, live).ToArray();
-            facts.AddRange(memory.AttributeAuthChanges(target.Spec.Auth, live, authFacts));
+            facts.AddRange(memory.TrackAndMarkPendingAuthChanges(target.Spec.Auth, live, authFacts));
         }
 
         // An import knows the cluster's ID before the operator has created any object.
@@ -68,7 +68,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
             return [];
         }
 
-        var reason = live.Foreign.IsEmpty ? "the operator has no record of a running cluster" : "some objects have another owner";
+        var reason = live.ForeignObjects.IsEmpty ? "the operator has no record of a running cluster" : "some objects have another owner";
         return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
     }
 
@@ -85,15 +85,15 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         var memberName = names.GetMemberName(member.Index);
         if (expectedObjects.FindSkipReason(member) is { } skipReason)
         {
-            return [EtcdStateDrift.SkipProcess(memberName, skipReason)];
+            return [EtcdStateDrift.CreateUncheckedProcessFact(memberName, skipReason)];
         }
 
         var pod = view.Pods.Find(live.Cluster.Namespace, names.GetPodName(member.Index));
         var bootConfigMapFacts = objectFacts.RemoveAll(fact => fact.Target != $"ConfigMap/{names.GetBootName(member.Index)}");
-        var staleSettingFacts = expectedObjects.Memory.TrackLoadedSettings(member.Index, pod, bootConfigMapFacts);
+        var staleSettingFacts = expectedObjects.Memory.TrackRemovedSettingsStillInUse(member.Index, pod, bootConfigMapFacts);
         if (EtcdStateDrift.IsRestarting(live.Record!.Intent, member))
         {
-            return staleSettingFacts.Append(EtcdStateDrift.SkipProcess(memberName, "the member is restarting"));
+            return staleSettingFacts.Append(EtcdStateDrift.CreateUncheckedProcessFact(memberName, "the member is restarting"));
         }
 
         return staleSettingFacts.Concat(EtcdStateDrift.CompareMember(target, member, names, hashes));

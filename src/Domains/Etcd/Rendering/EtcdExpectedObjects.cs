@@ -8,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>Lists the objects of a running etcd cluster. Each member is rendered from the manifest that applies to that member.</summary>
-internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, EtcdHashes hashes)
+internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive live, EtcdHashes hashes)
 {
     private readonly EtcdNames _names = new(live.Cluster);
     private readonly EtcdRecord _record = live.Record!;
@@ -24,7 +24,7 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
             [
                 .. ListSharedObjects(),
                 .. live.Members.SelectMany(ListMemberObjects),
-                new MemberClaims($"data-{live.Cluster.Name}-", accepted.Owner),
+                new MemberClaims($"data-{live.Cluster.Name}-", acceptedTarget.Owner),
             ]
         );
 
@@ -38,7 +38,7 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
         var shouldRun =
             !isJoiningOrLeaving
             && !isDiscarded
-            && MemberExpectation.ShouldRun(new MemberTarget(accepted, live, member.Index, hashes), member);
+            && MemberExpectation.ShouldRun(new MemberTarget(acceptedTarget, live, member.Index, hashes), member);
         return shouldRun ? null : "the member is joining, leaving or stopping";
     }
 
@@ -56,31 +56,37 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
 
     private IEnumerable<ExpectedObject> ListSharedObjects()
     {
-        var inputs = new TargetValues(accepted);
-        yield return new(V1Service.KubeKind, _names.PeerService, _ => EtcdRendering.RenderPeerService(accepted)) { Inputs = inputs };
-        yield return new(V1Service.KubeKind, _names.ClientService, _ => EtcdRendering.RenderClientService(accepted)) { Inputs = inputs };
-        if (VoterBudget.ComputeMinAvailable(accepted, live, hashes) is { } minAvailable)
+        var inputs = new TargetValues(acceptedTarget);
+        yield return new(V1Service.KubeKind, _names.PeerService, _ => EtcdRendering.RenderPeerService(acceptedTarget))
+        {
+            CacheInputs = inputs,
+        };
+        yield return new(V1Service.KubeKind, _names.ClientService, _ => EtcdRendering.RenderClientService(acceptedTarget))
+        {
+            CacheInputs = inputs,
+        };
+        if (VoterBudget.ComputeMinAvailable(acceptedTarget, live, hashes) is { } minAvailable)
         {
             yield return new(
                 V1PodDisruptionBudget.KubeKind,
                 _names.DisruptionBudget,
-                _ => EtcdRendering.RenderDisruptionBudget(accepted, minAvailable)
+                _ => EtcdRendering.RenderDisruptionBudget(acceptedTarget, minAvailable)
             )
             {
-                Inputs = (inputs, minAvailable),
+                CacheInputs = (inputs, minAvailable),
             };
         }
 
-        yield return new(V1NetworkPolicy.KubeKind, _names.NetworkPolicy, _ => EtcdRendering.RenderNetworkPolicy(accepted))
+        yield return new(V1NetworkPolicy.KubeKind, _names.NetworkPolicy, _ => EtcdRendering.RenderNetworkPolicy(acceptedTarget))
         {
-            Inputs = inputs,
+            CacheInputs = inputs,
             SkipReason = IsImportUnrequested ? "Git does not request the current import" : null,
         };
     }
 
     private IEnumerable<Expectation> ListMemberObjects(MemberLive member)
     {
-        var memberTarget = new MemberTarget(accepted, live, member.Index, hashes).Current;
+        var memberTarget = new MemberTarget(acceptedTarget, live, member.Index, hashes).Current;
         var claim = ExpectClaim(member, memberTarget);
         if (IsAbsent(member))
         {
@@ -104,9 +110,9 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
                 PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(memberTarget, member.Index, isVoter), (V1StatefulSet)statefulSet)
         )
         {
-            Inputs = (new TargetValues(memberTarget), isVoter),
+            CacheInputs = (new TargetValues(memberTarget), isVoter),
             IsSameManifest = null,
-            WhenMissing = "recreated without data loss",
+            ActionWhenMissing = "recreated without data loss",
             SkipReason = IsRecreatedForExpansion(member) ? "it is being recreated for a larger volume" : null,
             Interpret = fact => AdjustDriftForMemberState(member, fact),
         };
@@ -117,12 +123,12 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
         new(
             V1ConfigMap.KubeKind,
             _names.GetBootName(member.Index),
-            _ => EtcdRendering.RenderSealedBoot(accepted, member.Index, _record.Incarnation)
+            _ => EtcdRendering.RenderSealedBoot(acceptedTarget, member.Index, _record.Incarnation)
         )
         {
-            Inputs = (new TargetValues(accepted), _record.Incarnation),
+            CacheInputs = (new TargetValues(acceptedTarget), _record.Incarnation),
             HasInitialForm = true,
-            WhenMissing = "recreated and sealed",
+            ActionWhenMissing = "recreated and sealed",
             Interpret = fact => AdjustDriftForMemberState(member, fact),
         };
 
@@ -130,7 +136,7 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
     private ExpectedClaim ExpectClaim(MemberLive member, EtcdTarget memberTarget)
     {
         var templateSize = (memberTarget.Spec.Storage as MemberStorage.Persistent)?.Size;
-        var acceptedSize = (accepted.Spec.Storage as MemberStorage.Persistent)?.Size;
+        var acceptedSize = (acceptedTarget.Spec.Storage as MemberStorage.Persistent)?.Size;
         var isLargerThanTemplate = templateSize < member.Claim?.Size;
         var sizeOverride = isLargerThanTemplate ? acceptedSize : null;
         return new ExpectedClaim(_names.GetClaimName(member.Index), sizeOverride);
@@ -152,7 +158,7 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
 
     /// <summary>A dedicated planner rule restores the role label, after checking that the member can serve clients.</summary>
     private DriftFact AdjustRoleLabelDrift(MemberLive member, DriftFact fact) =>
-        Memory.AwaitsRole(member.Index)
+        Memory.IsAwaitingVoterLabel(member.Index)
             ? DriftFact.CreateNotChecked(fact.Target, fact.Path, "the label was either removed or has not been added yet")
             : fact with
             {
@@ -178,5 +184,5 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
         member is { StatefulSet: null or { Terminating: true }, Pod.Terminating: false }
         && _record.Waiting is { } waiting
         && waiting.Indexes.Contains(member.Index)
-        && accepted.PreviousSpec.Storage != accepted.Spec.Storage;
+        && acceptedTarget.PreviousSpec.Storage != acceptedTarget.Spec.Storage;
 }

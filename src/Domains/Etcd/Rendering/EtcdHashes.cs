@@ -89,7 +89,7 @@ public sealed record EtcdHashes(
                 desired.Owner,
                 desired.Spec,
                 desired.Defaults,
-                desired.Transport.Trust,
+                desired.Transport.TrustBundle,
                 desired.Transport.Clients,
                 desired.Transport.HasPeerCertificates,
                 desired.Transport.IsEncrypted(index),

@@ -61,11 +61,11 @@ public static partial class EtcdRendering
     private static V1ConfigMap RenderBootConfigMap(
         EtcdTarget desired,
         int index,
-        string state,
+        string initialClusterState,
         string initialCluster,
         string incarnation
     ) =>
-        WithHash(
+        AddHashAnnotation(
             new V1ConfigMap
             {
                 ApiVersion = "v1",
@@ -74,7 +74,7 @@ public static partial class EtcdRendering
                 Data = new Dictionary<string, string>
                 {
                     [EtcdBoot.InitialClusterKey] = initialCluster,
-                    [EtcdBoot.StateKey] = state,
+                    [EtcdBoot.StateKey] = initialClusterState,
                     [EtcdBoot.TokenKey] = incarnation,
                 },
             }

@@ -19,7 +19,7 @@ public static partial class EtcdRendering
     /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
     /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
-    internal static LeafRequest CreateMemberRequest(EtcdTarget desired, int index)
+    internal static LeafRequest CreateMemberCertificateRequest(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         var tls = desired.Spec.Tls ?? new EtcdTls();
@@ -91,27 +91,33 @@ public static partial class EtcdRendering
         EtcdTarget desired,
         string name,
         int? member,
-        KeyPair pair,
-        string trust,
+        KeyPair keyPair,
+        string trustBundle,
         TrustHistory history
     )
     {
         var labels = member is { } memberIndex ? GetMemberLabels(desired, memberIndex) : GetClusterLabels(desired);
         var secret = RenderSecret(desired, name, labels);
         secret.Metadata.Annotations[EtcdNames.TrustHistoryAnnotation] = history.ToString();
-        secret.Data = CertificateSecret.CreateData(pair, trust);
+        secret.Data = CertificateSecret.CreateData(keyPair, trustBundle);
         return secret;
     }
 
     /// <summary>Renders the Secret that holds the CA. No member pod mounts this Secret.</summary>
-    /// <param name="previous">
+    /// <param name="previousCa">
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
     /// <param name="rotation">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
-    internal static V1Secret RenderAuthoritySecret(EtcdTarget desired, KeyPair pair, string trust, KeyPair? previous, string? rotation)
+    internal static V1Secret RenderAuthoritySecret(
+        EtcdTarget desired,
+        KeyPair keyPair,
+        string trustBundle,
+        KeyPair? previousCa,
+        string? rotation
+    )
     {
         var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, GetClusterLabels(desired));
-        secret.Data = CertificateSecret.CreateData(pair, trust, previous);
+        secret.Data = CertificateSecret.CreateData(keyPair, trustBundle, previousCa);
         if (rotation is not null)
         {
             secret.Metadata.Annotations[EtcdNames.RotationAnnotation] = rotation;
@@ -129,7 +135,7 @@ public static partial class EtcdRendering
             Type = CertificateSecret.Type,
         };
 
-    private static bool HasCertificates(EtcdTarget desired) => desired.Transport.Trust is not null;
+    private static bool HasCertificates(EtcdTarget desired) => desired.Transport.TrustBundle is not null;
 
     private static IEnumerable<string> ListCertificateFlags(EtcdTransport transport)
     {
@@ -151,7 +157,7 @@ public static partial class EtcdRendering
     /// volume therefore takes the trust bundle from a pod annotation instead of the Secret. As a result, a pod always starts with the trust
     /// bundle from its own pod template.
     /// </summary>
-    private static V1Volume RenderCertificateVolume(string secret) =>
+    private static V1Volume RenderCertificateVolume(string secretName) =>
         new()
         {
             Name = CertificatesVolume,
@@ -164,7 +170,7 @@ public static partial class EtcdRendering
                     {
                         Secret = new V1SecretProjection
                         {
-                            Name = secret,
+                            Name = secretName,
                             Items = [MapKeyToFile(CertificateSecret.CertificateKey), MapKeyToFile(CertificateSecret.PrivateKey)],
                         },
                     },
@@ -192,7 +198,7 @@ public static partial class EtcdRendering
     /// <summary>
     /// The environment variables that let <c>kubectl exec POD -- etcdctl …</c> connect to a member over TLS without further flags.
     /// </summary>
-    private static readonly V1EnvVar[] ToolVariables =
+    private static readonly V1EnvVar[] EtcdctlTlsVariables =
     [
         new() { Name = "ETCDCTL_ENDPOINTS", Value = $"https://localhost:{EtcdNames.ClientPort}" },
         new() { Name = "ETCDCTL_CACERT", Value = $"{CertificatesMount}/{CertificateSecret.TrustKey}" },
@@ -209,11 +215,11 @@ public static partial class EtcdRendering
 
     private static V1Volume RenderOperatorTlsVolume(EtcdNames names) => RenderSecretVolume(names.OperatorCertificate);
 
-    private static V1Volume RenderSecretVolume(string secret) =>
+    private static V1Volume RenderSecretVolume(string secretName) =>
         new()
         {
             Name = CertificatesVolume,
-            Secret = new V1SecretVolumeSource { SecretName = secret, DefaultMode = CertificatesMode },
+            Secret = new V1SecretVolumeSource { SecretName = secretName, DefaultMode = CertificatesMode },
         };
 
     private static V1KeyToPath MapKeyToFile(string key) => new() { Key = key, Path = key };

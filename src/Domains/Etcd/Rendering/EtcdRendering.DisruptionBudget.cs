@@ -12,9 +12,9 @@ public static partial class EtcdRendering
     /// member replacement.
     /// </summary>
     public static V1PodDisruptionBudget RenderDisruptionBudget(EtcdTarget desired, int minAvailable) =>
-        WithHash(RenderBareBudget(desired, minAvailable));
+        AddHashAnnotation(RenderUnhashedDisruptionBudget(desired, minAvailable));
 
-    private static V1PodDisruptionBudget RenderBareBudget(EtcdTarget desired, int minAvailable) =>
+    private static V1PodDisruptionBudget RenderUnhashedDisruptionBudget(EtcdTarget desired, int minAvailable) =>
         new()
         {
             ApiVersion = "policy/v1",

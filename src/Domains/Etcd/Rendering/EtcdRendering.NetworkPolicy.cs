@@ -13,7 +13,7 @@ public static partial class EtcdRendering
     /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
     /// clients by default. The metrics port is always open for kubelets and Prometheus.
     /// </summary>
-    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => WithHash(RenderUnhashedNetworkPolicy(desired));
+    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => AddHashAnnotation(RenderUnhashedNetworkPolicy(desired));
 
     public static string HashNetworkPolicy(EtcdTarget desired) => ComputeHash(RenderUnhashedNetworkPolicy(desired));
 
@@ -29,7 +29,7 @@ public static partial class EtcdRendering
             clientSources =
             [
                 clusterPods,
-                SelectOperator(desired.OperatorNamespace),
+                CreateOperatorPeer(desired.OperatorNamespace),
                 .. ListSnapshotPeers(desired),
                 .. ParsePeers(clientsJson),
             ];

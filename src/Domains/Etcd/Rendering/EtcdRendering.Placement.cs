@@ -12,7 +12,7 @@ public static partial class EtcdRendering
     /// Narrows each anti-affinity term and spread constraint that would select a snapshot or restore pod. Such a pod would otherwise be
     /// kept away from the members, and it would count as a member when the scheduler places a real one.
     /// </summary>
-    private static void IgnoreToolPods(EtcdTarget desired, V1PodSpec pod)
+    private static void ExcludeToolPodsFromPlacementRules(EtcdTarget desired, V1PodSpec pod)
     {
         var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
         foreach (var term in PodPlacement.ListAntiAffinityTerms(pod))
@@ -52,12 +52,12 @@ public static partial class EtcdRendering
     /// Returns the labels with which a snapshot or restore pod can be scheduled beside the running members. Members from an earlier
     /// operator release have selectors that were not narrowed, so the pod omits the labels that those selectors match.
     /// </summary>
-    private static Dictionary<string, string> GetSchedulableLabels(EtcdTarget desired, string name, ToolPodContext context)
+    private static Dictionary<string, string> GetSchedulableLabels(EtcdTarget desired, string podName, ToolPodContext context)
     {
         var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListAntiAffinitySelectors(pod.Spec, desired.Cluster.Namespace));
         var needsClusterLabel = desired.Spec.Clients is not null && !MayOmitClusterLabel(desired);
         var requiredKey = needsClusterLabel ? ObjectLabels.Cluster : null;
-        return EtcdLabels.AvoidSelectors(GetToolPodLabels(desired, name), selectors, requiredKey);
+        return EtcdLabels.OmitLabelsToAvoidSelectors(GetToolPodLabels(desired, podName), selectors, requiredKey);
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
@@ -68,7 +68,7 @@ public static partial class EtcdRendering
         var selectors = partialPods.SelectMany(partialPod =>
             EtcdLabels.ListAntiAffinitySelectors(partialPod.Pod, desired.Cluster.Namespace)
         );
-        var remainingLabels = EtcdLabels.AvoidSelectors(toolLabels, selectors);
+        var remainingLabels = EtcdLabels.OmitLabelsToAvoidSelectors(toolLabels, selectors);
         return !remainingLabels.ContainsKey(ObjectLabels.Cluster);
     }
 }

@@ -23,7 +23,7 @@ public static partial class EtcdRendering
         var pod = RenderRequestedPodSpec(desired, names, index);
         if (desired.Defaults.HasZonePlacement)
         {
-            IgnoreToolPods(desired, pod);
+            ExcludeToolPodsFromPlacementRules(desired, pod);
             PodPlacement.SpreadAcrossZones(GetClusterSelector(desired), pod);
         }
 
@@ -81,7 +81,7 @@ public static partial class EtcdRendering
             Image = desired.Spec.Image,
             Command = [$"{GetBinaryFolder(desired)}/etcd"],
             Args = ListArguments(desired, names, index),
-            Env = desired.Transport.Clients == TlsMode.Disabled ? null : ToolVariables,
+            Env = desired.Transport.Clients == TlsMode.Disabled ? null : EtcdctlTlsVariables,
             EnvFrom = [new V1EnvFromSource { ConfigMapRef = new V1ConfigMapEnvSource { Name = names.GetBootName(index) } }],
             Ports =
             [

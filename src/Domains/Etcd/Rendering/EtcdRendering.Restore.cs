@@ -150,7 +150,7 @@ public static partial class EtcdRendering
         EtcdTarget desired,
         int index,
         string incarnation,
-        string path,
+        string snapshotPath,
         string? operatorImage
     )
     {
@@ -158,7 +158,7 @@ public static partial class EtcdRendering
         var image = desired.Spec.Image;
         var snapshotToolPath = GetSnapshotToolPath(desired, image, desired.Spec.Version);
         var snapshotMount = MountSnapshotsReadOnly();
-        string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
+        string[] checkArguments = ["check-snapshot", snapshotPath, $"{desired.Spec.Version}"];
         V1Container[] versionCheck = operatorImage is null
             ? []
             : [ToolPods.RenderOperatorTool("check", operatorImage, store: null, checkArguments, snapshotMount)];
@@ -168,7 +168,7 @@ public static partial class EtcdRendering
             snapshotToolPath,
             "snapshot",
             "restore",
-            path,
+            snapshotPath,
             $"--data-dir={DataMount}/data",
             $"--name={names.GetMemberName(index)}",
             $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
@@ -176,8 +176,8 @@ public static partial class EtcdRendering
             $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
             .. revisionFlags,
         ];
-        var statusContainer = RenderTool("status", image, [snapshotToolPath, "snapshot", "status", path], snapshotMount);
-        return [statusContainer, .. versionCheck, RenderTool("restore", image, restoreCommand, snapshotMount, MountData())];
+        var statusContainer = RenderToolContainer("status", image, [snapshotToolPath, "snapshot", "status", snapshotPath], snapshotMount);
+        return [statusContainer, .. versionCheck, RenderToolContainer("restore", image, restoreCommand, snapshotMount, MountData())];
     }
 
     private static V1VolumeMount MountData() => new() { Name = DataVolume, MountPath = DataMount };
@@ -185,7 +185,7 @@ public static partial class EtcdRendering
     private static V1VolumeMount MountKeys() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
     private static V1Container RenderRestoredServer(EtcdTarget desired, int index) =>
-        RenderTool(
+        RenderToolContainer(
             SnapshotLive.ServingContainer,
             desired.Spec.Image,
             [
@@ -219,7 +219,7 @@ public static partial class EtcdRendering
         var usesTls = externalEtcd.Secret is not null;
         var saveCommand = RenderSaveCommand(desired, externalEtcd.Endpoint, usesTls, snapshotPath);
         V1VolumeMount[] mounts = usesTls ? [MountSnapshots(), MountCertificates()] : [MountSnapshots()];
-        return RenderTool("copy", desired.Spec.Image, saveCommand, mounts);
+        return RenderToolContainer("copy", desired.Spec.Image, saveCommand, mounts);
     }
 
     public static string GetRestoreKey(ClusterKey cluster, int index, EtcdRestore source)

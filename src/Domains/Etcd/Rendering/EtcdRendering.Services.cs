@@ -13,7 +13,7 @@ public static partial class EtcdRendering
     /// Renders the headless Service that gives each member a DNS name. It includes unready pods, because a member cannot become ready until
     /// its peers can reach it.
     /// </summary>
-    public static V1Service RenderPeerService(EtcdTarget desired) => WithHash(RenderBarePeerService(desired));
+    public static V1Service RenderPeerService(EtcdTarget desired) => AddHashAnnotation(RenderUnhashedPeerService(desired));
 
     /// <summary>Renders the client Service. It selects only voters, because a learner rejects client requests.</summary>
     public static V1Service RenderClientService(EtcdTarget desired)
@@ -39,7 +39,7 @@ public static partial class EtcdRendering
         return annotationsJson == PodSettings.EmptyJson ? hash : Hash($"{hash} {annotationsJson}");
     }
 
-    private static V1Service RenderBarePeerService(EtcdTarget desired)
+    private static V1Service RenderUnhashedPeerService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
         return RenderService(

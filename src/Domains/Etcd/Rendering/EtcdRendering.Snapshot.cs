@@ -42,7 +42,7 @@ public static partial class EtcdRendering
     /// directory. The restore verifies the checksum. A temporary etcd server then serves the restored data, and a query confirms that the
     /// backup is usable.
     /// </summary>
-    /// <param name="file">The logical name of the snapshot, which describes why the snapshot is taken.</param>
+    /// <param name="logicalName">The logical name of the snapshot, which describes why the snapshot is taken.</param>
     /// <param name="storedFile">The name of the snapshot file on the PVC.</param>
     /// <param name="index">The index of the member to take the snapshot from.</param>
     /// <param name="version">The etcd version of the member to take the snapshot from.</param>
@@ -53,7 +53,7 @@ public static partial class EtcdRendering
     /// </param>
     public static V1Pod RenderSnapshotPod(
         EtcdTarget desired,
-        string file,
+        string logicalName,
         string storedFile,
         int index,
         EtcdVersion version,
@@ -77,13 +77,13 @@ public static partial class EtcdRendering
         string[] restoreCommand = [snapshotToolPath, "snapshot", "restore", snapshotPath, $"--data-dir={RestoredFolder}"];
         V1Container[] sequentialContainers =
         [
-            RenderTool("save", image, saveCommand, saveMounts),
-            RenderTool("status", toolImage, [snapshotToolPath, "snapshot", "status", snapshotPath], mounts),
-            RenderTool(SnapshotLive.RestoringContainer, toolImage, restoreCommand, mounts),
+            RenderToolContainer("save", image, saveCommand, saveMounts),
+            RenderToolContainer("status", toolImage, [snapshotToolPath, "snapshot", "status", snapshotPath], mounts),
+            RenderToolContainer(SnapshotLive.RestoringContainer, toolImage, restoreCommand, mounts),
         ];
         V1Container[] finalContainers = verifier is null
             ? []
-            : [RenderTestServer(desired, verifier, scratchMount), RenderVerifyContainer(desired, verifier, snapshotPath, file)];
+            : [RenderTestServer(desired, verifier, scratchMount), RenderVerifyContainer(desired, verifier, snapshotPath, logicalName)];
         List<V1Volume> volumes =
         [
             RenderClaimVolume("snapshots", names.SnapshotClaim),
@@ -101,7 +101,7 @@ public static partial class EtcdRendering
             RequestScratchSpace(pod, bytesWithHeadroom);
         }
 
-        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = file;
+        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = logicalName;
         pod.Metadata.Annotations[SnapshotLive.PathAnnotation] = storedFile;
         return pod;
     }
@@ -111,7 +111,7 @@ public static partial class EtcdRendering
     /// has no peers and listens only on the loopback interface.
     /// </summary>
     private static V1Container RenderTestServer(EtcdTarget desired, SnapshotVerifierSettings verifier, V1VolumeMount scratchMount) =>
-        RenderTool(
+        RenderToolContainer(
             SnapshotLive.ServingContainer,
             verifier.Etcd,
             [

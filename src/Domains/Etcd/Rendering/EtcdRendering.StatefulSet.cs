@@ -18,7 +18,7 @@ public static partial class EtcdRendering
     /// </summary>
     public static V1StatefulSet RenderStatefulSet(EtcdTarget desired, int index, bool voter)
     {
-        var statefulSet = RenderBareStatefulSet(desired, index);
+        var statefulSet = RenderUnhashedStatefulSet(desired, index);
         var specHash = HashStatefulSet(desired, statefulSet);
         var settingsHash = HashMemberSettings(desired, index);
         if (voter)
@@ -34,7 +34,7 @@ public static partial class EtcdRendering
             [ObjectLabels.SpecHashAnnotation] = specHash,
             [ObjectLabels.DesiredHashAnnotation] = settingsHash,
         };
-        if (desired.Transport.Trust is { } trust)
+        if (desired.Transport.TrustBundle is { } trust)
         {
             statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustAnnotation] = trust;
             statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
@@ -43,7 +43,7 @@ public static partial class EtcdRendering
         return statefulSet;
     }
 
-    private static V1StatefulSet RenderBareStatefulSet(EtcdTarget desired, int index)
+    private static V1StatefulSet RenderUnhashedStatefulSet(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         return new()

@@ -72,7 +72,7 @@ public static partial class EtcdRendering
         flagValue.StartsWith('/') || flagValue.Contains("=/", StringComparison.Ordinal);
 
     /// <summary>Renders a container that runs a binary from the etcd image.</summary>
-    private static V1Container RenderTool(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
+    private static V1Container RenderToolContainer(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
         new()
         {
             Name = name,

@@ -40,7 +40,8 @@ public static partial class EtcdRendering
     /// <remarks>
     /// <c>ComputeHash</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.
     /// </remarks>
-    public static string HashStatefulSet(EtcdTarget desired, int index) => HashStatefulSet(desired, RenderBareStatefulSet(desired, index));
+    public static string HashStatefulSet(EtcdTarget desired, int index) =>
+        HashStatefulSet(desired, RenderUnhashedStatefulSet(desired, index));
 
     private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)
     {
@@ -50,7 +51,7 @@ public static partial class EtcdRendering
         {
             hash = Hash($"{hash} {desired.Spec.Pods.Annotations}");
         }
-        return desired.Transport.Trust is { } trust ? Hash($"{hash} {trust}") : hash;
+        return desired.Transport.TrustBundle is { } trust ? Hash($"{hash} {trust}") : hash;
     }
 
     /// <summary>
@@ -70,7 +71,7 @@ public static partial class EtcdRendering
         }
 
         fields.Remove("tls");
-        if (desired.Transport is { Trust: { } trust } transport)
+        if (desired.Transport is { TrustBundle: { } trust } transport)
         {
             fields["tls"] = $"{transport.Clients} {transport.HasPeerCertificates} {transport.IsEncrypted(index)} {trust}";
         }
@@ -81,9 +82,9 @@ public static partial class EtcdRendering
     /// <param name="minAvailable">The minAvailable of the PodDisruptionBudget, or null to omit the budget.</param>
     public static SharedObjectsLive HashSharedObjects(EtcdTarget desired, int? minAvailable)
     {
-        var peerServiceHash = ComputeHash(RenderBarePeerService(desired));
+        var peerServiceHash = ComputeHash(RenderUnhashedPeerService(desired));
         var clientServiceHash = HashClientService(desired);
-        var budgetHash = minAvailable is null ? null : ComputeHash(RenderBareBudget(desired, minAvailable.Value));
+        var budgetHash = minAvailable is null ? null : ComputeHash(RenderUnhashedDisruptionBudget(desired, minAvailable.Value));
         return new SharedObjectsLive(peerServiceHash, clientServiceHash, budgetHash);
     }
 

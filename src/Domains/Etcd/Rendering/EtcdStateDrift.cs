@@ -10,20 +10,21 @@ internal static class EtcdStateDrift
     private const string MembersTarget = "etcd/members";
     private const string AuthenticationTarget = "etcd/authentication";
 
-    public static DriftFact SkipProcess(string member, string reason) => DriftFact.CreateNotChecked(MembersTarget, member, reason);
+    public static DriftFact CreateUncheckedProcessFact(string member, string reason) =>
+        DriftFact.CreateNotChecked(MembersTarget, member, reason);
 
-    public static IEnumerable<DriftFact> CompareMember(EtcdTarget effective, MemberLive member, EtcdNames names, EtcdHashes hashes)
+    public static IEnumerable<DriftFact> CompareMember(EtcdTarget effectiveTarget, MemberLive member, EtcdNames names, EtcdHashes hashes)
     {
-        var desiredVersion = effective.Spec.Version.ToString();
+        var desiredVersion = effectiveTarget.Spec.Version.ToString();
         if (MemberHealth.GetStatus(member) is not { } status)
         {
-            yield return SkipProcess(names.GetMemberName(member.Index), "cannot read the member's status");
+            yield return CreateUncheckedProcessFact(names.GetMemberName(member.Index), "cannot read the member's status");
         }
         else if (status.Version != desiredVersion)
         {
             // If the member still needs a restart, the version difference is a pending change rather than drift. The rollout has not
             // reached the member yet or is blocked.
-            var driftClass = OutdatedMember.NeedsRestart(effective, member, hashes) ? DriftClass.Intent : DriftClass.Domain;
+            var driftClass = OutdatedMember.NeedsRestart(effectiveTarget, member, hashes) ? DriftClass.Intent : DriftClass.Domain;
             yield return new DriftFact(
                 MembersTarget,
                 Path: $"{names.GetMemberName(member.Index)}.version",
@@ -56,7 +57,7 @@ internal static class EtcdStateDrift
         }
     }
 
-    public static IEnumerable<DriftFact> CompareMembership(EtcdTarget effective, EtcdLive live, EtcdNames names, EtcdRecord record)
+    public static IEnumerable<DriftFact> CompareMembership(EtcdTarget effectiveTarget, EtcdLive live, EtcdNames names, EtcdRecord record)
     {
         if (live.Membership is not { } membership)
         {
@@ -80,13 +81,13 @@ internal static class EtcdStateDrift
         var unmanagedVoterCount = live.UnknownEntries.Count(entry => !entry.IsLearner) + live.ForeignVoters.Length;
         var managedVoterCount = listedVoterCount - unmanagedVoterCount;
         var isIdleOrScaling = record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove;
-        if (managedVoterCount != effective.Spec.Size && isIdleOrScaling)
+        if (managedVoterCount != effectiveTarget.Spec.Size && isIdleOrScaling)
         {
             yield return new DriftFact(
                 MembersTarget,
                 Path: "voters",
                 DriftClass.Intent,
-                Git: $"{effective.Spec.Size}",
+                Git: $"{effectiveTarget.Spec.Size}",
                 Live: $"{managedVoterCount}",
                 Actor: null,
                 Reverts: false,
@@ -113,9 +114,9 @@ internal static class EtcdStateDrift
     private static DriftFact CreateMemberFact(string path, string? git, string? etcd, string action) =>
         new(MembersTarget, path, DriftClass.Domain, git, etcd, Actor: null, Reverts: false, action);
 
-    public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effective, EtcdLive live)
+    public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effectiveTarget, EtcdLive live)
     {
-        var desiredAuth = effective.Spec.Auth;
+        var desiredAuth = effectiveTarget.Spec.Auth;
         if (desiredAuth is null || live.Record is not { HasAuth: true })
         {
             return [];
@@ -127,14 +128,14 @@ internal static class EtcdStateDrift
         }
 
         var facts = new List<DriftFact>();
-        if (!liveAuth.IsOn)
+        if (!liveAuth.IsEnabled)
         {
             facts.Add(CreateAuthFact(path: "", git: "on", etcd: "off", action: "re-enabled"));
         }
 
         var desiredUsers = liveAuth.ListApplicableUsers(desiredAuth).ToArray();
-        facts.AddRange(ListDifferencesByName("user", desiredUsers, liveAuth.Granted.Users, user => user.Name, DescribeUser));
-        facts.AddRange(ListDifferencesByName("role", desiredAuth.Roles, liveAuth.Granted.Roles, role => role.Name, DescribeRole));
+        facts.AddRange(ListDifferencesByName("user", desiredUsers, liveAuth.UsersAndRoles.Users, user => user.Name, DescribeUser));
+        facts.AddRange(ListDifferencesByName("role", desiredAuth.Roles, liveAuth.UsersAndRoles.Roles, role => role.Name, DescribeRole));
         return facts;
     }
 

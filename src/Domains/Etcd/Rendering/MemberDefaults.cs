@@ -12,9 +12,9 @@ internal static class MemberDefaults
     /// Returns the desired state with the defaults that produce the given hash. Returns null if no known defaults produce the hash, for
     /// example because the manifest has changed.
     /// </summary>
-    public static EtcdTarget? Find(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes) =>
+    public static EtcdTarget? FindTargetMatchingHash(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes) =>
         desired
-            .Defaults.ListKnown()
+            .Defaults.ListPossibleMemberDefaults()
             .Select(desired.WithDefaults)
             .FirstOrDefault(candidate => hashes.StatefulSet(candidate, index) == specHash);
 
@@ -22,16 +22,23 @@ internal static class MemberDefaults
     public static V1StatefulSet RenderAsApplied(EtcdTarget desired, int index, bool voter, V1StatefulSet live)
     {
         var targetWithLiveTrust = desired.WithTrustFrom(live);
-        var appliedTarget = Find(targetWithLiveTrust, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
+        var appliedTarget = FindTargetMatchingHash(
+            targetWithLiveTrust,
+            index,
+            live.GetAnnotation(ObjectLabels.SpecHashAnnotation),
+            EtcdHashes.Rendered
+        );
         return EtcdRendering.RenderStatefulSet(appliedTarget ?? targetWithLiveTrust, index, voter);
     }
 
     /// <summary>Returns true if a changed default is the only possible reason why the hash differs from the current hash.</summary>
-    public static bool IsSameManifest(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes)
+    public static bool MatchesHashWithAnyKnownDefaults(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes)
     {
         // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
         var requiresUserIds = desired.Defaults.AssignsUserIds;
-        var candidateDefaults = desired.Defaults.ListKnown().Where(defaults => defaults.AssignsUserIds || !requiresUserIds);
+        var candidateDefaults = desired
+            .Defaults.ListPossibleMemberDefaults()
+            .Where(defaults => defaults.AssignsUserIds || !requiresUserIds);
         return candidateDefaults.Any(defaults => hashes.StatefulSet(desired.WithDefaults(defaults), index) == specHash);
     }
 
@@ -46,7 +53,12 @@ internal static class MemberDefaults
                 continue;
             }
 
-            var matchingTarget = Find(targetWithFittedQuota.WithStorageFrom(statefulSet), member.Index, statefulSet.SpecHash, hashes);
+            var matchingTarget = FindTargetMatchingHash(
+                targetWithFittedQuota.WithStorageFrom(statefulSet),
+                member.Index,
+                statefulSet.SpecHash,
+                hashes
+            );
             if (matchingTarget is { Defaults.HasZonePlacement: true })
             {
                 return true;

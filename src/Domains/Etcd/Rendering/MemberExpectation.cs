@@ -31,7 +31,7 @@ internal static class MemberExpectation
 
         return memberIntent switch
         {
-            EtcdIntent.Add => member.Boot is not { Sealed: false } && !IsAwaitingFirstBootConfigMap(member),
+            EtcdIntent.Add => member.Boot is not { IsSealed: false } && !IsAwaitingFirstBootConfigMap(member),
             EtcdIntent.Remove => !HasLeftCluster(target),
             _ => true,
         };

@@ -28,7 +28,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             // Volume claim templates are immutable, so a difference in them is never drift.
             var knownManifest = Waiting is null ? null : FindTargetMatchingStatefulSet(statefulSet, trust: null);
             var manifest = knownManifest ?? Accepted.WithStorageFrom(statefulSet);
-            return MemberDefaults.Find(manifest, Index, statefulSet.SpecHash, Hashes) ?? manifest;
+            return MemberDefaults.FindTargetMatchingHash(manifest, Index, statefulSet.SpecHash, Hashes) ?? manifest;
         }
     }
 
@@ -37,7 +37,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// The trusted CAs change without a commit, so they may differ from the current ones.
     /// </summary>
     public AcceptedSpec? KnownManifest =>
-        Member.StatefulSet is { } statefulSet ? FindTargetMatchingStatefulSet(statefulSet, statefulSet.Trust)?.Source : FindPodManifest();
+        Member.StatefulSet is { } statefulSet
+            ? FindTargetMatchingStatefulSet(statefulSet, statefulSet.TrustBundle)?.Source
+            : FindPodManifest();
 
     /// <summary>The spec that the member's pod runs, or that its next pod will run if it has none. Null if that is unknown.</summary>
     public EtcdSpec? RunningSpec
@@ -65,7 +67,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         get
         {
             var repairedTarget = Waiting is { } waitingMembers ? GetRepairedTarget(waitingMembers) : Accepted;
-            return repairedTarget with { Transport = repairedTarget.Transport with { Moving = [] } };
+            return repairedTarget with { Transport = repairedTarget.Transport with { IndexesToSwitch = [] } };
         }
     }
 
@@ -186,8 +188,13 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         foreach (var knownTarget in ListEarlierTargets().Prepend(Accepted))
         {
             var candidate = knownTarget.WithStorageFrom(statefulSet);
-            var shouldReplaceTrust = trust is not null && candidate.Transport.Trust is not null;
-            var targetToHash = shouldReplaceTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
+            var shouldReplaceTrust = trust is not null && candidate.Transport.TrustBundle is not null;
+            var targetToHash = shouldReplaceTrust
+                ? candidate with
+                {
+                    Transport = candidate.Transport with { TrustBundle = trust },
+                }
+                : candidate;
             if (Hashes.Desired(targetToHash, Index) == statefulSet.DesiredHash)
             {
                 return candidate;
@@ -248,8 +255,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// </summary>
     private EtcdTarget WithRepairs(AcceptedSpec earlierManifest, RepairSettings repairs)
     {
-        var spec = PendingRepairs.Apply(earlierManifest.Spec, Accepted.Spec, repairs);
-        var canKeepVolume = EtcdVolume.CanKeep(Member.Claim, spec.Storage, Accepted.Spec.Storage);
+        var spec = PendingRepairs.CopyRepairSettings(earlierManifest.Spec, Accepted.Spec, repairs);
+        var canKeepVolume = EtcdVolume.CanKeepVolume(Member.Claim, spec.Storage, Accepted.Spec.Storage);
         var storage = canKeepVolume ? Accepted.Spec.Storage : spec.Storage;
         return Accepted.WithManifest(earlierManifest with { Spec = spec with { Storage = storage } }, Live);
     }
@@ -268,14 +275,14 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         var isJoining = IsNewMember(waitingMembers) && Member.Entry is not { IsLearner: false };
         var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
         var podRepair = hasUnknownSettings || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
-        var repairs = podRepair | PendingRepairs.FindNeeded(Member) | FindRequiredQuotaRepair(baseManifest);
+        var repairs = podRepair | PendingRepairs.FindRequiredRepairs(Member) | FindRequiredQuotaRepair(baseManifest);
         var repairedTarget = WithRepairs(baseManifest, repairs);
         var shouldUseAcceptedStorage = isJoining && repairs.HasFlag(RepairSettings.Pod);
         return shouldUseAcceptedStorage ? repairedTarget.WithStorage(Accepted.Spec.Storage) : repairedTarget;
     }
 
     private RepairSettings FindRequiredQuotaRepair(AcceptedSpec earlierManifest) =>
-        PendingRepairs.FindNeeded(Live, earlierManifest.Spec, Accepted);
+        PendingRepairs.FindRequiredRepairs(Live, earlierManifest.Spec, Accepted);
 
     /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
     private AcceptedSpec ChoosePreviousManifest(WaitingMembers waitingMembers)
@@ -300,7 +307,11 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         List<AcceptedSpec> variants = [waitingMembers.Previous with { Spec = previousSpec }];
         foreach (var intermediateManifest in waitingMembers.Intermediate ?? [])
         {
-            var specWithIntermediateQuota = PendingRepairs.Apply(previousSpec, intermediateManifest.Spec, RepairSettings.Quota);
+            var specWithIntermediateQuota = PendingRepairs.CopyRepairSettings(
+                previousSpec,
+                intermediateManifest.Spec,
+                RepairSettings.Quota
+            );
             if (Accepted.ComputeQuota(specWithIntermediateQuota) <= Accepted.Quota)
             {
                 variants.Add(waitingMembers.Previous with { Spec = specWithIntermediateQuota });

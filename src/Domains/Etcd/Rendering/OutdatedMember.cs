@@ -12,20 +12,20 @@ internal static class OutdatedMember
     /// difference requires a restart only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>, or if Kubernetes refuses to create the
     /// pod. A manifest edit that does not change the rendered objects never requires a restart.
     /// </summary>
-    public static bool NeedsRestart(EtcdTarget effective, MemberLive member, EtcdHashes hashes)
+    public static bool NeedsRestart(EtcdTarget effectiveTarget, MemberLive member, EtcdHashes hashes)
     {
         if (member.StatefulSet is not { Terminating: false } statefulSet)
         {
             return false;
         }
 
-        if (effective.Transport.Moving.Contains(member.Index) || member.Pod is { Terminating: false, IsRestartDue: true })
+        if (effectiveTarget.Transport.IndexesToSwitch.Contains(member.Index) || member.Pod is { Terminating: false, IsRestartDue: true })
         {
             return true;
         }
 
         // Ignore the new volume size if Kubernetes rejected the expansion, because a restart would not expand the volume either.
-        var target = IsExpansionRefused(effective, member) ? effective.WithStorageFrom(statefulSet) : effective;
+        var target = IsExpansionRefused(effectiveTarget, member) ? effectiveTarget.WithStorageFrom(statefulSet) : effectiveTarget;
         if (IsObjectOutdated(target, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
         {
             return true;
@@ -59,6 +59,6 @@ internal static class OutdatedMember
         }
 
         var haveSettingsChanged = liveSettingsHash != hashes.Desired(target, member.Index);
-        return haveSettingsChanged && !MemberDefaults.IsSameManifest(target, member.Index, liveSpecHash, hashes);
+        return haveSettingsChanged && !MemberDefaults.MatchesHashWithAnyKnownDefaults(target, member.Index, liveSpecHash, hashes);
     }
 }

@@ -34,7 +34,7 @@ internal static class PendingRepairs
     ];
 
     /// <summary>Returns the repairs for a member that has been stopped for a long time. Options matter only if etcd itself exits.</summary>
-    public static RepairSettings FindNeeded(MemberLive member)
+    public static RepairSettings FindRequiredRepairs(MemberLive member)
     {
         if (!MemberHealth.IsStopped(member))
         {
@@ -48,7 +48,7 @@ internal static class PendingRepairs
         }
 
         // A container also shows an exit after a node outage, and a slow kubelet may not have started it since.
-        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && pod.Restarts >= PodMessages.CrashLoopRestarts;
+        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && pod.RestartCount >= PodMessages.CrashLoopRestarts;
         return keepsCrashing ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
@@ -56,9 +56,9 @@ internal static class PendingRepairs
     /// Returns the repair for a full database, if the accepted manifest raises the quota. It is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
-    public static RepairSettings FindNeeded(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
+    public static RepairSettings FindRequiredRepairs(EtcdLive live, EtcdSpec earlierSpec, EtcdTarget accepted)
     {
-        var earlierQuota = accepted.ComputeQuota(earlier);
+        var earlierQuota = accepted.ComputeQuota(earlierSpec);
         var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.GetStatus(member)?.DbSizeBytes >= earlierQuota);
         return isFull && accepted.Quota > earlierQuota ? RepairSettings.Quota : RepairSettings.None;
     }
@@ -74,23 +74,23 @@ internal static class PendingRepairs
 
         var intermediateSpecs = (waitingMembers.Intermediate ?? []).Select(manifest => manifest.Spec);
         var earlierSpecs = intermediateSpecs.Prepend(accepted.PreviousSpec);
-        return earlierSpecs.Any(earlierSpec => FindNeeded(live, earlierSpec, accepted) == RepairSettings.Quota);
+        return earlierSpecs.Any(earlierSpec => FindRequiredRepairs(live, earlierSpec, accepted) == RepairSettings.Quota);
     }
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
-    public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, RepairSettings repairs)
+    public static EtcdSpec CopyRepairSettings(EtcdSpec previousSpec, EtcdSpec acceptedSpec, RepairSettings repairs)
     {
-        var spec = previous;
+        var spec = previousSpec;
         if (repairs.HasFlag(RepairSettings.Pod))
         {
             // An image that is pinned by tag or digest contains the accepted version.
-            var isPinned = accepted.ImageDetails is { Tag: not null } or { Digest: not null };
-            var imageSource = isPinned && accepted.Version != previous.Version ? previous : accepted;
+            var isPinned = acceptedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
+            var imageSource = isPinned && acceptedSpec.Version != previousSpec.Version ? previousSpec : acceptedSpec;
             spec = spec with
             {
-                Pods = accepted.Pods,
-                Resources = accepted.Resources,
+                Pods = acceptedSpec.Pods,
+                Resources = acceptedSpec.Resources,
                 ImageRepository = imageSource.ImageRepository,
                 ImageDetails = imageSource.ImageDetails,
             };
@@ -98,13 +98,13 @@ internal static class PendingRepairs
 
         if (repairs.HasFlag(RepairSettings.Options))
         {
-            var supportedFlags = EtcdFlags.FilterSupported(spec.Version, accepted.Options.ExtraFlags);
-            return spec with { Options = accepted.Options with { ExtraFlags = supportedFlags } };
+            var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, acceptedSpec.Options.ExtraFlags);
+            return spec with { Options = acceptedSpec.Options with { ExtraFlags = supportedFlags } };
         }
 
         if (repairs.HasFlag(RepairSettings.Quota))
         {
-            return spec with { Options = spec.Options with { QuotaBackendBytes = accepted.Options.QuotaBackendBytes } };
+            return spec with { Options = spec.Options with { QuotaBackendBytes = acceptedSpec.Options.QuotaBackendBytes } };
         }
 
         return spec;

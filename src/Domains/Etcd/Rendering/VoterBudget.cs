@@ -10,7 +10,7 @@ internal static class VoterBudget
     /// voters is ignored while members need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every
     /// restart and node drain. Returns null if the API server does not support PodDisruptionBudgets.
     /// </summary>
-    public static int? ComputeMinAvailable(EtcdTarget effective, EtcdLive live, EtcdHashes hashes)
+    public static int? ComputeMinAvailable(EtcdTarget effectiveTarget, EtcdLive live, EtcdHashes hashes)
     {
         if (!live.ServesDisruptionBudgets)
         {
@@ -18,25 +18,28 @@ internal static class VoterBudget
         }
 
         // An eviction would destroy the data of a member whose PVC was deleted, so allow no eviction until that member is replaced.
-        var isVoterDataAtRisk = live.Members.Any(member => member.Entry is not { IsLearner: true } && VolumeHealth.IsEndangered(member));
+        var isVoterDataAtRisk = live.Members.Any(member =>
+            member.Entry is not { IsLearner: true } && VolumeHealth.WouldLoseDataWithPod(member)
+        );
         if (isVoterDataAtRisk)
         {
             var voterCount = Math.Max(live.Voters.Count(), live.Members.Count(HasVoterLabel));
             return Math.Max(1, voterCount);
         }
 
-        var labeledVoters = live.Members.Where(member => member.StatefulSet is { VoterRole: true }).ToArray();
+        var labeledVoters = live.Members.Where(member => member.StatefulSet is { HasVoterRole: true }).ToArray();
         var shouldIgnoreDesiredSize =
             IsGrowthStalled(live)
             || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
-            || labeledVoters.Any(member => OutdatedMember.NeedsRestart(effective, member, hashes));
+            || labeledVoters.Any(member => OutdatedMember.NeedsRestart(effectiveTarget, member, hashes));
         var currentSize = Math.Max(labeledVoters.Length, live.Voters.Count());
-        var minSize = shouldIgnoreDesiredSize ? 1 : effective.Spec.Size;
+        var minSize = shouldIgnoreDesiredSize ? 1 : effectiveTarget.Spec.Size;
         return Quorum.GetMajority(Math.Max(minSize, currentSize));
     }
 
     /// <summary>Checks both the pod template and the pod, because the label may have been removed from one of them.</summary>
-    public static bool HasVoterLabel(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
+    public static bool HasVoterLabel(MemberLive member) =>
+        member.StatefulSet is { HasVoterRole: true } || member.Pod is { HasVoterRole: true };
 
     private static bool IsGrowthStalled(EtcdLive live)
     {

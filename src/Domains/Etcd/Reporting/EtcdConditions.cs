@@ -16,7 +16,7 @@ internal static class EtcdConditions
         return
         [
             readyCondition,
-            .. Condition.ReportOutage(readyCondition, ShouldServe(context.Live.Record)),
+            .. Condition.CreateOutageConditions(readyCondition, ShouldServe(context.Live.Record)),
             ReportProgressing(phase),
             HealthConditions.ReportDegraded(context),
             ReportAccepted(context, decision),
@@ -27,7 +27,7 @@ internal static class EtcdConditions
             .. SnapshotConditions.ReportBackup(context),
             .. ReportCaOverlap(context),
             .. ReportImport(context),
-            .. StorageConditions.ReportRetained(context.Live),
+            .. StorageConditions.ReportRetainedVolumes(context.Live),
             .. StorageConditions.ReportFormerVolumes(context.Live),
             .. ReportDeletion(context),
         ];
@@ -73,8 +73,8 @@ internal static class EtcdConditions
         }
 
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        var deferral = isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.ChangeDeferred : null;
-        return VersionChangeRules.FindRefusal(context)?.Cause ?? deferral;
+        var deferral = isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.DeferredChangeBlocker : null;
+        return VersionChangeRules.DecideManifestRefusal(context)?.Cause ?? deferral;
     }
 
     /// <summary>
@@ -102,7 +102,7 @@ internal static class EtcdConditions
 
     private static ImmutableArray<Condition> ReportCaOverlap(EtcdPlanningContext context)
     {
-        var usesCertificates = context.Accepted.Transport.Trust is not null;
+        var usesCertificates = context.Accepted.Transport.TrustBundle is not null;
         var overlapEnd = context.Live.Certificates?.Authority?.OverlapEnds;
         if (!usesCertificates || overlapEnd is null)
         {
@@ -186,7 +186,7 @@ internal static class EtcdConditions
             return "";
         }
 
-        var switchTime = authority.Replaced[signerKeyId] + tls.EffectiveOverlap;
+        var switchTime = authority.ReplacedAtByKeyId[signerKeyId] + tls.EffectiveOverlap;
         return "Clients must load the new ca.crt before the members switch their certificates at "
             + $"{RestoreRequest.FormatTime(switchTime)}. A further rotation waits until then. ";
     }

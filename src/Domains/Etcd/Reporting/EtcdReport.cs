@@ -48,7 +48,7 @@ public static class EtcdReport
     private static Blocker? ChooseBlocker(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
         decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
             ? blocker
-            : ReviewRules.BlockIfRiskier(context)?.Cause ?? decision.Blocker;
+            : ReviewRules.DecideRiskierPlanBlocker(context)?.Cause ?? decision.Blocker;
 
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
@@ -58,7 +58,7 @@ public static class EtcdReport
         if (context.Live.Membership is not null)
         {
             var alarmNote = context.Live.Alarms.Any() ? ", rejecting writes" : "";
-            return $"{context.HealthyCount}/{context.VoterCount} healthy{alarmNote}";
+            return $"{context.HealthyVoterCount}/{context.VoterCount} healthy{alarmNote}";
         }
 
         if (context.Live.Record is not { ClusterId: not null })
@@ -151,7 +151,7 @@ public static class EtcdReport
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {
-        var usesCertificates = context.Accepted.Transport.Trust is not null && !IsStopped(context);
+        var usesCertificates = context.Accepted.Transport.TrustBundle is not null && !IsStopped(context);
         var certificates = context.Live.Certificates;
         if (!usesCertificates || certificates?.Authority is null)
         {
@@ -219,7 +219,7 @@ public static class EtcdReport
     private static string DescribeMember(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch
         {
-            { Pod.DataLost: true } => "data lost",
+            { Pod.IsDataLost: true } => "data lost",
             { Entry: null, StatefulSet.Terminating: true } => "removed from etcd, pod is terminating",
             { Entry: null } when context.Live.Membership is not null => "not in the etcd member list",
             { Pod: null } => "pod is missing",
@@ -240,8 +240,8 @@ public static class EtcdReport
             _ when !status.Alarms.IsEmpty => $"alarms: {string.Join(", ", status.Alarms)}",
             { Entry.IsLearner: true } => "catching up",
             _ when VolumeHealth.FindProblem(member) is { } error => $"responds, but its PVC {VolumeHealth.Describe(error)}",
-            _ when !status.LinearizableRead => "responds but cannot serve linearizable reads",
-            _ when context.Live.Settled && MemberHealth.IsUnready(member) => "responds, but its pod is not ready",
+            _ when !status.ServesLinearizableReads => "responds but cannot serve linearizable reads",
+            _ when context.Live.IsSettled && MemberHealth.IsUnready(member) => "responds, but its pod is not ready",
             { Pod.WasOomKilled: true } => $"healthy after a restart ({MemberDiagnostics.OomKilled})",
             _ => "healthy",
         };

@@ -65,7 +65,7 @@ internal static class HealthConditions
         }
 
         var voterCount = context.VoterCount;
-        var healthyCount = context.HealthyCount;
+        var healthyCount = context.HealthyVoterCount;
         var majority = Quorum.GetMajority(voterCount);
         var hasQuorum = voterCount > 0 && healthyCount >= majority;
         var reason = hasQuorum ? "Quorum" : "NoQuorum";
@@ -89,7 +89,7 @@ internal static class HealthConditions
     private static Condition ReportDegradedFromVoters(EtcdPlanningContext context, int expectedVoterCount)
     {
         var voterCount = context.VoterCount;
-        var healthyCount = context.HealthyCount;
+        var healthyCount = context.HealthyVoterCount;
         var tolerance = DescribeTolerance(Quorum.GetFaultTolerance(voterCount, healthyCount));
         if (healthyCount < voterCount)
         {
@@ -107,13 +107,13 @@ internal static class HealthConditions
 
         // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
         var hasSeveralResponses = context.Statuses.Skip(1).Any();
-        if (context is { Live.Settled: true, Leader: null, ForeignLeader: null } && hasSeveralResponses)
+        if (context is { Live.IsSettled: true, Leader: null, ForeignLeader: null } && hasSeveralResponses)
         {
             return new(DegradedType, true, "LeaderUnclear", "The responding members do not agree on a leader");
         }
 
         var unreadyVoters = context.Voters.Where(MemberHealth.IsUnready).ToArray();
-        if (context.Live.Settled && unreadyVoters.Length > 0)
+        if (context.Live.IsSettled && unreadyVoters.Length > 0)
         {
             var memberNames = context.JoinNames(unreadyVoters);
             var message = $"Some members respond but receive no client traffic because their pods are not ready: {memberNames}";

@@ -33,7 +33,7 @@ internal static class PlacementConditions
     private static Condition? ReportCrowding(EtcdPlanningContext context)
     {
         var voterCount = context.Voters.Length;
-        if (MemberPlacement.FindCrowded(context.Voters) is not { } location)
+        if (MemberPlacement.FindCrowdedLocation(context.Voters) is not { } location)
         {
             return null;
         }

@@ -48,7 +48,7 @@ internal static class StorageConditions
                 .Select(volume => new EtcdNames(live.Cluster).GetClaimName(volume.Index)),
         ];
 
-    public static ImmutableArray<Condition> ReportRetained(EtcdLive live)
+    public static ImmutableArray<Condition> ReportRetainedVolumes(EtcdLive live)
     {
         const string Explanation =
             "PVCs from replaced members are kept until the cluster is back to full size and all voting members are healthy";
@@ -68,7 +68,7 @@ internal static class StorageConditions
 
     private static string SuggestAction(EtcdPlanningContext context)
     {
-        var endangeredMembers = context.Live.Members.Where(VolumeHealth.IsEndangered).ToArray();
+        var endangeredMembers = context.Live.Members.Where(VolumeHealth.WouldLoseDataWithPod).ToArray();
         if (endangeredMembers.Length == 0)
         {
             return "";

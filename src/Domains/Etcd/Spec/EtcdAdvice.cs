@@ -85,7 +85,7 @@ internal static class EtcdAdvice
         foreach (var (pod, isTemplate) in etcdSpec.Pods.ListPartialPods())
         {
             var selectors = EtcdLabels.ListAntiAffinitySelectors(pod, cluster.Namespace).ToList();
-            var remainingLabels = EtcdLabels.AvoidSelectors(snapshotPodLabels, selectors);
+            var remainingLabels = EtcdLabels.OmitLabelsToAvoidSelectors(snapshotPodLabels, selectors);
             if (selectors.Exists(selector => EtcdLabels.Matches(selector, remainingLabels)))
             {
                 var fieldName = isTemplate ? "podTemplate" : "affinity";

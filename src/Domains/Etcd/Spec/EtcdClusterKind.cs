@@ -66,7 +66,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var rollout = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
         var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(spec, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(spec, mayBeDeleted);
-        reader.ValidateRemaining(spec);
+        reader.ValidateRemainingFields(spec);
         if (metadata is null || size is null || version is null || storage is null)
         {
             return null;
@@ -98,7 +98,7 @@ public sealed class EtcdClusterKind : ManifestKind
             MayBeDeleted = mayBeDeleted,
             DeleteVolumes = deleteVolumes,
         };
-        EtcdSpecSize.Check(spec, etcdSpec);
+        EtcdSpecSize.ValidateSize(spec, etcdSpec);
         if (!spec.Findings.HasErrors)
         {
             EtcdAdvice.AddWarnings(spec, metadata.Key, etcdSpec);

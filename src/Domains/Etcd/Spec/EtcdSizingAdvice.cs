@@ -48,7 +48,7 @@ internal static class EtcdSizingAdvice
     /// <summary>
     /// Returns a warning for a cluster whose record does not have <c>FitsQuota</c>, or null if its automatic quota fits the volume.
     /// </summary>
-    public static string? DescribeUnfittedQuota(EtcdSpec spec)
+    public static string? FindOversizedQuotaWarning(EtcdSpec spec)
     {
         var legacyQuota = GetQuota(spec, isFitted: false);
         var quotaThatFitsVolume = GetQuota(spec, isFitted: true);

@@ -137,7 +137,7 @@ public static partial class EtcdSpecFields
             node["autoCompaction"] = new JsonObject { ["mode"] = compaction.Mode, ["retention"] = compaction.Retention };
         }
 
-        foreach (var option in EtcdOptions.Numbers)
+        foreach (var option in EtcdOptions.NumericOptions)
         {
             AddNumberIfSet(node, option.Name, option.GetValue(options));
         }

@@ -14,7 +14,7 @@ internal static class EtcdSpecSize
 
     private static int MeasureBytes(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, EtcdJsonOptions.Record).Length;
 
-    public static void Check(Fields spec, EtcdSpec etcdSpec)
+    public static void ValidateSize(Fields spec, EtcdSpec etcdSpec)
     {
         // Preparing the serializer would take a third of a typical `validate`. The estimate counts at least two bytes for a character,
         // which escaping expands to at most seven.

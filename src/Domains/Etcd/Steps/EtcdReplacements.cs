@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// </summary>
 internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
 {
-    public PodReplacement? Find(EtcdStep step) =>
+    public PodReplacement? FindPodReplacement(EtcdStep step) =>
         step switch
         {
             EtcdStep.UpdateMember update => CreateRestartReplacement(update.Index, update.IsRepair),
@@ -28,7 +28,7 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
     /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
     public ProposedPod? FindProposedPod()
     {
-        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false } && !live.NamespaceMissing;
+        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false } && !live.IsNamespaceMissing;
         if (!startsPods || live.Record?.Accepted?.Spec == desired.Spec)
         {
             return null;

@@ -36,7 +36,7 @@ internal static class EtcdUrgency
 
     /// <summary>Returns true if another failure could cause a loss of quorum or data, or if an alarm blocks writes.</summary>
     private static bool IsDegraded(EtcdLive live) =>
-        live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member) || VolumeHealth.IsEndangered(member))
+        live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member) || VolumeHealth.WouldLoseDataWithPod(member))
         || live.ForeignVoters.Any(member => !member.IsHealthy)
         || live.Alarms.Any();
 

@@ -30,7 +30,7 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
         var objects = cluster is null ? null : new ObjectSnapshot(cluster.WatchesObjects, cluster.KnowsNamespaces, cluster.Current);
 
         // Whether a suspected resource is held back also depends on the state of the pods.
-        if (live is null || !live.Suspects.ByName.IsEmpty || _incompleteResources.HasAny(manifest.Key))
+        if (live is null || !live.Suspects.ByName.IsEmpty || _incompleteResources.HasIncompleteResource(manifest.Key))
         {
             var uncachedResult = await SelectAndRenderAsync(manifest, objects, shards, live, fallback, cancellationToken);
             return uncachedResult.Rendered;

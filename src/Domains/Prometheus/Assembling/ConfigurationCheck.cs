@@ -50,7 +50,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         {
             var batchJobs = batch.SelectMany(group => group.Jobs).ToList();
             var batchResult = await RunPromtoolAsync(global, batchJobs, cancellationToken);
-            result = result.Combine(batchResult);
+            result = result.ChooseWorseResult(batchResult);
             if (batchResult is ToolResult.Valid)
             {
                 promtool.RecordValidParts(input.Version, batch.Select(group => group.Digest));
@@ -87,7 +87,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
 
     private static MonitorJobs[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
         [
-            .. jobs.GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
+            .. jobs.GroupBy(job => RenderingWithValues.FindMonitorName(JobText.GetName(job)))
                 .Where(group => group.Key is not null)
                 .Select(group => new MonitorJobs(group.Key!, [.. group])),
         ];

@@ -87,7 +87,7 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
         parent.With(key, new ConfigSequence(parent[key] as ConfigSequence ?? []) { item });
 
     private bool IsAdditionalJob(ConfigNode job) =>
-        ledger.GetForm(RenderingWithValues.FindMonitor(JobText.GetName(job)) ?? "") == ResourceForm.NotSelected;
+        ledger.GetForm(RenderingWithValues.FindMonitorName(JobText.GetName(job)) ?? "") == ResourceForm.NotSelected;
 
     private string DescribeJob(ConfigNode job) =>
         $"{FragmentReader.DescribeSecret(input, "additionalScrapeConfigs")}, job {HealthText.Quote(JobText.GetName(job))}";

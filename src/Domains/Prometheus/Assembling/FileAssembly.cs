@@ -60,7 +60,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         // new or the last known good Prometheus settings.
         RenderedFiles Refuse(string reason, ImmutableArray<string> warnings) =>
             new(null, reason, ledger.Selection, warnings) { ForRunningPods = WithNewRules(live?.Confirmed, rules, ledger) };
-        if (rendering.Missing is { } missingError)
+        if (rendering.MissingValuesMessage is { } missingError)
         {
             return Refuse(missingError, notes);
         }
@@ -75,7 +75,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         }
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
-        var canSplit = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Supports(input.Version);
+        var canSplit = !input.RunsOnEachNode && VersionGates.ScrapeConfigFiles.Supports(input.Version);
         var (mainConfig, jobs, configurationBytes) = SplitOffJobsIfNeeded(configuration, assetBytes, canSplit, input, live);
         if (jobs.IsEmpty && configurationBytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
         {
@@ -87,7 +87,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             .Select(shard => RenderShard(mainConfig, shard, input, assets, jobs))
             .ToImmutableArray();
         var excessBytes = Encoding.UTF8.GetByteCount(shardConfigurations[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
-        if (excessBytes > 0 && LargeMonitors.RejectToFit(ledger, excessBytes, assets, rendered.Uses, live?.Confirmed))
+        if (excessBytes > 0 && LargeMonitors.TryRejectMonitorsToFit(ledger, excessBytes, assets, rendered.Uses, live?.Confirmed))
         {
             return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
         }
@@ -110,7 +110,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var files = new PrometheusFiles(shardConfigurations, rules)
         {
-            LazyRedactedText = DeferDisplayText(rendering.Redacted, hasJobFiles: !jobs.IsEmpty, input.Spec),
+            LazyRedactedText = DeferDisplayText(rendering.RedactedConfiguration, hasJobFiles: !jobs.IsEmpty, input.Spec),
             Jobs = jobs,
             Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
@@ -152,10 +152,12 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var baseConfig = configuration.Without("scrape_configs");
         var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
         var configurationBytes =
-            Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
+            Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig))
+            + allJobs.Sum(job => (long)JobText.Render(job).ByteCount)
+            + assetBytes;
         var liveFileCount = live?.Confirmed?.Jobs.Length ?? 0;
         var needsJobFiles = configurationBytes > PrometheusLimits.ConfigurationBytes || liveFileCount > 0;
-        var jobs = canSplit && needsJobFiles ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, liveFileCount) : [];
+        var jobs = canSplit && needsJobFiles ? RenderedJobs.GetOrCreate(input).SplitIntoFiles(allJobs, liveFileCount) : [];
         if (jobs.IsEmpty)
         {
             return (configuration, jobs, configurationBytes);

@@ -17,12 +17,12 @@ internal static class LargeMonitors
         + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB";
 
     /// <summary>Reverts or skips monitors in order to free the excess bytes (see <see cref="SecretSpaceAllocation"/>).</summary>
-    /// <param name="files">The certificates and keys, keyed by file name.</param>
+    /// <param name="contentByFileName">The certificates and keys, keyed by file name.</param>
     /// <returns>False if the monitors are not the reason that the Secret is too large.</returns>
-    public static bool RejectToFit(
+    public static bool TryRejectMonitorsToFit(
         PrometheusLedger ledger,
-        long excess,
-        IReadOnlyDictionary<string, string> files,
+        long excessBytes,
+        IReadOnlyDictionary<string, string> contentByFileName,
         IEnumerable<ValueUse> uses,
         PrometheusFiles? activeFiles
     )
@@ -30,7 +30,7 @@ internal static class LargeMonitors
         var activeAssets = (activeFiles?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
         var activeMonitors = LastKnownGoodMonitors.FromFiles(activeFiles);
         var contributions = new List<Contribution>();
-        foreach (var monitorShares in ComputeShares(files, uses).GroupBy(share => share.Monitor))
+        foreach (var monitorShares in ComputeShares(contentByFileName, uses).GroupBy(share => share.Monitor))
         {
             // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not
             // count either, because it replaces the previous certificate.
@@ -38,7 +38,7 @@ internal static class LargeMonitors
             var previousBytes = activeMonitors.GetValueOrDefault(monitorShares.Key)?.Assets.Values.Sum(CountBytes) ?? 0;
             contributions.Add(new(monitorShares.Key, SumBytes(monitorShares), Math.Max(alreadyStoredBytes, previousBytes)));
         }
-        var heldBackMonitors = SecretSpaceAllocation.ChooseToHoldBack(contributions, excess);
+        var heldBackMonitors = SecretSpaceAllocation.ChooseResourcesToHoldBack(contributions, excessBytes);
         foreach (var monitor in heldBackMonitors)
         {
             if (monitor.HasGrown)
@@ -62,19 +62,20 @@ internal static class LargeMonitors
     /// Divides the size of each file among the monitors that use the file. Files that the Prometheus resource itself uses are not counted,
     /// because removing a monitor would not free their space.
     /// </summary>
-    private static IEnumerable<Share> ComputeShares(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses)
+    private static IEnumerable<Share> ComputeShares(IReadOnlyDictionary<string, string> contentByFileName, IEnumerable<ValueUse> uses)
     {
-        var usesByFileName = uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!);
+        var usesByFileName = uses.Where(use => use.FileName is not null && contentByFileName.ContainsKey(use.FileName))
+            .GroupBy(use => use.FileName!);
         foreach (var fileUses in usesByFileName)
         {
-            var monitorNames = fileUses.Select(use => RenderingWithValues.FindMonitor(use.Job)).Distinct().ToList();
+            var monitorNames = fileUses.Select(use => RenderingWithValues.FindMonitorName(use.JobName)).Distinct().ToList();
             var isUsedByPrometheusItself = monitorNames.Contains(null);
             if (isUsedByPrometheusItself)
             {
                 continue;
             }
 
-            var content = files[fileUses.Key];
+            var content = contentByFileName[fileUses.Key];
             foreach (var monitorName in monitorNames)
             {
                 yield return new Share(monitorName!, content, CountBytes(content) / monitorNames.Count);

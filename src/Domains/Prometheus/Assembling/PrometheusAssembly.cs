@@ -81,7 +81,7 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var files = RunningSpec.Find(manifest.Prometheus.Spec, live) is { } spec
+        var files = RunningSpec.DeriveForRunningPods(manifest.Prometheus.Spec, live) is { } spec
             ? (await _cachedAssembly.RenderAsync(WithSpec(manifest, spec), shards, live, fallback: null, cancellationToken)).Files
             : desiredFiles;
         if (files is null)
@@ -125,7 +125,7 @@ public sealed class PrometheusAssembly(
             MonitorSelection.Prefixes,
             MonitorSelection.Restrictions
         );
-        var spec = RunningSpec.Find(fallbackSpec, live) ?? fallbackSpec;
+        var spec = RunningSpec.DeriveForRunningPods(fallbackSpec, live) ?? fallbackSpec;
         var rendered = await _cachedAssembly.RenderAsync(
             WithSpec(manifest, spec),
             confirmed.Shards.Length,

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal static class RunningSpec
 {
     /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
-    public static SpecNode? Find(SpecNode spec, PrometheusLive live)
+    public static SpecNode? DeriveForRunningPods(SpecNode spec, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var firstShard, ..] })
         {
@@ -34,7 +34,7 @@ internal static class RunningSpec
         }
 
         var desiredShards = (int)(spec["shards"].WholeNumber ?? 1);
-        if (spec["replicas"].WholeNumber != 0 && live.WaitsForTargets(desiredShards))
+        if (spec["replicas"].WholeNumber != 0 && live.HasNewShardWithoutTargets(desiredShards))
         {
             overrides["shards"] = firstShard.ScrapingShards;
 
@@ -57,7 +57,7 @@ internal static class RunningSpec
             }
         }
 
-        return overrides.Count == 0 ? null : spec.With(overrides);
+        return overrides.Count == 0 ? null : spec.WithFields(overrides);
     }
 
     /// <summary>

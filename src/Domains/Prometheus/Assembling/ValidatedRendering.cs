@@ -21,10 +21,10 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         CancellationToken cancellationToken
     )
     {
-        var jobCache = RenderedJobs.Create(input);
+        var jobCache = RenderedJobs.GetOrCreate(input);
         foreach (var (name, monitor) in input.Monitors.Where(monitor => ledger.GetForm(monitor.Name) == ResourceForm.Current))
         {
-            var errors = jobCache.FindErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
+            var errors = jobCache.GetOrComputeErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
             if (errors.Length > 0)
             {
                 ledger.Reject(name, errors);
@@ -33,10 +33,10 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
 
         while (true)
         {
-            var rendering = await RenderingWithValues.RenderAsync(ledger.Apply(input), referenced, ledger, cancellationToken);
+            var rendering = await RenderingWithValues.RenderAsync(ledger.WithUsableMonitors(input), referenced, ledger, cancellationToken);
             var monitorErrors = GroupErrorsByMonitor(rendering.Result);
             ToolResult? validation = null;
-            if (monitorErrors.Count == 0 && rendering is { Missing: null, Result.Configuration: { } configuration })
+            if (monitorErrors.Count == 0 && rendering is { MissingValuesMessage: null, Result.Configuration: { } configuration })
             {
                 (validation, monitorErrors) = await new ConfigurationCheck(promtool, input).ValidateAsync(configuration, cancellationToken);
             }
@@ -54,7 +54,7 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
     private static Dictionary<string, string> GroupErrorsByMonitor(RenderingResult result) =>
         result
             .Notes.Where(note => note.IsError)
-            .GroupBy(note => RenderingWithValues.FindMonitor(note.Job))
+            .GroupBy(note => RenderingWithValues.FindMonitorName(note.Job))
             .Where(notes => notes.Key is not null)
             .ToDictionary(notes => notes.Key!, notes => string.Join("; ", notes.Select(note => note.Message).Distinct()));
 }

@@ -133,7 +133,7 @@ public sealed partial class BindingWriter(
             {
                 var failedUpdate = batch[Array.FindIndex(writes, write => !write.IsCompletedSuccessfully)];
                 var reason = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
-                LogFailed($"{failedUpdate.Kind} {ObjectKey.From(failedUpdate.Item)}", reason);
+                LogFailed($"{failedUpdate.Kind} {ObjectKey.From(failedUpdate.Resource)}", reason);
             }
 
             _hasLoggedFailure = true;
@@ -192,7 +192,7 @@ public sealed partial class BindingWriter(
         }
     }
 
-    private sealed record Update(string Kind, CustomObject Item, JsonArray Bindings);
+    private sealed record Update(string Kind, CustomObject Resource, JsonArray Bindings);
 
     /// <summary>The response to a write, without the spec and the metadata, which take most of the time to parse.</summary>
     private sealed class PatchedObject

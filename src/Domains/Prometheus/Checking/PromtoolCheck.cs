@@ -192,15 +192,23 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <param name="content">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
+    /// <param name="cacheKeyParts">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
     /// <param name="isAgent">True to validate for agent mode, which accepts fewer settings than server mode.</param>
     public Task<ToolResult> CheckConfigurationAsync(
         PrometheusVersion version,
-        IEnumerable<string> content,
+        IEnumerable<string> cacheKeyParts,
         Func<string> text,
         bool isAgent,
         CancellationToken cancellationToken
-    ) => ValidateWithCacheAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), ConfigurationLimits, cancellationToken);
+    ) =>
+        ValidateWithCacheAsync(
+            version,
+            cacheKeyParts,
+            text,
+            BuildConfigurationCheckArguments(isAgent),
+            ConfigurationLimits,
+            cancellationToken
+        );
 
     /// <summary>Returns true if a part of a configuration was in a file that passed an earlier validation.</summary>
     internal bool IsValidPart(PrometheusVersion version, string digest) => _validParts.ContainsKey((version, digest));
@@ -233,8 +241,8 @@ public sealed class PromtoolCheck : IDisposable
     private static (PrometheusVersion, string) GetCacheKey(
         PrometheusVersion version,
         string[] arguments,
-        params IEnumerable<string> content
-    ) => (version, Digests.Combine(arguments.Concat(content)));
+        params IEnumerable<string> cacheKeyParts
+    ) => (version, Digests.Combine(arguments.Concat(cacheKeyParts)));
 
     private static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
         (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
@@ -263,7 +271,7 @@ public sealed class PromtoolCheck : IDisposable
 
     private async Task<ToolResult> ValidateWithCacheAsync(
         PrometheusVersion version,
-        IEnumerable<string> content,
+        IEnumerable<string> cacheKeyParts,
         Func<string> text,
         string[] arguments,
         ParsingLimits limits,
@@ -275,7 +283,7 @@ public sealed class PromtoolCheck : IDisposable
             return new ToolResult.NotChecked($"promtool {version.Major}.x is not installed");
         }
 
-        var key = GetCacheKey(version, arguments, content);
+        var key = GetCacheKey(version, arguments, cacheKeyParts);
         if (_cache.TryGetValue(key, out var cachedResult))
         {
             return cachedResult;

@@ -9,7 +9,7 @@ internal static partial class PromtoolError
     /// <summary>
     /// Returns the group name and zero-based index of the rule that the message identifies, or null if the message identifies no rule.
     /// </summary>
-    public static (string Group, int Index)? FindRule(string error)
+    public static (string Group, int Index)? ParseRulePosition(string error)
     {
         var match = RuleNameRegex().Match(error);
         if (!match.Success)

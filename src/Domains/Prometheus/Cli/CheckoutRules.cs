@@ -72,7 +72,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
     {
         var files = AlertingText
             .ListYamlFiles(checkout.Before)
-            .SelectMany(file => new RuleFileFinder(file, former: null, findings).Find())
+            .SelectMany(file => new RuleFileFinder(file, baseFile: null, findings).FindRuleFiles())
             .ToList();
         if (findings.Find(finding => finding.Severity == FindingSeverity.Error && checkout.IsChanged(finding.Location.Path)) is { } error)
         {
@@ -89,7 +89,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         foreach (var file in AlertingText.ListYamlFiles(checkout.After))
         {
             var baseFile = checkout.Before.Files.GetValueOrDefault(file.Path);
-            plainFiles.AddRange(new RuleFileFinder(file, baseFile, findings).Find());
+            plainFiles.AddRange(new RuleFileFinder(file, baseFile, findings).FindRuleFiles());
         }
 
         checkout.Findings.AddRange(
@@ -176,7 +176,9 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             .ListItems(ConfigReader.Read(file.Text), "groups")
             .Select(group => ConfigReader.GetText(group["name"]))
             .ToList();
-        var location = PromtoolError.FindRule(error) is { } rule ? file.Locations!.Find(groupNames.IndexOf(rule.Group), rule.Index) : null;
+        var location = PromtoolError.ParseRulePosition(error) is { } rule
+            ? file.Locations!.Find(groupNames.IndexOf(rule.Group), rule.Index)
+            : null;
         location ??= LocateStart(file);
         return new(
             FindingSeverity.Error,

@@ -71,7 +71,7 @@ internal static class ExpressionCheck
             PrometheusValidationRules.RefusedByPrometheus.Id,
             manifest.Key
         );
-        if (PromtoolError.FindRule(error) is not { } rulePosition)
+        if (PromtoolError.ParseRulePosition(error) is not { } rulePosition)
         {
             return finding;
         }
@@ -92,7 +92,7 @@ internal static class ExpressionCheck
         PrometheusVersion defaultVersion
     ) =>
         servers
-            .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected)
+            .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltInLabels(rule.Key.Namespace)).IsSelected)
             .Select(server => new RuleCheck(rule, GetVersion(server), server.Spec["enableFeatures"].Texts))
             .DefaultIfEmpty(new RuleCheck(rule, defaultVersion, Features: []));
 

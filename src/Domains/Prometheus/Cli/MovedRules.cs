@@ -27,7 +27,7 @@ internal sealed class MovedRules(CheckoutComparison checkout)
     {
         if (FindManifest(checkout.Before, removedRule) is { } oldManifest && FindManifest(checkout.After, addedRule) is { } newManifest)
         {
-            return !ManifestChanges.HaveSameSelection(oldManifest, newManifest);
+            return !ManifestChanges.HaveSameNamespaceAndLabels(oldManifest, newManifest);
         }
 
         // The folders in a pattern are those of the server, so they cannot be compared with the repository's.

@@ -24,12 +24,12 @@ internal sealed class PrometheusCheck : IManifestCheck
     public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,
-        ParseResult parsed,
+        ParseResult parseResult,
         CancellationToken cancellationToken
     )
     {
         var imageFolder = new PrometheusOptions().Promtool;
-        var promtoolLocation = parsed.GetValue(_promtoolOption);
+        var promtoolLocation = parseResult.GetValue(_promtoolOption);
         var standalone = await StandaloneTool.FindAsync("promtool", promtoolLocation, imageFolder, cancellationToken);
         using var promtool = new PromtoolCheck(promtoolLocation ?? imageFolder, standalone);
 
@@ -89,6 +89,6 @@ internal sealed class PrometheusCheck : IManifestCheck
 
         var shards = (int)Math.Clamp(server.Prometheus.Spec["shards"].WholeNumber ?? 1, 1, 1000);
         var rendering = new RenderingFindings(server, await assembly.RenderAsync(server, shards, cancellationToken), resourcesByName);
-        return new([.. rendering.ListErrors(validationRule), .. warnings], [.. rendering.ListNotChecked(_promtoolOption.Name)]);
+        return new([.. rendering.ListErrors(validationRule), .. warnings], [.. rendering.ListSkippedCheckNotes(_promtoolOption.Name)]);
     }
 }

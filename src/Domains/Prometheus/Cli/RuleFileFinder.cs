@@ -7,15 +7,15 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>Finds the rule groups of one file: a rule file, a ConfigMap, Helm values or Ansible variables.</summary>
-/// <param name="former">The file at the base commit, so that a damaged file is still validated as rules.</param>
+/// <param name="baseFile">The file at the base commit, so that a damaged file is still validated as rules.</param>
 /// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
-internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? former, List<Finding> findings)
+internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? baseFile, List<Finding> findings)
 {
     private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && HasTopLevelRuleGroups(file);
 
-    public List<RuleFileText> Find()
+    public List<RuleFileText> FindRuleFiles()
     {
-        var wasRuleFile = former is not null && IsRuleFile(former);
+        var wasRuleFile = baseFile is not null && IsRuleFile(baseFile);
         bool IsDamagedRuleFile() => wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null);
         if (IsRuleFile(outerFile) || IsDamagedRuleFile())
         {
@@ -50,7 +50,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
             YamlSequence groups when groups.Items.Exists(IsGroup) => ReadGroupList(groups),
             YamlSequence list => list.Items.SelectMany(ReadNestedRuleFiles),
             YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNestedRuleFiles(entry.Value)),
-            YamlScalar scalar when outerFile.FindEmbedded(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(file),
+            YamlScalar scalar when outerFile.FindEmbeddedFile(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(file),
             _ => [],
         };
 
@@ -67,7 +67,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         var files = ReadRuleDocument(root, errors);
         if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } firstError)
         {
-            var wasValidAtBase = former is { SkipReason: null, ComparedNodes.Count: > 0 };
+            var wasValidAtBase = baseFile is { SkipReason: null, ComparedNodes.Count: > 0 };
             if (wasValidAtBase)
             {
                 findings.AddRange(errors);

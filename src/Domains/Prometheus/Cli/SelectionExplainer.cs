@@ -25,9 +25,13 @@ internal sealed class SelectionExplainer : IManifestExplainer, IOfflineAlertSour
 
     public AlertRuleSet ReadRules(ClusterManifest manifest) => RuleSetReader.ReadOffline((PrometheusManifest)manifest);
 
-    public async Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken)
+    public async Task<ManifestExplanation> ExplainAsync(
+        ClusterManifest manifest,
+        ParseResult parseResult,
+        CancellationToken cancellationToken
+    )
     {
-        using var check = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
+        using var check = new PromtoolCheck(parseResult.GetRequiredValue(_promtool));
         var assembly = new PrometheusAssembly(check, referenced: null);
         var rendered = await assembly.RenderAsync((PrometheusManifest)manifest, shards: 1, live: null, cancellationToken);
         return new(string.Join('\n', SelectionExplanation.FormatLines(rendered)), rendered.Files is not null);

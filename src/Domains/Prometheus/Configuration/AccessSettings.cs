@@ -79,34 +79,35 @@ internal static class AccessSettings
         rendered.CopyNonEmpty("scopes", oauth2["scopes"]);
         rendered.CopyNonEmpty("endpoint_params", oauth2["endpointParams"]);
         var hasClientSettings = HasProxy(oauth2) || oauth2["tlsConfig"].Exists;
-        if (hasClientSettings && context.CheckSupport(VersionGates.Access.OAuth2ClientSettings))
+        if (hasClientSettings && context.IsSupportedOrWarn(VersionGates.Access.OAuth2ClientSettings))
         {
             rendered.AddProxy(context, namespaceName, oauth2);
             TlsSettings.FromSecrets(oauth2["tlsConfig"]).AddTo(rendered, context, namespaceName);
         }
 
-        if (context.CheckSupport(VersionGates.Access.OAuth2))
+        if (context.IsSupportedOrWarn(VersionGates.Access.OAuth2))
         {
             target.Add("oauth2", rendered);
         }
     }
 
-    /// <param name="owner">The section of the manifest that contains the proxy fields.</param>
-    public static void AddProxy(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode owner)
+    /// <param name="settings">The section of the manifest that contains the proxy fields.</param>
+    public static void AddProxy(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode settings)
     {
-        target.Copy("proxy_url", owner["proxyUrl"]);
-        var hasProxyOptions = owner["noProxy"].Exists || owner["proxyFromEnvironment"].Exists || owner["proxyConnectHeader"].Exists;
-        if (!hasProxyOptions || !context.CheckSupport(VersionGates.Access.ProxySettings))
+        target.Copy("proxy_url", settings["proxyUrl"]);
+        var hasProxyOptions =
+            settings["noProxy"].Exists || settings["proxyFromEnvironment"].Exists || settings["proxyConnectHeader"].Exists;
+        if (!hasProxyOptions || !context.IsSupportedOrWarn(VersionGates.Access.ProxySettings))
         {
             return;
         }
 
-        target.Copy("no_proxy", owner["noProxy"]);
-        target.Copy("proxy_from_environment", owner["proxyFromEnvironment"]);
-        if (owner["proxyConnectHeader"].Exists)
+        target.Copy("no_proxy", settings["noProxy"]);
+        target.Copy("proxy_from_environment", settings["proxyFromEnvironment"]);
+        if (settings["proxyConnectHeader"].Exists)
         {
             var headers = new ConfigMapping();
-            foreach (var (headerName, secretSelectors) in owner["proxyConnectHeader"].SortedFields)
+            foreach (var (headerName, secretSelectors) in settings["proxyConnectHeader"].SortedFields)
             {
                 var headerValues = secretSelectors.Items.Select(selector => context.ReadSecret(namespaceName, selector) ?? "");
                 headers.Add(headerName, ConfigSequence.FromTexts(headerValues));
@@ -118,7 +119,7 @@ internal static class AccessSettings
 
     public static void AddSigv4(this ConfigMapping target, RenderingContext context, VersionGate gate, string namespaceName, SpecNode sigv4)
     {
-        if (!sigv4.Exists || !context.CheckSupport(gate))
+        if (!sigv4.Exists || !context.IsSupportedOrWarn(gate))
         {
             return;
         }
@@ -149,8 +150,11 @@ internal static class AccessSettings
         }
     }
 
-    private static bool HasProxy(SpecNode owner) =>
-        owner["proxyUrl"].Exists || owner["noProxy"].Exists || owner["proxyFromEnvironment"].Exists || owner["proxyConnectHeader"].Exists;
+    private static bool HasProxy(SpecNode settings) =>
+        settings["proxyUrl"].Exists
+        || settings["noProxy"].Exists
+        || settings["proxyFromEnvironment"].Exists
+        || settings["proxyConnectHeader"].Exists;
 
     private static void AddAuthorization(
         this ConfigMapping target,
@@ -161,7 +165,7 @@ internal static class AccessSettings
         string? credentialsFile
     )
     {
-        if (!authorization.Exists || !context.CheckSupport(VersionGates.Access.Authorization))
+        if (!authorization.Exists || !context.IsSupportedOrWarn(VersionGates.Access.Authorization))
         {
             return;
         }

@@ -7,7 +7,7 @@ internal static class ConfigAdditions
 {
     public static void Copy(this ConfigMapping target, RenderingContext context, VersionGate gate, SpecNode value)
     {
-        if (value.Exists && context.CheckSupport(gate))
+        if (value.Exists && context.IsSupportedOrWarn(gate))
         {
             target.Add(gate.Name, CopiedFields.Copy(value));
         }
@@ -21,9 +21,9 @@ internal static class ConfigAdditions
         }
     }
 
-    public static void AddAll(this ConfigMapping target, ConfigMapping other)
+    public static void AddAll(this ConfigMapping target, ConfigMapping source)
     {
-        foreach (var (key, value) in other)
+        foreach (var (key, value) in source)
         {
             target.Add(key, value);
         }

@@ -18,7 +18,7 @@ internal sealed class ConfigurationVariables(RenderingContext context)
     public static IEnumerable<ValueUse> FindUses(RenderingInput input) =>
         PrometheusVariables
             .Read(input.Spec, input.Namespace)
-            .Sources.Select(source => new ValueUse(Section, ToReference(input, source), File: null));
+            .Sources.Select(source => new ValueUse(Section, ToReference(input, source), FileName: null));
 
     /// <summary>Expands a monitor's scrape jobs. An error affects only that monitor.</summary>
     public ImmutableArray<ConfigNode> ExpandJobs(ImmutableArray<ConfigNode> jobs) =>
@@ -30,7 +30,7 @@ internal sealed class ConfigurationVariables(RenderingContext context)
         var (expandedSection, unexpandedNames) = ExpandAndReportErrors(section, Section, allowSecrets: true);
         foreach (var variableName in unexpandedNames)
         {
-            var problem = PrometheusVariables.FindProblem(
+            var problem = PrometheusVariables.FindExpansionProblem(
                 _variables,
                 context.Spec,
                 variableName,
@@ -54,18 +54,18 @@ internal sealed class ConfigurationVariables(RenderingContext context)
 
     private ExpandedNode ExpandAndReportErrors(ConfigNode node, string jobName, bool allowSecrets)
     {
-        context.Job = jobName;
+        context.CurrentJobName = jobName;
         var expansion = new VariableExpansion(_variables, ReadValue, allowSecrets);
         var expandedNode = expansion.Expand(node);
         var missingSources = expansion.Sources.Where(source => ReadValue(source) is null);
         foreach (var source in missingSources)
         {
-            context.Refuse($"cannot expand a variable: {ToReference(context.Input, source)} is missing or unreadable");
+            context.AddError($"cannot expand a variable: {ToReference(context.Input, source)} is missing or unreadable");
         }
 
         if (expansion.SizeError is { } error)
         {
-            context.Refuse(error);
+            context.AddError(error);
         }
 
         return new ExpandedNode(expandedNode, expansion.Unexpanded);

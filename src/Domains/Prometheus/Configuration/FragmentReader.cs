@@ -7,16 +7,16 @@ internal static class FragmentReader
     /// The manifest field that refers to the fragment. Error messages name this field and do not quote the fragment, because the fragment
     /// may contain passwords.
     /// </param>
-    public static IEnumerable<ConfigMapping> ReadMappings(RenderingContext context, string field, string? text)
+    public static IEnumerable<ConfigMapping> ReadMappings(RenderingContext context, string field, string? fragmentYaml)
     {
-        if (string.IsNullOrWhiteSpace(text))
+        if (string.IsNullOrWhiteSpace(fragmentYaml))
         {
             return [];
         }
 
         try
         {
-            return ConfigParser.Parse(text) switch
+            return ConfigParser.Parse(fragmentYaml) switch
             {
                 null => [],
                 ConfigSequence list when list.All(element => element is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
@@ -36,7 +36,7 @@ internal static class FragmentReader
     private static ConfigMapping[] RejectFragment(RenderingContext context, string field, string message)
     {
         var source = context.Spec[field].Exists ? DescribeSecret(context.Input, field) : field;
-        context.Refuse($"{source} {message}");
+        context.AddError($"{source} {message}");
         return [];
     }
 }

@@ -29,7 +29,7 @@ public static class PrometheusConfiguration
         OtlpSection.AddTo(configuration, context);
         TracingSection.AddTo(configuration, context);
         var expandedConfiguration = ExpandVariables(configuration, variables);
-        var validConfiguration = context.IsRefused ? null : expandedConfiguration;
+        var validConfiguration = context.HasErrors ? null : expandedConfiguration;
         return new RenderingResult(validConfiguration, context.Notes) { Uses = context.Uses };
     }
 
@@ -54,7 +54,7 @@ public static class PrometheusConfiguration
     private static ConfigSequence RenderJobs(RenderingContext context, ConfigurationVariables variables)
     {
         var input = context.Input;
-        var cache = RenderedJobs.Create(input);
+        var cache = RenderedJobs.GetOrCreate(input);
         MonitorGroup[] monitorGroups =
         [
             new(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render),
@@ -109,10 +109,10 @@ public static class PrometheusConfiguration
     private static void CheckGlobalSettings(RenderingContext context)
     {
         var spec = context.Spec;
-        context.Job = "global";
+        context.CurrentJobName = "global";
         if (context.Version.Major is not (2 or 3))
         {
-            context.Refuse($"Prometheus {context.Version} is not supported. Use a 2.x or 3.x release");
+            context.AddError($"Prometheus {context.Version} is not supported. Use a 2.x or 3.x release");
         }
 
         ScrapeClasses.CheckSingleDefault(context);
@@ -124,15 +124,15 @@ public static class PrometheusConfiguration
         var interval = spec["scrapeInterval"].Text;
         if (!PrometheusDuration.TryParse(timeout, out var timeoutSpan))
         {
-            context.Refuse($"invalid scrapeTimeout {timeout}. Specify a duration such as 30s or 1m30s");
+            context.AddError($"invalid scrapeTimeout {timeout}. Specify a duration such as 30s or 1m30s");
         }
         else if (!PrometheusDuration.TryParse(interval, out var intervalSpan))
         {
-            context.Refuse($"invalid scrapeInterval {interval}. Specify a duration such as 30s or 1m30s");
+            context.AddError($"invalid scrapeInterval {interval}. Specify a duration such as 30s or 1m30s");
         }
         else if (timeoutSpan > intervalSpan)
         {
-            context.Refuse($"scrapeTimeout {timeout} is longer than scrapeInterval {interval}");
+            context.AddError($"scrapeTimeout {timeout} is longer than scrapeInterval {interval}");
         }
     }
 

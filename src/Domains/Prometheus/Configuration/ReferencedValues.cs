@@ -9,7 +9,7 @@ public sealed class ReferencedValues
     /// An instance that returns a placeholder for every value. Rendering with this instance finds every reference to a Secret or ConfigMap.
     /// With real values, a missing value could cause later references to be skipped.
     /// </summary>
-    public static readonly ReferencedValues Assumed = new(_ => ConfigurationSecrets.Mark);
+    public static readonly ReferencedValues Placeholders = new(_ => ConfigurationSecrets.Mark);
 
     private readonly Func<ValueReference, string?> _findValue;
 
@@ -76,5 +76,5 @@ public readonly record struct ValueReference(bool IsSecret, string Namespace, st
 /// <summary>
 /// A reference from a scrape job or configuration section to a Secret or ConfigMap value. The referenced value might be missing.
 /// </summary>
-/// <param name="File">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
-public sealed record ValueUse(string Job, ValueReference Reference, string? File);
+/// <param name="FileName">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
+public sealed record ValueUse(string JobName, ValueReference Reference, string? FileName);

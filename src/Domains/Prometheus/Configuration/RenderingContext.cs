@@ -17,15 +17,15 @@ internal sealed class RenderingContext(RenderingInput input)
     /// <summary>
     /// The scrape job or configuration section that is being rendered. New warnings and errors are attributed to this job or section.
     /// </summary>
-    public string Job { get; set; } = "";
+    public string CurrentJobName { get; set; } = "";
 
     /// <summary>The number of shards, which is at least 1.</summary>
-    public long Shards => Math.Max(1, Spec["shards"].WholeNumber ?? 1);
+    public long ShardCount => Math.Max(1, Spec["shards"].WholeNumber ?? 1);
 
     /// <summary>The settings for zone-aware sharding, or null if targets are sharded by address only.</summary>
     public ZoneShards? Zones { get; } = ZoneShards.FromSpec(input.Spec);
 
-    public bool IsRefused => _notes.Exists(note => note.IsError);
+    public bool HasErrors => _notes.Exists(note => note.IsError);
 
     public ImmutableArray<RenderingNote> Notes => [.. _notes];
 
@@ -41,12 +41,12 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public void AddNotes(IEnumerable<RenderingNote> notes) => _notes.AddRange(notes);
 
-    public void Warn(string message) => _notes.Add(new(IsError: false, Job, message));
+    public void Warn(string message) => _notes.Add(new(IsError: false, CurrentJobName, message));
 
-    public void Refuse(string message) => _notes.Add(new(IsError: true, Job, message));
+    public void AddError(string message) => _notes.Add(new(IsError: true, CurrentJobName, message));
 
     /// <summary>Returns true if this Prometheus version supports a setting. Otherwise, records a warning and returns false.</summary>
-    public bool CheckSupport(VersionGate gate)
+    public bool IsSupportedOrWarn(VersionGate gate)
     {
         if (input.Options.IgnoreVersions || gate.Supports(Version))
         {
@@ -77,14 +77,14 @@ internal sealed class RenderingContext(RenderingInput input)
         var kindPrefix = isSecret ? "0" : "1";
         var defaultFileName = $"{kindPrefix}_{namespaceName}_{reference.Name}_{reference.Key}";
         var fileName = input.Values.GetOrAddFileName(reference, defaultFileName);
-        _uses.Add(new ValueUse(Job, reference, fileName));
+        _uses.Add(new ValueUse(CurrentJobName, reference, fileName));
         return fileName;
     }
 
     private string? ReadValue(bool isSecret, string namespaceName, SpecNode selector)
     {
         var reference = CreateReference(isSecret, namespaceName, selector);
-        _uses.Add(new ValueUse(Job, reference, File: null));
+        _uses.Add(new ValueUse(CurrentJobName, reference, FileName: null));
         var value = input.Values.Find(reference);
         if (value is null)
         {

@@ -18,7 +18,7 @@ public sealed record RenderingInput
     public bool IsAgent { get; init; }
 
     /// <summary>True if an agent runs on every node and discovers only the pods of its own node.</summary>
-    public bool OnEachNode { get; init; }
+    public bool RunsOnEachNode { get; init; }
 
     /// <summary>The selected ServiceMonitors, keyed by <c>namespace/name</c>. The key determines the order of the jobs.</summary>
     public ImmutableSortedDictionary<string, MonitorObject> ServiceMonitors { get; init; } = MonitorObject.None;

@@ -15,14 +15,14 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// keeps its last known good version for a few minutes. After that, the monitor is skipped, as in prometheus-operator. If the Prometheus
 /// resource itself refers to a missing value, the configuration cannot be used.
 /// </summary>
-/// <param name="Redacted">The configuration with Secret values masked, for display to users.</param>
+/// <param name="RedactedConfiguration">The configuration with Secret values masked, for display to users.</param>
 /// <param name="Assets">The certificate and key files, keyed by file name.</param>
-/// <param name="Missing">A description of the required values that are missing, or null if all are available.</param>
+/// <param name="MissingValuesMessage">A description of the required values that are missing, or null if all are available.</param>
 internal sealed record RenderingWithValues(
     RenderingResult Result,
-    ConfigMapping? Redacted,
+    ConfigMapping? RedactedConfiguration,
     ImmutableSortedDictionary<string, string> Assets,
-    string? Missing
+    string? MissingValuesMessage
 )
 {
     /// <summary>
@@ -35,7 +35,7 @@ internal sealed record RenderingWithValues(
     /// <exception cref="KubernetesCallException">A request to read a Secret or ConfigMap failed.</exception>
     public static async Task<RenderingWithValues> RenderAsync(
         RenderingInput input,
-        IReferencedObjects? referenced,
+        IReferencedObjects? objectReader,
         PrometheusLedger ledger,
         CancellationToken cancellationToken
     )
@@ -44,7 +44,7 @@ internal sealed record RenderingWithValues(
         [
             .. RenderingInput.FragmentFields.Select(field => Fragment.Read(input, field)).OfType<Fragment>(),
         ];
-        var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
+        var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Placeholders });
         ImmutableArray<ValueUse> configUses =
         [
             .. draft.Uses,
@@ -60,14 +60,14 @@ internal sealed record RenderingWithValues(
         var thanosUses = mayCreatePods ? ThanosBlocks.ListSecretUses(input.Spec, input.Namespace) : [];
         ImmutableArray<ValueUse> allUses = [.. configUses, .. webUses, .. thanosUses];
 
-        var referringMonitorNames = allUses.Select(use => FindMonitor(use.Job)).OfType<string>().ToHashSet();
+        var referringMonitorNames = allUses.Select(use => FindMonitorName(use.JobName)).OfType<string>().ToHashSet();
         EndGracePeriodsOfOtherResources(ledger, referringMonitorNames);
-        if (referenced is null || allUses.IsEmpty)
+        if (objectReader is null || allUses.IsEmpty)
         {
             return CreateWithoutValues(input, draft);
         }
 
-        var (values, forbiddenReferences) = await ReadValuesAsync(allUses, input.OwnValues, referenced, cancellationToken);
+        var (values, forbiddenReferences) = await ReadValuesAsync(allUses, input.OwnValues, objectReader, cancellationToken);
         var requiredUses = allUses.Where(use => IsRequired(use, fragments));
         var missingValuesByMonitor = GroupMissingValuesByMonitor(requiredUses, values, forbiddenReferences);
         foreach (var monitorName in referringMonitorNames)
@@ -80,15 +80,18 @@ internal sealed record RenderingWithValues(
         var globalErrors = missingValuesWithoutMonitor
             .Select(missingValue => $"{missingValue.JobName}: {missingValue.Reference.Reason}")
             .ToList();
-        var webConfigError = webConfig?.FindError(input.Namespace, mountedEntry => values.Find(ToReference(input.Namespace, mountedEntry)));
+        var webConfigError = webConfig?.FindKeyPairError(
+            input.Namespace,
+            mountedEntry => values.Find(ToReference(input.Namespace, mountedEntry))
+        );
         if (webConfigError is not null)
         {
             globalErrors.Add(webConfigError);
         }
 
         var missingValuesMessage = globalErrors.Count == 0 ? null : string.Join("; ", globalErrors);
-        var rendering = RenderWithValues(ledger.Apply(input), values, fragments);
-        return rendering with { Missing = missingValuesMessage, OwnValues = CollectPrometheusValues(configUses, values) };
+        var rendering = RenderWithValues(ledger.WithUsableMonitors(input), values, fragments);
+        return rendering with { MissingValuesMessage = missingValuesMessage, OwnValues = CollectPrometheusValues(configUses, values) };
     }
 
     /// <summary>A plan for another version of a monitor may have started the monitor's grace period.</summary>
@@ -99,7 +102,7 @@ internal sealed record RenderingWithValues(
             .Where(resource => !referringMonitorNames.Contains(resource.Name));
         foreach (var resource in resourcesWithoutReferences)
         {
-            ledger.RecordReferences(resource.Name, reference: null);
+            ledger.RecordReferences(resource.Name, missingReference: null);
         }
     }
 
@@ -107,11 +110,11 @@ internal sealed record RenderingWithValues(
     {
         var redactedConfiguration = input.LastKnownGood.IsEmpty ? draft.Configuration : RenderRedactedConfiguration(input, input.Values);
         var assets = CollectAssets(uses: [], ReferencedValues.None, input.LastKnownGood);
-        return new RenderingWithValues(draft, redactedConfiguration, assets, Missing: null);
+        return new RenderingWithValues(draft, redactedConfiguration, assets, MissingValuesMessage: null);
     }
 
     private static bool IsRequired(ValueUse use, ImmutableArray<Fragment> fragments) =>
-        use.Job != ConfigurationVariables.Section && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use);
+        use.JobName != ConfigurationVariables.Section && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use);
 
     private static ILookup<string?, MissingValue> GroupMissingValuesByMonitor(
         IEnumerable<ValueUse> uses,
@@ -119,10 +122,10 @@ internal sealed record RenderingWithValues(
         HashSet<ValueReference> forbiddenReferences
     )
     {
-        var unusableUses = uses.Where(use => FindValueError(use, values) is not null).DistinctBy(use => (use.Job, use.Reference));
+        var unusableUses = uses.Where(use => FindValueError(use, values) is not null).DistinctBy(use => (use.JobName, use.Reference));
         return unusableUses
-            .Select(use => new MissingValue(use.Job, DescribeMissingReference(use, values, forbiddenReferences)))
-            .ToLookup(missingValue => FindMonitor(missingValue.JobName));
+            .Select(use => new MissingValue(use.JobName, DescribeMissingReference(use, values, forbiddenReferences)))
+            .ToLookup(missingValue => FindMonitorName(missingValue.JobName));
     }
 
     private static ImmutableSortedDictionary<string, string> CollectPrometheusValues(
@@ -145,12 +148,12 @@ internal sealed record RenderingWithValues(
         var rendering = PrometheusConfiguration.Render(inputWithFragments with { Values = values });
         var redactedConfiguration = RenderRedactedConfiguration(input, values.WithMaskedSecrets());
         var assets = CollectAssets(rendering.Uses, values, input.LastKnownGood);
-        return new RenderingWithValues(rendering, redactedConfiguration, assets, Missing: null);
+        return new RenderingWithValues(rendering, redactedConfiguration, assets, MissingValuesMessage: null);
     }
 
     private static string? FindFragmentText(string field, ImmutableArray<Fragment> fragments, ReferencedValues values)
     {
-        var fragment = fragments.FirstOrDefault(candidate => candidate.Use.Job == field);
+        var fragment = fragments.FirstOrDefault(candidate => candidate.Use.JobName == field);
         return fragment is null ? null : values.Find(fragment.Use.Reference);
     }
 
@@ -175,7 +178,7 @@ internal sealed record RenderingWithValues(
             return "is missing";
         }
 
-        var isStoredAsFile = use.File is not null;
+        var isStoredAsFile = use.FileName is not null;
         return isStoredAsFile && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
     }
 
@@ -215,12 +218,12 @@ internal sealed record RenderingWithValues(
     )
     {
         var contentByFileName = new Dictionary<string, string>(StringComparer.Ordinal);
-        var fileUses = uses.Where(use => use.File is not null).DistinctBy(use => use.File);
+        var fileUses = uses.Where(use => use.FileName is not null).DistinctBy(use => use.FileName);
         foreach (var use in fileUses)
         {
             if (values.Find(use.Reference) is { } content)
             {
-                contentByFileName.Add(use.File!, content);
+                contentByFileName.Add(use.FileName!, content);
             }
         }
 
@@ -233,13 +236,13 @@ internal sealed record RenderingWithValues(
     }
 
     private static IEnumerable<ValueReference> ListPrometheusReferences(IEnumerable<ValueUse> uses) =>
-        uses.Where(use => FindMonitor(use.Job) is null).Select(use => use.Reference).Distinct();
+        uses.Where(use => FindMonitorName(use.JobName) is null).Select(use => use.Reference).Distinct();
 
     /// <param name="storedValues">See <see cref="RenderingInput.OwnValues"/>.</param>
     private static async Task<ValueReadResult> ReadValuesAsync(
         ImmutableArray<ValueUse> uses,
         ImmutableSortedDictionary<string, string>? storedValues,
-        IReferencedObjects referenced,
+        IReferencedObjects objectReader,
         CancellationToken cancellationToken
     )
     {
@@ -254,7 +257,7 @@ internal sealed record RenderingWithValues(
         }
 
         var referencesToRead = uses.Select(use => use.Reference).Except(storedReferences).ToList();
-        var contentByObject = await ReadObjectsAsync(referencesToRead.Select(ToObject).Distinct(), referenced, cancellationToken);
+        var contentByObject = await ReadObjectsAsync(referencesToRead.Select(ToObject).Distinct(), objectReader, cancellationToken);
         var forbiddenReferences = new HashSet<ValueReference>();
         foreach (var reference in referencesToRead)
         {
@@ -276,14 +279,14 @@ internal sealed record RenderingWithValues(
 
     private static async Task<Dictionary<ReferencedObject, ObjectContent>> ReadObjectsAsync(
         IEnumerable<ReferencedObject> objects,
-        IReferencedObjects referenced,
+        IReferencedObjects objectReader,
         CancellationToken cancellationToken
     )
     {
         var contentByObject = new Dictionary<ReferencedObject, ObjectContent>();
         foreach (var batch in objects.Chunk(MaxParallelReads))
         {
-            var contents = await Task.WhenAll(batch.Select(objectToRead => ReadObjectAsync(objectToRead, referenced, cancellationToken)));
+            var contents = await Task.WhenAll(batch.Select(objectToRead => ReadObjectAsync(objectToRead, objectReader, cancellationToken)));
             foreach (var (referencedObject, content) in batch.Zip(contents))
             {
                 contentByObject[referencedObject] = content;
@@ -299,13 +302,13 @@ internal sealed record RenderingWithValues(
     /// </summary>
     private static async Task<ObjectContent> ReadObjectAsync(
         ReferencedObject objectToRead,
-        IReferencedObjects referenced,
+        IReferencedObjects objectReader,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            var valuesByKey = await referenced.ReadAsync(objectToRead, cancellationToken);
+            var valuesByKey = await objectReader.ReadAsync(objectToRead, cancellationToken);
             return new ObjectContent(valuesByKey, IsForbidden: false);
         }
         catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
@@ -318,7 +321,7 @@ internal sealed record RenderingWithValues(
     /// Returns the monitor that a scrape job belongs to, as <c>Kind namespace/name</c>. Returns null if the name identifies a configuration
     /// section that comes from the Prometheus resource itself.
     /// </summary>
-    internal static string? FindMonitor(string jobName) =>
+    internal static string? FindMonitorName(string jobName) =>
         jobName.Split('/') switch
         {
             ["serviceMonitor", var namespaceName, var name, ..] => $"{MonitoringKind.ServiceMonitor.Name} {namespaceName}/{name}",
@@ -346,7 +349,7 @@ internal sealed record RenderingWithValues(
             }
 
             var reference = new ValueReference(IsSecret: true, input.Namespace, selector["name"].Text ?? "", selector["key"].Text ?? "");
-            return new Fragment(new ValueUse(field, reference, File: null), IsOptional: selector["optional"].Boolean == true);
+            return new Fragment(new ValueUse(field, reference, FileName: null), IsOptional: selector["optional"].Boolean == true);
         }
     }
 }

@@ -52,6 +52,6 @@ internal static class ResourceDigests
     private static bool IsAdditionalJob(ConfigMapping job)
     {
         var jobName = JobText.GetName(job);
-        return RenderingWithValues.FindMonitor(jobName) is null && jobName != PrometheusMarkers.AgentJob;
+        return RenderingWithValues.FindMonitorName(jobName) is null && jobName != PrometheusMarkers.AgentJob;
     }
 }

@@ -42,13 +42,13 @@ internal static class Sharding
             )
         );
         rules.Add(CreateKeepShardTargetsRule(ZoneLabel, ZonePlaceholder));
-        rules.AddHashFilter("__address__", zones.PerZone, ZoneIndexPlaceholder);
+        rules.AddHashFilter("__address__", zones.ShardsPerZone, ZoneIndexPlaceholder);
     }
 
     public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashedLabel = "__address__")
     {
         rules.AddActiveShardFilter(context);
-        rules.AddHashFilter(hashedLabel, context.Shards, ShardPlaceholder);
+        rules.AddHashFilter(hashedLabel, context.ShardCount, ShardPlaceholder);
     }
 
     /// <summary>Updates the sharding rules of a previously rendered job for the current number of shards.</summary>
@@ -60,7 +60,7 @@ internal static class Sharding
         }
 
         var updatedRules = new ConfigSequence(rules.Select(rule => UpdateShardingRule(rule, context)));
-        if (context.Shards != 1)
+        if (context.ShardCount != 1)
         {
             updatedRules.AddShardingIfMissing(context);
         }
@@ -79,7 +79,7 @@ internal static class Sharding
             rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: HashLabel };
         if (computesShardNumber)
         {
-            long shardCount = context.Zones is { } zones ? zones.PerZone : context.Shards;
+            long shardCount = context.Zones is { } zones ? zones.ShardsPerZone : context.ShardCount;
             return rule.With("modulus", shardCount);
         }
 
@@ -113,7 +113,7 @@ internal static class Sharding
                 new ConfigMapping
                 {
                     { "source_labels", Relabeling.ToLabelList(CurrentShardLabel) },
-                    { "regex", string.Join('|', Enumerable.Range(0, (int)context.Shards)) },
+                    { "regex", string.Join('|', Enumerable.Range(0, (int)context.ShardCount)) },
                     { "action", "keep" },
                 }
             );

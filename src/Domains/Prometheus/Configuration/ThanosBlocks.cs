@@ -77,7 +77,7 @@ internal static class ThanosBlocks
             if (selector.Exists && !isOptional && !isReplacedByFile)
             {
                 var reference = new ValueReference(IsSecret: true, @namespace, selector["name"].Text ?? "", selector["key"].Text ?? "");
-                yield return new ValueUse($"thanos.{field}", reference, File: null);
+                yield return new ValueUse($"thanos.{field}", reference, FileName: null);
             }
         }
     }

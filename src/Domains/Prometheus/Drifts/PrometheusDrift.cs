@@ -13,7 +13,7 @@ internal sealed class PrometheusDrift(PrometheusComparison context) : ServerStat
 
     protected override string ProcessTarget => "prometheus/replicas";
 
-    protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica)
+    protected override (string? Published, string Loaded) GetConfigurationIds(ShardLive shard, ReplicaLive replica)
     {
         var process = replica.GetProcess()!;
         var published = shard.GetConfigurationMark();

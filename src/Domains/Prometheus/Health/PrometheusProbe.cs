@@ -166,10 +166,10 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         var jobsWithTargets = targetCounts.Where(series => series.Value > 0).Select(series => series["scrape_job"]);
         var healthyMonitors = loadedWork
             .Jobs.Intersect(jobsWithTargets)
-            .Select(RenderingWithValues.FindMonitor)
+            .Select(RenderingWithValues.FindMonitorName)
             .OfType<string>()
             .ToImmutableHashSet();
-        var monitorsWithoutTargets = loadedWork.Jobs.Select(RenderingWithValues.FindMonitor).OfType<string>().Except(healthyMonitors);
+        var monitorsWithoutTargets = loadedWork.Jobs.Select(RenderingWithValues.FindMonitorName).OfType<string>().Except(healthyMonitors);
         return new(HealthCheck.Targets)
         {
             Problems = [.. monitorsWithoutTargets.Select(CreateNoTargetsProblem)],

@@ -49,7 +49,7 @@ internal static class ScrapeSampler
         {
             ParentKey = job.Key,
             ProofKey = job.Key,
-            Resource = RenderingWithValues.FindMonitor(job.Key),
+            Resource = RenderingWithValues.FindMonitorName(job.Key),
         };
     }
 }

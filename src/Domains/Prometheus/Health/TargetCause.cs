@@ -33,7 +33,7 @@ public static partial class TargetCause
     }
 
     /// <param name="droppedTargets">The discovered labels of every target of the job.</param>
-    public static string Explain(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> droppedTargets)
+    public static string ExplainDroppedTargets(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> droppedTargets)
     {
         // The filters for the selector and the port come first. Later rules can depend on labels that other rules have set.
         var leadingFilters = GetItems(job["relabel_configs"])

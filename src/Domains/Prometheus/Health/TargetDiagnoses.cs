@@ -66,7 +66,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     }
 
     private bool IsMissingOrOutdated(Diagnosis? diagnosis, PrometheusFiles files) =>
-        diagnosis is null || diagnosis.Files != files.Digest || IsStale(diagnosis.Timestamp);
+        diagnosis is null || diagnosis.ConfigurationDigest != files.Digest || IsStale(diagnosis.Timestamp);
 
     private bool IsStale(long timestamp) => time.GetElapsedTime(timestamp) >= Freshness;
 
@@ -98,7 +98,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         }
 
         var targetCountsByJob = metrics.ListSeries(DiscoveredTargetsMetric).ToLookup(series => series["config"], series => series.Value);
-        var jobNamesByMonitor = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitor);
+        var jobNamesByMonitor = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitorName);
 
         // Discovery may be incomplete shortly after a reload. A CLI command observes only once and needs a result anyway.
         var diagnosedDigest = replica.FindHealth(HealthCheck.Targets)!.IsSettling ? null : files.Digest;
@@ -142,7 +142,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
             targetCount <= MaxTargets ? await endpoints.ListDroppedTargetsAsync(address, jobName, cancellationToken) : null;
         return droppedTargets is null || droppedTargets.Count < targetCount
             ? TargetCause.Unspecific
-            : TargetCause.Explain(job, droppedTargets);
+            : TargetCause.ExplainDroppedTargets(job, droppedTargets);
     }
 
     /// <summary>Parses only the job's own lines, because a configuration can have several megabytes.</summary>
@@ -176,6 +176,6 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
     private sealed record Round(long Timestamp, List<Diagnosis> Diagnoses);
 
-    /// <param name="Files">The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.</param>
-    private sealed record Diagnosis(string Monitor, string? Files, long Timestamp, string? Cause);
+    /// <param name="ConfigurationDigest">The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.</param>
+    private sealed record Diagnosis(string Monitor, string? ConfigurationDigest, long Timestamp, string? Cause);
 }

@@ -59,7 +59,7 @@ public sealed partial class KubeletService(
             try
             {
                 var syncWarning = await SyncAsync(cancellationToken);
-                var duplicateWarning = await FindDuplicatesAsync(cancellationToken);
+                var duplicateWarning = await FindDuplicateServiceWarningAsync(cancellationToken);
                 LogNewWarnings(syncWarning, duplicateWarning);
             }
             catch (Exception exception) when (IsRetryableFailure(exception, cancellationToken))
@@ -138,7 +138,7 @@ public sealed partial class KubeletService(
     /// after prometheus-operator is uninstalled.
     /// </summary>
     /// <returns>A warning, or null if there is no other Service.</returns>
-    internal async Task<string?> FindDuplicatesAsync(CancellationToken cancellationToken)
+    internal async Task<string?> FindDuplicateServiceWarningAsync(CancellationToken cancellationToken)
     {
         V1ServiceList services;
         try

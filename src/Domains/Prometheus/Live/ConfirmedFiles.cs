@@ -27,15 +27,15 @@ public static class ConfirmedFiles
     private static readonly JsonSerializerOptions WriteOptions = new() { Converters = { new SegmentedStringConverter() } };
 
     public static Dictionary<string, byte[]> CreateSecretData(
-        PrometheusFiles? confirmed,
+        PrometheusFiles? confirmedFiles,
         RejectedFiles? rejection,
         ImmutableSortedDictionary<string, ReplicaReportedDigest> reportedDigests
     )
     {
         var data = new Dictionary<string, byte[]>();
-        if (confirmed is not null)
+        if (confirmedFiles is not null)
         {
-            data[FilesKey] = Pack(confirmed);
+            data[FilesKey] = Pack(confirmedFiles);
         }
 
         if (rejection is not null)

@@ -30,5 +30,5 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
         return retention is null ? null : new(version, retention);
     }
 
-    public string Write() => $"{Version} {Retention.Text}";
+    public string FormatAnnotation() => $"{Version} {Retention.Text}";
 }

@@ -33,13 +33,13 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             Confirmed = ReadConfirmedFiles(stateSecret, objects.Secrets.GetValueOrDefault),
             Rejected = ConfirmedFiles.ReadRejection(stateSecret),
             ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
-            Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
+            Removed = ShardRetention.ParseRemovalTimes(stateSecret.GetAnnotation(ShardRetention.Annotation)),
             KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
         };
     }
 
     /// <summary>Spares the next observation from decompressing the files that the operator is about to store.</summary>
-    public void CacheStored(PrometheusFiles files) => AddToCache(ComputeDigest(ConfirmedFiles.Pack(files)), files);
+    public void CacheStoredFiles(PrometheusFiles files) => AddToCache(ComputeDigest(ConfirmedFiles.Pack(files)), files);
 
     private PrometheusFiles? ReadConfirmedFiles(V1Secret secret, Func<string, V1Secret?> findSecret)
     {

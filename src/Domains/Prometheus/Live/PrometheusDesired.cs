@@ -63,9 +63,9 @@ public sealed record PrometheusDesired(
     /// the targets. The pods of an agent shard are always deleted. The pods of a server shard can be retained for queries (see
     /// <see cref="ShardRetention"/>).
     /// </summary>
-    public override bool IsLeaving(ShardLive shard)
+    public override bool IsBeingRemoved(ShardLive shard)
     {
-        if (!base.IsLeaving(shard))
+        if (!base.IsBeingRemoved(shard))
         {
             return false;
         }

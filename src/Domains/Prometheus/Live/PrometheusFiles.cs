@@ -59,7 +59,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// <summary>Returns the scrape job files that one shard mounts in addition to its configuration.</summary>
     public ImmutableArray<MarkedJobs> GetJobs(int shard)
     {
-        if (!Shards[shard].Scrapes)
+        if (!Shards[shard].HasScrapeJobs)
         {
             return [];
         }
@@ -125,7 +125,7 @@ public sealed record MarkedText(string Digest, string Text)
     /// <summary>
     /// True if the configuration has a section for scrape jobs. False for a shard that is retained only for its data after a scale-down.
     /// </summary>
-    public bool Scrapes
+    public bool HasScrapeJobs
     {
         get
         {

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 public static class PrometheusLayout
 {
     public const int GrowthFactor = 4;
-    public const int FirstJobSecrets = 8;
+    public const int InitialJobSecretCount = 8;
     public const int MaxJobSecrets = 512;
 
     /// <summary>The name of the projected volume that combines all Secrets with scrape jobs.</summary>
@@ -72,8 +72,8 @@ public static class PrometheusLayout
     private static int CountJobSecrets(PrometheusLive live) =>
         live
             .Shards.SelectMany(ListManagedLayouts)
-            .Select(layout => layout?.JobSecrets ?? FirstJobSecrets)
-            .DefaultIfEmpty(FirstJobSecrets)
+            .Select(layout => layout?.JobSecrets ?? InitialJobSecretCount)
+            .DefaultIfEmpty(InitialJobSecretCount)
             .Max();
 
     private static IEnumerable<FileLayout?> ListManagedLayouts(ShardLive shard) =>

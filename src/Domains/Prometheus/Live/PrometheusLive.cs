@@ -86,7 +86,7 @@ public sealed record PrometheusLive : ServersLive
     /// configuration at any time.
     /// </summary>
     public PrometheusVersion? VersionWithoutFiles =>
-        HasRetentionInFiles && OldestVersionInStuckRollout is { } version && !ReadsRetention(version) ? version : null;
+        HasRetentionInFiles && OldestVersionInStuckRollout is { } version && !ReadsRetentionFromConfiguration(version) ? version : null;
 
     /// <summary>
     /// The oldest version that is still serving during a stuck rollout, or null if the rollout is not stuck. A rollout is stuck if no pod
@@ -111,15 +111,15 @@ public sealed record PrometheusLive : ServersLive
 
     /// <summary>Returns true if a replica runs a version that gets its retention only from the configuration file.</summary>
     public bool NeedsRetentionInFiles(ReplicaLive replica) =>
-        !Names.Mode.IsAgent && replica.GetProcess()?.Release is { } release && ReadsRetention(release);
+        !Names.Mode.IsAgent && replica.GetProcess()?.Release is { } release && ReadsRetentionFromConfiguration(release);
 
     /// <summary>True if newly created pods read their retention only from the configuration file.</summary>
     public bool HasRetentionInFiles =>
         !Names.Mode.IsAgent
-        && Shards.Any(shard => PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetention(version));
+        && Shards.Any(shard => PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetentionFromConfiguration(version));
 
     /// <summary>Returns true if a version gets its retention from the configuration file instead of a flag.</summary>
-    public static bool ReadsRetention(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
+    public static bool ReadsRetentionFromConfiguration(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
 
     /// <summary>
     /// The files that were rendered from Git and from the referenced Kubernetes objects. The domain sets this property after the
@@ -132,7 +132,7 @@ public sealed record PrometheusLive : ServersLive
     public IEnumerable<PrometheusFiles> KnownFiles =>
         new[] { Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
 
-    public override IEnumerable<string> ListKnownTexts(int shard) =>
+    public override IEnumerable<string> ListKnownConfigurationTexts(int shard) =>
         KnownFiles
             .Select(files => files.Shards.ElementAtOrDefault(shard)?.Text)
             .OfType<string>()
@@ -143,7 +143,7 @@ public sealed record PrometheusLive : ServersLive
             ? null
             : PrometheusFiles.CombineDigests(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
-    public bool WaitsForTargets(int shards) => FindShardWithoutTargets(shards) is not null;
+    public bool HasNewShardWithoutTargets(int shards) => FindShardWithoutTargets(shards) is not null;
 
     /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
     public int? FindShardWithoutTargets(int shards)

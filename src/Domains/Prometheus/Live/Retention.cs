@@ -42,7 +42,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         var time = spec["retention"].NonEmptyText;
         var size = spec["retentionSize"].NonEmptyText;
         version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specifiedVersion) ? specifiedVersion : null;
-        var supportsPercentage = version is { } release && PrometheusLive.ReadsRetention(release);
+        var supportsPercentage = version is { } release && PrometheusLive.ReadsRetentionFromConfiguration(release);
         double? specifiedPercentage = supportsPercentage ? spec["retentionPercentage"].Quantity : null;
         var percentage = specifiedPercentage > 0 ? specifiedPercentage : null;
         var defaultTime = size is null && percentage is null ? DefaultTime : null;

@@ -40,7 +40,7 @@ public sealed record ShardRetention(TimeSpan? Period)
     }
 
     /// <summary>Parses the times in the annotation, keyed by shard index.</summary>
-    public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation)
+    public static ImmutableSortedDictionary<int, DateTimeOffset> ParseRemovalTimes(string? annotation)
     {
         var removalTimeByShard = new Dictionary<int, DateTimeOffset>();
         foreach (var removal in (annotation ?? "").Split(' '))
@@ -58,7 +58,7 @@ public sealed record ShardRetention(TimeSpan? Period)
         return removalTimeByShard.ToImmutableSortedDictionary();
     }
 
-    public static string Write(ImmutableSortedDictionary<int, DateTimeOffset> removedShards) =>
+    public static string FormatRemovalTimes(ImmutableSortedDictionary<int, DateTimeOffset> removedShards) =>
         string.Join(
             ' ',
             removedShards.Select(removal => string.Create(CultureInfo.InvariantCulture, $"{removal.Key}={removal.Value.UtcDateTime:s}Z"))

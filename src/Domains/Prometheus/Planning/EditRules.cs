@@ -9,14 +9,14 @@ internal static class EditRules
     /// Republishes the configuration if a server has loaded a manually edited copy. The republished files carry a new generation ID, so the
     /// operator can distinguish them from the edited files.
     /// </summary>
-    public static Act? RepublishAfterEdit(PrometheusComparison context)
+    public static Act? DecideRepublishAfterEdit(PrometheusComparison context)
     {
-        if (context.FilePlan.ToLoad is not { } files)
+        if (context.FilePlan.FilesToLoad is not { } files)
         {
             return null;
         }
 
-        var hasLoadedEdit = context.Pods.CurrentReplicas.Any(pod => context.Processes.HasLoadedEdit(pod.Shard, pod.Replica));
+        var hasLoadedEdit = context.Pods.UpToDateReplicas.Any(pod => context.Processes.HasLoadedEdit(pod.Shard, pod.Replica));
         if (!hasLoadedEdit)
         {
             return null;

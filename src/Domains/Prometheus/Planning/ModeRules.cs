@@ -10,7 +10,7 @@ internal static class ModeRules
     /// <c>spec.mode</c> requires. Only a workload of the same kind can adopt the pods. Otherwise, the old agents would keep running next to
     /// the new ones, and every sample would be sent twice.
     /// </summary>
-    public static Refused? RefuseModeMismatch(PrometheusComparison context)
+    public static Refused? DecideModeMismatch(PrometheusComparison context)
     {
         if (context.Live.OtherMode.FirstOrDefault(set => set.IsUpstream) is not { } workload)
         {

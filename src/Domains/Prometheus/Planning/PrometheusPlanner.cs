@@ -12,11 +12,15 @@ public static class PrometheusPlanner
     private static readonly ServerPlanner<PrometheusComparison> Planner = new(
         new()
         {
-            Safety = [new(PrometheusBlockers.OtherMode.Id, ModeRules.RefuseModeMismatch)],
-            AfterReloads = [new("hand-over-targets", ShardRules.HandOverTargets), new("edit-loaded", EditRules.RepublishAfterEdit)],
-            BeforePods = [new("unsafe-downgrade", UpgradeRules.RefuseUnsafeDowngrade)],
-            RestartOutdated = context => HealthCanary.GuardRestart(context, UpgradeRules.RestartOutdated(context)),
-            AfterReplicas = [new("shares", ShardRules.WaitForNewShards), new("removed-shards", ShardRules.StopRemovedShards)],
+            Safety = [new(PrometheusBlockers.OtherMode.Id, ModeRules.DecideModeMismatch)],
+            AfterReloads =
+            [
+                new("hand-over-targets", ShardRules.DecideTargetHandover),
+                new("edit-loaded", EditRules.DecideRepublishAfterEdit),
+            ],
+            BeforePods = [new("unsafe-downgrade", UpgradeRules.DecideUnsafeDowngrade)],
+            DecideOutdatedRestart = context => HealthCanary.GuardRestart(context, UpgradeRules.DecideOutdatedReplicaRestart(context)),
+            AfterReplicas = [new("shares", ShardRules.DecideWaitForNewShards), new("removed-shards", ShardRules.DecideRemovedShardStop)],
         },
         context =>
         {

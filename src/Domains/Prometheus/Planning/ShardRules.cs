@@ -11,7 +11,7 @@ internal static class ShardRules
     /// Waits for new shards to discover their targets before the existing shards drop any targets. The wait is skipped if the configuration
     /// was rejected, because the operator creates no new shards in that case.
     /// </summary>
-    public static Progress? WaitForNewShards(PrometheusComparison context)
+    public static Progress? DecideWaitForNewShards(PrometheusComparison context)
     {
         if (!context.WaitsForShards || context.FilePlan.IsRejected)
         {
@@ -30,15 +30,15 @@ internal static class ShardRules
     /// Handles replicas that would drop targets by reloading. They wait for any replica that may still take over those targets. If no such
     /// replica exists, the shards are swapping targets, so one shard has to reload first.
     /// </summary>
-    public static Decision<ServerStep>? HandOverTargets(PrometheusComparison context)
+    public static Decision<ServerStep>? DecideTargetHandover(PrometheusComparison context)
     {
-        var (shard, nextReplica) = context.FilePlan.ToReload.FirstOrDefault();
+        var (shard, nextReplica) = context.FilePlan.ReplicasToReload.FirstOrDefault();
         if (nextReplica is null)
         {
             return null;
         }
 
-        if (context.FilePlan.ToLoad is not PrometheusFiles files)
+        if (context.FilePlan.FilesToLoad is not PrometheusFiles files)
         {
             return null;
         }
@@ -67,20 +67,25 @@ internal static class ShardRules
     /// Removes surplus pods after the remaining pods have discovered their targets. Agents flush their pending samples on shutdown. Some
     /// targets are temporarily scraped twice, but no target is missed.
     /// </summary>
-    public static Decision<ServerStep>? StopRemovedShards(PrometheusComparison context)
+    public static Decision<ServerStep>? DecideRemovedShardStop(PrometheusComparison context)
     {
-        var leavingShard = context.Pods.RunningShards.FirstOrDefault(shard => context.Desired.IsLeaving(shard) && shard.Set!.Replicas > 0);
+        var leavingShard = context.Pods.ShardsWithWorkload.FirstOrDefault(shard =>
+            context.Desired.IsBeingRemoved(shard) && shard.Set!.Replicas > 0
+        );
         var oldWorkload = context.Live.OtherMode.FirstOrDefault();
         if (leavingShard is null && oldWorkload is null)
         {
             return null;
         }
 
-        if (context.Pods.CurrentReplicas.Any(pod => !context.Processes.HasCaughtUp(pod.Replica)))
+        if (context.Pods.UpToDateReplicas.Any(pod => !context.Processes.HasCaughtUp(pod.Replica)))
         {
             var workloadName = oldWorkload?.Name ?? context.Names.GetShardName(leavingShard!.Index);
-            return ReplicaRules.WaitForResponse(context, context.Pods.CurrentReplicas, $"before stopping the pods in {workloadName}")
-                ?? new Progress($"the remaining replicas to discover their targets before the pods in {workloadName} are stopped");
+            return ReplicaRules.DecideWaitForUnresponsiveReplica(
+                    context,
+                    context.Pods.UpToDateReplicas,
+                    $"before stopping the pods in {workloadName}"
+                ) ?? new Progress($"the remaining replicas to discover their targets before the pods in {workloadName} are stopped");
         }
 
         if (oldWorkload is not null)

@@ -151,23 +151,23 @@ internal static partial class UpgradeAdvice
     private static IEnumerable<string> ListExpressionWarnings(string expression)
     {
         var phrases = ListPhrases(expression);
-        var matchers = phrases.Where(phrase => phrase.Value is not null).ToList();
-        var boundMatchers = matchers.Where(matcher => matcher.First is "le" or "quantile").ToList();
-        if (phrases.Any(phrase => phrase is { First: "holt_winters", Second: "(" }))
+        var matchers = phrases.Where(phrase => phrase.UnquotedValue is not null).ToList();
+        var boundMatchers = matchers.Where(matcher => matcher.FirstToken is "le" or "quantile").ToList();
+        if (phrases.Any(phrase => phrase is { FirstToken: "holt_winters", SecondToken: "(" }))
         {
             yield return "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
                 + "promql-experimental-functions feature flag";
         }
 
-        foreach (var matcher in boundMatchers.Where(matcher => matcher.Second == "=" && IsInteger(matcher.Value!)))
+        foreach (var matcher in boundMatchers.Where(matcher => matcher.SecondToken == "=" && IsInteger(matcher.UnquotedValue!)))
         {
             yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match newly scraped "
-                + $"series. Use {matcher.First}=\"{matcher.Value}.0\"";
+                + $"series. Use {matcher.FirstToken}=\"{matcher.UnquotedValue}.0\"";
         }
 
         foreach (var matcher in boundMatchers.Where(matcher => matcher.IsRegex))
         {
-            if (FindIntegerAlternative(matcher.Value!) is { } integer)
+            if (FindIntegerAlternative(matcher.UnquotedValue!) is { } integer)
             {
                 yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match those values. "
                     + $"Use {integer}(\\.0)? instead of {integer}";
@@ -179,7 +179,7 @@ internal static partial class UpgradeAdvice
             yield return $"{subquery.Text} returns one fewer sample in Prometheus 3, because ranges now exclude their start time";
         }
 
-        if (matchers.Any(matcher => matcher.IsRegex && UnescapedDotRegex().IsMatch(matcher.Value!)))
+        if (matchers.Any(matcher => matcher.IsRegex && UnescapedDotRegex().IsMatch(matcher.UnquotedValue!)))
         {
             yield return "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines";
         }
@@ -226,7 +226,7 @@ internal static partial class UpgradeAdvice
         var start = 0;
         while (start < expression.Length)
         {
-            var (kind, end) = PromqlTokenizer.Read(expression, start);
+            var (kind, end) = PromqlTokenizer.ReadToken(expression, start);
             if (kind != PromqlToken.Blank)
             {
                 tokens.Add(new(kind, start, end, expression[start..end]));
@@ -250,11 +250,11 @@ internal static partial class UpgradeAdvice
     private sealed record Token(PromqlToken Kind, int Start, int End, string Text);
 
     /// <summary>Three consecutive tokens, or a range in brackets. The value is the content of a string at the end.</summary>
-    private sealed record Phrase(string First, string Second, string? Value, string Text)
+    private sealed record Phrase(string FirstToken, string SecondToken, string? UnquotedValue, string Text)
     {
-        public bool IsRegex => Second is "=~" or "!~";
+        public bool IsRegex => SecondToken is "=~" or "!~";
 
         public bool IsSingleStepSubquery =>
-            First == "[" && Text.Trim('[', ']').Split(':', StringSplitOptions.TrimEntries) is [var range, var step] && range == step;
+            FirstToken == "[" && Text.Trim('[', ']').Split(':', StringSplitOptions.TrimEntries) is [var range, var step] && range == step;
     }
 }

@@ -7,32 +7,32 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 internal static class UpgradeRules
 {
     /// <summary>Restarts an outdated replica unless the canary is worse. Reports a stuck upgrade instead of waiting for it.</summary>
-    public static Decision<ServerStep>? RestartOutdated(PrometheusComparison context)
+    public static Decision<ServerStep>? DecideOutdatedReplicaRestart(PrometheusComparison context)
     {
-        if (context.Pods.Outdated.FirstOrDefault().Shard is not { } shard)
+        if (context.Pods.OutdatedReplicas.FirstOrDefault().Shard is not { } shard)
         {
             return null;
         }
 
-        if (CanaryComparison.Evaluate(context, shard) is { } canaryDecision)
+        if (CanaryComparison.DecideCanaryHold(context, shard) is { } canaryDecision)
         {
             return canaryDecision;
         }
 
-        var decision = ReplicaRules.RestartOutdated(context);
+        var decision = ReplicaRules.DecideOutdatedRestart(context);
         if (decision is Act)
         {
             return decision;
         }
 
-        return StuckUpgrade.Find(context) ?? decision;
+        return StuckUpgrade.DecideStuckUpgrade(context) ?? decision;
     }
 
     /// <summary>
     /// Refuses a downgrade that a sidecar would make unsafe. With <c>listenLocal</c>, the sidecar reloads every published configuration,
     /// and the operator cannot exempt a replica.
     /// </summary>
-    public static Refused? RefuseUnsafeDowngrade(PrometheusComparison context) =>
+    public static Refused? DecideUnsafeDowngrade(PrometheusComparison context) =>
         ListReplicasEndangeredByDowngrade(context).Any(replica => replica.Server!.IsAssumed)
             ? new(
                 PrometheusBlockers.RenderingRefused,

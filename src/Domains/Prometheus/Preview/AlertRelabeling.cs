@@ -31,8 +31,8 @@ internal sealed partial class AlertRelabeling(ConfigMapping rule)
             var hasUnknownSource = _sourceLabels.Any(labels.IsUnknown);
             return Action switch
             {
-                "labeldrop" => labels.Without([.. labels.Known.Keys.Where(name => Pattern.IsMatch(name))]),
-                "labelkeep" => labels.Without([.. labels.Known.Keys.Where(name => !Pattern.IsMatch(name))]),
+                "labeldrop" => labels.Without([.. labels.KnownValues.Keys.Where(name => Pattern.IsMatch(name))]),
+                "labelkeep" => labels.Without([.. labels.KnownValues.Keys.Where(name => !Pattern.IsMatch(name))]),
                 "labelmap" when labels.HasUnknownLabels => throw CreateUnknownLabelError(),
                 "labelmap" => ApplyLabelMap(labels),
                 "keepequal" or "dropequal" when labels.IsUnknown(TargetLabel) => throw CreateUnknownLabelError(),
@@ -49,7 +49,7 @@ internal sealed partial class AlertRelabeling(ConfigMapping rule)
 
     private AlertLabels? ApplyActionToSourceValue(AlertLabels labels)
     {
-        var sourceValues = _sourceLabels.Select(name => labels.Known.GetValueOrDefault(name, ""));
+        var sourceValues = _sourceLabels.Select(name => labels.KnownValues.GetValueOrDefault(name, ""));
         var sourceValue = string.Join(GetSetting("separator", ";"), sourceValues);
         if (Action is "keep" or "drop" or "keepequal" or "dropequal")
         {
@@ -69,7 +69,7 @@ internal sealed partial class AlertRelabeling(ConfigMapping rule)
     private bool PassesFilter(AlertLabels labels, string sourceValue)
     {
         var usesRegex = Action is "keep" or "drop";
-        var isMatch = usesRegex ? Pattern.IsMatch(sourceValue) : sourceValue == labels.Known.GetValueOrDefault(TargetLabel, "");
+        var isMatch = usesRegex ? Pattern.IsMatch(sourceValue) : sourceValue == labels.KnownValues.GetValueOrDefault(TargetLabel, "");
         var keepsMatches = Action is "keep" or "keepequal";
         return isMatch == keepsMatches;
     }
@@ -93,7 +93,7 @@ internal sealed partial class AlertRelabeling(ConfigMapping rule)
     private AlertLabels ApplyLabelMap(AlertLabels labels)
     {
         var mappedLabels = labels;
-        var matchingLabels = labels.Known.Where(label => Pattern.IsMatch(label.Key));
+        var matchingLabels = labels.KnownValues.Where(label => Pattern.IsMatch(label.Key));
         foreach (var (name, value) in matchingLabels.OrderBy(label => label.Key, StringComparer.Ordinal))
         {
             var mappedName = ExpandGroupReferences(Replacement, Pattern.Match(name));

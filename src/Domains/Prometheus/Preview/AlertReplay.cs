@@ -6,9 +6,9 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// <param name="firstCountedStep">The first step of the period. The earlier steps only establish the state.</param>
 internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, string> externalLabels, StepGrid grid, int firstCountedStep)
 {
-    public long Firings { get; private set; }
+    public long FiringCount { get; private set; }
 
-    public long AlreadyFiring { get; private set; }
+    public long AlreadyFiringCount { get; private set; }
 
     public int[] FiringAlertsByStep { get; } = new int[grid.Count];
 
@@ -23,7 +23,7 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
 
     /// <summary>Adds the alerts of one shard.</summary>
     /// <param name="isIgnored">True for each step whose result counts as empty.</param>
-    public void Run(IEnumerable<RangeSeries> matrix, bool[] isIgnored)
+    public void ReplayShard(IEnumerable<RangeSeries> matrix, bool[] isIgnored)
     {
         var alerts = matrix.GroupBy(ComputeAlertIdentity).Select(CreateAlert).ToList();
         var ranges = alerts.SelectMany(alert => alert.Ranges, (alert, range) => (Alert: alert, range.Start, range.End)).ToList();
@@ -142,11 +142,11 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
             FiringAlertsByStep[step]++;
             if (alert.FiringSince == step)
             {
-                Firings++;
+                FiringCount++;
             }
             else if (alert.FiringSince < step && step == firstCountedStep)
             {
-                AlreadyFiring++;
+                AlreadyFiringCount++;
             }
         }
     }

@@ -50,7 +50,7 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
         return new(ListGaps(hasData).ConvertAll(gap => (grid[gap.Start - 1], grid[gap.End])));
     }
 
-    public TimeSpan MeasureCovered(DateTimeOffset start, DateTimeOffset end)
+    public TimeSpan MeasureTimeWithData(DateTimeOffset start, DateTimeOffset end)
     {
         var gapTicks = 0L;
         foreach (var gap in Periods)

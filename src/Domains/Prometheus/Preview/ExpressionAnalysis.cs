@@ -320,7 +320,7 @@ internal sealed class ExpressionAnalysis
         if (function is "absent" or "absent_over_time")
         {
             _inputs.UpdateSelectors(firstInput, selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector);
-            var copiedLabels = input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None;
+            var copiedLabels = input.IsSelector ? input.Labels.KeepOnly(input.Labels.KnownValues.Keys) : AlertLabels.None;
             return new(copiedLabels) { IsCondition = true };
         }
 

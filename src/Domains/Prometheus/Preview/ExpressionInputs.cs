@@ -14,7 +14,7 @@ internal sealed class ExpressionInputs
 
     public void UpdateSelectors(Position start, Func<Selector, Selector> update)
     {
-        for (var index = start.Selector; index < Selectors.Count; index++)
+        for (var index = start.SelectorIndex; index < Selectors.Count; index++)
         {
             Selectors[index] = update(Selectors[index]);
         }
@@ -24,7 +24,7 @@ internal sealed class ExpressionInputs
     /// <param name="areConditions">True if both operands are comparisons or calls of <c>absent()</c>.</param>
     public void AddOperation(VectorJoin join, Position left, Position right, bool areConditions)
     {
-        var hasConstantSide = left.Selector == right.Selector || right.Selector == Selectors.Count;
+        var hasConstantSide = left.SelectorIndex == right.SelectorIndex || right.SelectorIndex == Selectors.Count;
         switch (join.Operation)
         {
             case "unless":
@@ -38,7 +38,7 @@ internal sealed class ExpressionInputs
                 UpdateSelectors(left, MakeOptional);
                 break;
             case "or":
-                UpdateSelectors(left, selector => selector with { FallbackGroup = left.Selector });
+                UpdateSelectors(left, selector => selector with { FallbackGroup = left.SelectorIndex });
                 break;
             case "and":
                 UpdateSelectors(right, selector => selector.Role == SelectorRole.Watched ? MakeOptional(selector) : selector);
@@ -54,9 +54,9 @@ internal sealed class ExpressionInputs
 
     private void RemoveJoinsAndRangesFrom(Position start)
     {
-        Joins.RemoveRange(start.Join, Joins.Count - start.Join);
-        RateRanges.RemoveRange(start.RateRange, RateRanges.Count - start.RateRange);
+        Joins.RemoveRange(start.JoinIndex, Joins.Count - start.JoinIndex);
+        RateRanges.RemoveRange(start.RateRangeIndex, RateRanges.Count - start.RateRangeIndex);
     }
 
-    internal readonly record struct Position(int Selector, int Join, int RateRange);
+    internal readonly record struct Position(int SelectorIndex, int JoinIndex, int RateRangeIndex);
 }

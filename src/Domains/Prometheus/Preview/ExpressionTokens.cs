@@ -89,7 +89,7 @@ internal sealed partial class ExpressionTokens(string expression)
         while (start < text.Length)
         {
             var match = RangeOrExponentRegex().Match(text, start);
-            var (kind, end) = match.Success ? (PromqlToken.Symbol, start + match.Length) : PromqlTokenizer.Read(text, start);
+            var (kind, end) = match.Success ? (PromqlToken.Symbol, start + match.Length) : PromqlTokenizer.ReadToken(text, start);
             if (kind != PromqlToken.Blank)
             {
                 // A lone quote is not an operand, so the analysis rejects an unclosed string.

@@ -149,7 +149,7 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
 
     private Task<T[]> SendAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)
     {
-        if (budget.Refusal is { } refusal)
+        if (budget.RefusalReason is { } refusal)
         {
             throw new QueryException(ReplayFailureKind.NotReplayed, refusal);
         }

@@ -4,8 +4,8 @@ using GitOpsOperator.Preview;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Searches for reasons why a rule cannot fire although its selectors have series. Use one instance for each rule.</summary>
-/// <param name="restrict">Restricts an expression to the series that the rule may read.</param>
-internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrict)
+/// <param name="restrictToTenant">Restricts an expression to the series that the rule may read.</param>
+internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrictToTenant)
 {
     /// <summary>For a week, the probes are five minutes apart, which is how long a query finds a sample.</summary>
     private const int MaxProbes = 2016;
@@ -66,7 +66,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         foreach (var selector in requiredSelectors)
         {
             // SelectorCheck has already reported the selectors without any series.
-            var metricCount = await queries.CountMetricsAsync(restrict(selector.Text), selector.Offset, cancellationToken);
+            var metricCount = await queries.CountMetricsAsync(restrictToTenant(selector.Text), selector.Offset, cancellationToken);
             if (metricCount > 0)
             {
                 freshnessBySelector[selector] = await FindFreshnessAsync(selector, hasFired, cancellationToken);
@@ -95,7 +95,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         var freshness = DecideFreshness(selectorPresence, selector.Window, hasFired);
         if (freshness == Freshness.Stopped && selector.Matchers.Any(MatchesOutcomeLabel) && selector.Metric is { } metric)
         {
-            var metricPresence = await QueryPresenceOutsideGapsAsync(Selector.SelectMetric(metric), cancellationToken);
+            var metricPresence = await QueryPresenceOutsideGapsAsync(Selector.FormatMetricSelector(metric), cancellationToken);
             var hasWholeMetricStopped = DecideFreshness(metricPresence, selector.Window, hasFired) == Freshness.Stopped;
             return hasWholeMetricStopped ? Freshness.Stopped : Freshness.Intermittent;
         }
@@ -154,7 +154,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
     {
         foreach (var join in facts.Joins.Where(join => join.IsCheckable))
         {
-            var hasMatchByStep = await queries.FindPresenceAsync(restrict(join.MatchQuery), _grid, cancellationToken);
+            var hasMatchByStep = await queries.FindPresenceAsync(restrictToTenant(join.MatchQuery), _grid, cancellationToken);
             if (!hasMatchByStep.Contains(true))
             {
                 await ReportUnmatchedJoinAsync(join, cancellationToken);
@@ -192,7 +192,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
     private async Task<bool[]> QueryPresenceOutsideGapsAsync(string expression, CancellationToken cancellationToken)
     {
         var isInGap = gaps.MarkAffectedSteps(_grid);
-        var presence = await queries.FindPresenceAsync(restrict(expression), _grid, cancellationToken);
+        var presence = await queries.FindPresenceAsync(restrictToTenant(expression), _grid, cancellationToken);
         return [.. presence.Where((_, step) => !isInGap[step])];
     }
 }

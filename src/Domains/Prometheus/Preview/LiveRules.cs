@@ -16,7 +16,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
     public static AlertSourceState AgentState { get; } =
         new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableReplayer("an agent cannot be queried"));
 
-    public AlertSourceState Read(PrometheusManifest manifest, PrometheusLive live)
+    public AlertSourceState ReadSourceState(PrometheusManifest manifest, PrometheusLive live)
     {
         var spec = manifest.Prometheus.Spec;
         var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(manifest, spec).Read(files) : null;
@@ -46,7 +46,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
         var addressesByShard = Enumerable.Range(0, shardCount).Select(shardIndex => ListReadyAddresses(live, shardIndex));
         return new RuleReplayer(
             new ShardQueries(manifest.Key, [.. addressesByShard], _client, time),
-            new TenantRestriction(manifest.Key, activeSpec, manifest.Prometheus.Spec).Apply
+            new TenantRestriction(manifest.Key, activeSpec, manifest.Prometheus.Spec).RestrictExpression
         );
     }
 

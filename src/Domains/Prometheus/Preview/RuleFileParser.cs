@@ -120,7 +120,8 @@ internal sealed class RuleFileParser(ServerSettings settings)
     }
 
     /// <summary>A recording rule does not expand templates in its labels.</summary>
-    private static ImmutableDictionary<string, string> ListFixedLabels(AlertRule rule) => rule.Labels.Known.SetItems(rule.LabelTemplates);
+    private static ImmutableDictionary<string, string> ListFixedLabels(AlertRule rule) =>
+        rule.Labels.KnownValues.SetItems(rule.LabelTemplates);
 
     private AlertLabels PredictLabels(ExpressionFacts? facts, SortedDictionary<string, string> ruleLabels)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Preview;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Replays alerting rules on the stored samples of a Prometheus, Thanos or Mimir. Use one instance for each preview.</summary>
-/// <param name="restrict">Restricts an expression to the series that a rule may read, or throws <see cref="QueryException"/>.</param>
-internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, string, string> restrict) : IRuleReplayer
+/// <param name="restrictToTenant">Restricts an expression to the series that a rule may read, or throws <see cref="QueryException"/>.</param>
+internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, string, string> restrictToTenant) : IRuleReplayer
 {
     private const int MaxExpressionLength = 32 << 10;
     private const int MaxEvaluations = 1_000_000;
@@ -42,7 +42,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         if (_queries is not null && ExpressionAnalysis.Analyze(rule.Expression) is { } facts)
         {
             var gaps = await FindGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
-            var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression));
+            var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
             return await check.RunAsync(facts, hasFired, cancellationToken);
         }
 
@@ -66,7 +66,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             return RuleHistory.CreateUnknown("the expression is too long, or the rule needs too many evaluations");
         }
 
-        var matrix = await QueryOrReuseMatrixAsync(queries, restrict(rule, rule.Expression), grid, cancellationToken);
+        var matrix = await QueryOrReuseMatrixAsync(queries, restrictToTenant(rule, rule.Expression), grid, cancellationToken);
         if (ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
         {
             return RuleHistory.CreateUnknown("the preview cannot analyze the expression");
@@ -83,7 +83,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         var isIgnored = facts.MayFireWithoutData ? gaps.MarkAffectedSteps(grid) : new bool[grid.Count];
         foreach (var shard in matrix.GroupBy(series => series.Shard))
         {
-            replay.Run(shard, isIgnored);
+            replay.ReplayShard(shard, isIgnored);
         }
 
         var firings = SummarizeFirings(replay, grid with { Start = grid.Start + offset }, gaps, budget);
@@ -97,8 +97,8 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             Warnings = [.. ListWarnings(rule, replay)],
             Notes = [.. ListNotes(facts, replay, gaps)],
         };
-        var check = new SelectorCheck(queries, budget, gaps, selector => restrict(rule, selector));
-        return await check.ApplyAsync(history, facts, rule, rules, cancellationToken);
+        var check = new SelectorCheck(queries, budget, gaps, selector => restrictToTenant(rule, selector));
+        return await check.AddSelectorFindingsAsync(history, facts, rule, rules, cancellationToken);
     }
 
     private async Task<List<RangeSeries>> QueryOrReuseMatrixAsync(
@@ -166,13 +166,13 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             // The last evaluation before a bucket still applies at its start.
             var firstStep = evaluations.FindStepAfter(bucketStart) - 1;
             var peakAlertCount = replay.FiringAlertsByStep[firstStep..evaluations.FindStepAfter(bucketEnd)].Max();
-            var hasData = peakAlertCount > 0 || gaps.MeasureCovered(bucketStart, bucketEnd) > TimeSpan.Zero;
+            var hasData = peakAlertCount > 0 || gaps.MeasureTimeWithData(bucketStart, bucketEnd) > TimeSpan.Zero;
             peaksByBucket.Add(hasData ? peakAlertCount : null);
         }
 
         var totalFiringTime = evaluations.Step * replay.FiringAlertsByStep.Sum(count => (long)count);
-        var timeWithData = gaps.MeasureCovered(budget.Start, budget.End);
-        return new(replay.Firings, replay.AlreadyFiring, totalFiringTime, [.. peaksByBucket], timeWithData);
+        var timeWithData = gaps.MeasureTimeWithData(budget.Start, budget.End);
+        return new(replay.FiringCount, replay.AlreadyFiringCount, totalFiringTime, [.. peaksByBucket], timeWithData);
     }
 
     private static IEnumerable<string> ListWarnings(AlertRule rule, AlertReplay replay)
@@ -182,7 +182,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             yield return $"the label {name} uses $value, so each new value starts a new alert and the count differs. Use an annotation";
         }
 
-        if (replay.AlreadyFiring > 0 && replay.Firings == 0 && replay.FiringAlertsByStep[^1] > 0)
+        if (replay.AlreadyFiringCount > 0 && replay.FiringCount == 0 && replay.FiringAlertsByStep[^1] > 0)
         {
             yield return "the rule fires during the whole period";
         }

@@ -23,7 +23,9 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
         var renderingInput = SelectedObjects.CreateInput(manifest.Prometheus, []);
         var selectedRules = manifest
             .Objects.Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
-            .Where(rule => MonitorSelection.Evaluate(manifest.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected);
+            .Where(rule =>
+                MonitorSelection.Evaluate(manifest.Prometheus, rule, NamespaceLabels.GetBuiltInLabels(rule.Key.Namespace)).IsSelected
+            );
         var ruleFiles = selectedRules.Select(rule => ((ClusterKey?)rule.Key, RuleFile.Render(rule, renderingInput)));
         return new RuleSetReader(manifest, manifest.Prometheus.Spec).ParseRuleFiles(ruleFiles, alerting: null);
     }

@@ -21,7 +21,7 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Selec
 
     public bool IsRequired => Role == SelectorRole.Required;
 
-    public static string SelectMetric(string metric) => $"{{{NameLabel}={JsonSerializer.Serialize(metric)}}}";
+    public static string FormatMetricSelector(string metric) => $"{{{NameLabel}={JsonSerializer.Serialize(metric)}}}";
 
     public bool IsFallbackFor(Selector other) => FallbackGroup is not null && FallbackGroup == other.FallbackGroup;
 

@@ -4,15 +4,15 @@ using GitOpsOperator.Preview;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Checks that the selectors of a rule have a history, and withdraws a count that has no basis without it.</summary>
-/// <param name="restrict">Restricts a selector to the series that the rule may read.</param>
-internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrict)
+/// <param name="restrictToTenant">Restricts a selector to the series that the rule may read.</param>
+internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrictToTenant)
 {
     private const int AgeProbes = 100;
 
     /// <summary>These metrics have series only while an alert is pending or firing.</summary>
     public static readonly string[] AlertMetrics = ["ALERTS", "ALERTS_FOR_STATE"];
 
-    public async Task<RuleHistory> ApplyAsync(
+    public async Task<RuleHistory> AddSelectorFindingsAsync(
         RuleHistory history,
         ExpressionFacts facts,
         AlertRule rule,
@@ -75,7 +75,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         var hasOtherSeries =
             metric is not null
             && selector.Text != metric
-            && await HasSeriesAsync(Selector.SelectMetric(metric), selector.Offset, cancellationToken);
+            && await HasSeriesAsync(Selector.FormatMetricSelector(metric), selector.Offset, cancellationToken);
         var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
         history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offsetSuffix}. {fix}"])] };
         if (metric is null || hasOtherSeries)
@@ -108,7 +108,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
 
         var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / AgeProbes));
         var grid = StepGrid.Align(budget.Start - selector.Offset, budget.End - selector.Offset, step);
-        var presence = await queries.FindPresenceAsync(restrict(Selector.SelectMetric(metric)), grid, cancellationToken);
+        var presence = await queries.FindPresenceAsync(restrictToTenant(Selector.FormatMetricSelector(metric)), grid, cancellationToken);
         var firstPresentStep = presence.TakeWhile(isPresent => !isPresent).Count();
         var evaluations = grid with { Start = grid.Start + selector.Offset };
         var gapsExplainLateStart = gaps.MarkAffectedSteps(evaluations).Take(firstPresentStep).All(isInGap => isInGap);
@@ -124,7 +124,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
     }
 
     private async Task<bool> HasSeriesAsync(string selector, TimeSpan offset, CancellationToken cancellationToken) =>
-        await queries.CountMetricsAsync(restrict(selector), offset, cancellationToken) > 0;
+        await queries.CountMetricsAsync(restrictToTenant(selector), offset, cancellationToken) > 0;
 
     private static RuleHistory DiscardFirings(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
         history with

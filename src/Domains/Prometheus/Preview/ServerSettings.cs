@@ -38,7 +38,7 @@ internal sealed record ServerSettings(
     {
         foreach (var (name, value) in ExternalLabels)
         {
-            var alertHasLabel = labels.Known.ContainsKey(name) || labels.IsUnknown(name);
+            var alertHasLabel = labels.KnownValues.ContainsKey(name) || labels.IsUnknown(name);
             if (!alertHasLabel)
             {
                 var differsBetweenPods = value.Contains('$', StringComparison.Ordinal);

@@ -10,7 +10,7 @@ internal sealed class TenantRestriction(ClusterKey cluster, SpecNode activeSpec,
 {
     /// <summary>Restricts an expression to the rule's namespace. A rule of unknown origin gets a value that no namespace has.</summary>
     /// <exception cref="QueryException">The unmerged change would widen its own access to series.</exception>
-    public string Apply(AlertRule rule, string expression)
+    public string RestrictExpression(AlertRule rule, string expression)
     {
         if (FindEnforcedLabel(activeSpec, rule) is not { } enforcedLabel)
         {

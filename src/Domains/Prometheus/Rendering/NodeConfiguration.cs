@@ -37,30 +37,30 @@ internal static class NodeConfiguration
             ReadOnlyProperty = readOnly ? true : null,
         };
 
-    public static V1EnvVar NodeName => ServerContainer.RenderPodVariable(NodeNameVariableName, "spec.nodeName");
+    public static V1EnvVar NodeNameVariable => ServerContainer.RenderPodVariable(NodeNameVariableName, "spec.nodeName");
 
     /// <summary>
     /// Returns a shell command that substitutes the node name and atomically replaces the output file. The dollar sign is in brackets so
     /// that Kubernetes does not expand the placeholder in the command itself.
     /// </summary>
-    /// <param name="folder">The folder that contains the configuration shared by all nodes.</param>
-    public static string RenderCommand(string folder) =>
-        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${NodeNameVariableName}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
+    /// <param name="sharedFolder">The folder that contains the configuration shared by all nodes.</param>
+    public static string RenderNodeNameSubstitutionCommand(string sharedFolder) =>
+        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${NodeNameVariableName}/g\" {sharedFolder}/{PrometheusNames.ConfigurationKey} "
         + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
-    public static V1Container CreateInitContainer(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
-        CreateContainer(prometheus, $"init-{LocalServer.ReloaderName}", RenderCommand(folder), mounts);
+    public static V1Container CreateInitContainer(V1Container prometheus, string sharedFolder, IEnumerable<V1VolumeMount> mounts) =>
+        CreateContainer(prometheus, $"init-{LocalServer.ReloaderName}", RenderNodeNameSubstitutionCommand(sharedFolder), mounts);
 
     /// <summary>
     /// Returns the sidecar that keeps the configuration up to date. The operator triggers the reload and verifies that the new
     /// configuration was loaded.
     /// </summary>
-    public static V1Container CreateSidecar(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
+    public static V1Container CreateSidecar(V1Container prometheus, string sharedFolder, IEnumerable<V1VolumeMount> mounts) =>
         CreateContainer(
             prometheus,
             LocalServer.ReloaderName,
             // A shell that runs as PID 1 ignores SIGTERM unless it installs a handler.
-            $"trap 'exit 0' TERM\nwhile true; do\n  {RenderCommand(folder)}\n  sleep 2 & wait $!\ndone\n",
+            $"trap 'exit 0' TERM\nwhile true; do\n  {RenderNodeNameSubstitutionCommand(sharedFolder)}\n  sleep 2 & wait $!\ndone\n",
             mounts
         );
 
@@ -71,7 +71,7 @@ internal static class NodeConfiguration
     /// <param name="reloadPath">The URL path of the reload request.</param>
     public static V1Container CreateReloadingSidecar(
         V1Container prometheus,
-        string folder,
+        string sharedFolder,
         string reloadPath,
         IEnumerable<V1VolumeMount> mounts
     )
@@ -82,9 +82,9 @@ internal static class NodeConfiguration
             reloadPath,
             watchedFiles,
             [.. mounts, CreateMount(readOnly: false)],
-            RenderCommand(folder)
+            RenderNodeNameSubstitutionCommand(sharedFolder)
         );
-        container.Env = [NodeName];
+        container.Env = [NodeNameVariable];
         return container;
     }
 
@@ -95,7 +95,7 @@ internal static class NodeConfiguration
             Image = prometheus.Image,
             ImagePullPolicy = prometheus.ImagePullPolicy,
             Command = ["sh", "-c", script],
-            Env = [NodeName],
+            Env = [NodeNameVariable],
             SecurityContext = prometheus.SecurityContext,
             TerminationMessagePolicy = prometheus.TerminationMessagePolicy,
             VolumeMounts = [.. mounts, CreateMount(readOnly: false)],

@@ -37,12 +37,12 @@ internal static class PrometheusArguments
         ("resendDelay", "rules.alert.resend-delay"),
     ];
 
-    public static IEnumerable<string> Render(PrometheusDesired desired, string configuration, string dataFolder)
+    public static IEnumerable<string> Render(PrometheusDesired desired, string configurationPath, string dataFolder)
     {
         var version = PrometheusRendering.GetVersion(desired);
         return
         [
-            $"--config.file={configuration}",
+            $"--config.file={configurationPath}",
             "--web.enable-lifecycle",
             .. RenderReceiverFlags(desired.Spec, version),
             .. RenderProcessFlags(desired, version),

@@ -85,9 +85,9 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         container.Env = [ServerContainer.RenderPodVariable("POD_NAME", "metadata.name")];
         container.Ports = desired.ListensLocally ? null : [.. _serverContainer.WebPorts];
         container.Resources.Claims = ReadAs<List<Corev1ResourceClaim>>(desired.Spec["resources"]["claims"]);
-        container.StartupProbe = _serverContainer.RenderProbe("-/ready", failures: ComputeStartupFailureThreshold());
-        container.ReadinessProbe = _serverContainer.RenderProbe("-/ready", failures: 3);
-        container.LivenessProbe = _serverContainer.RenderProbe("-/healthy", failures: 6);
+        container.StartupProbe = _serverContainer.RenderProbe("-/ready", failureThreshold: ComputeStartupFailureThreshold());
+        container.ReadinessProbe = _serverContainer.RenderProbe("-/ready", failureThreshold: 3);
+        container.LivenessProbe = _serverContainer.RenderProbe("-/healthy", failureThreshold: 6);
         container.VolumeMounts = RenderPrometheusMounts();
         return container;
     }

@@ -60,7 +60,7 @@ public static class PrometheusRendering
     }
 
     /// <summary>Returns true if the hash matches any variant of the governing Service that this operator renders.</summary>
-    public static bool IsGoverningService(PrometheusDesired desired, string? hash) =>
+    public static bool IsGoverningServiceHash(PrometheusDesired desired, string? hash) =>
         hash is not null && FindServiceVariant(desired, hash) is not null;
 
     private static ServiceVariant? FindServiceVariant(PrometheusDesired desired, string hash)
@@ -97,7 +97,7 @@ public static class PrometheusRendering
             );
         }
 
-        return portNames.WithHash(ServerObjects.RenderGoverningService(desired, "operated-prometheus", ports));
+        return portNames.AddHashAnnotation(ServerObjects.RenderGoverningService(desired, "operated-prometheus", ports));
     }
 
     /// <summary>
@@ -128,7 +128,7 @@ public static class PrometheusRendering
         // Determine the shard's zone from the spec that was used to render the configuration. That spec may differ from the spec in Git.
         var spec = files.Settings is { } manifest && !files.IsNewShard(shard) ? manifest.Spec : desired.Spec;
         var jobFiles = files.GetJobs(shard);
-        var jobsYaml = JobFiles.Write(jobFiles[index], index, shard, spec, generation);
+        var jobsYaml = JobFiles.RenderForShard(jobFiles[index], index, shard, spec, generation);
         return ServerObjects.RenderSecret(
             CreateMetadata(desired, desired.Names.GetJobSecret(shard, index), jobFiles[index].Digest, generation),
             new() { [JobFiles.GetFileName(index, jobFiles.Length)] = Encoding.UTF8.GetBytes(jobsYaml) }
@@ -154,7 +154,7 @@ public static class PrometheusRendering
         };
     }
 
-    public static V1Secret RenderConfirmed(PrometheusDesired desired, PrometheusLive live)
+    public static V1Secret RenderConfirmedFilesSecret(PrometheusDesired desired, PrometheusLive live)
     {
         var secretData = ConfirmedFiles.CreateSecretData(live.Confirmed, live.Rejected, live.ReportedDigests);
         secretData[StoredManifest.Entry] = StoredManifest.Create(desired.Kind, desired.Manifest, desired.Spec, desired.Commit).Write();
@@ -163,13 +163,13 @@ public static class PrometheusRendering
             secretData[SuspectResources.SecretKey] = suspects;
         }
 
-        var removedShards = live.Removed.IsEmpty ? null : ShardRetention.Write(live.Removed);
+        var removedShards = live.Removed.IsEmpty ? null : ShardRetention.FormatRemovalTimes(live.Removed);
         return ServerObjects.RenderStateSecret(
             desired,
             live,
             secretData,
             (ApprovalLive.Annotation, live.Approval.Serialize()),
-            (KeptHistory.Annotation, live.KeptHistory?.Write()),
+            (KeptHistory.Annotation, live.KeptHistory?.FormatAnnotation()),
             (ShardRetention.Annotation, removedShards)
         );
     }

@@ -72,24 +72,24 @@ internal static class WrittenFiles
     }
 
     /// <summary>Returns the expected live state after the operator rewrites a Secret or ConfigMap with a new generation marker.</summary>
-    public static PrometheusLive WithGeneration(PrometheusLive live, string target, string generation)
+    public static PrometheusLive WithGeneration(PrometheusLive live, string rewrittenObject, string generation)
     {
         var names = live.Names;
         var ruleGenerations = new List<string?>();
         for (var index = 0; index < live.RuleDigests.Length; index++)
         {
-            var isTarget = target == $"ConfigMap/{names.GetRuleMap(index)}";
+            var isTarget = rewrittenObject == $"ConfigMap/{names.GetRuleMap(index)}";
             var ruleGeneration = isTarget ? generation : live.RuleGenerations.ElementAtOrDefault(index);
             ruleGenerations.Add(ruleGeneration);
         }
 
-        var shards = live.Shards.Select(shard => WithSecretGeneration(shard, names, target, generation));
+        var shards = live.Shards.Select(shard => WithSecretGeneration(shard, names, rewrittenObject, generation));
         return live with { Shards = [.. shards], RuleGenerations = [.. ruleGenerations] };
     }
 
-    private static ShardLive WithSecretGeneration(ShardLive shard, PrometheusNames names, string target, string generation)
+    private static ShardLive WithSecretGeneration(ShardLive shard, PrometheusNames names, string rewrittenObject, string generation)
     {
-        if (target == $"Secret/{names.GetSecretName(shard.Index)}")
+        if (rewrittenObject == $"Secret/{names.GetSecretName(shard.Index)}")
         {
             return shard with { ConfigurationGeneration = generation };
         }
@@ -97,7 +97,7 @@ internal static class WrittenFiles
         var jobSecrets = new List<AdditionalFilesLive>();
         foreach (var (index, jobSecret) in shard.AdditionalFiles.Index())
         {
-            var isTarget = target == $"Secret/{names.GetJobSecret(shard.Index, index)}";
+            var isTarget = rewrittenObject == $"Secret/{names.GetJobSecret(shard.Index, index)}";
             var updatedSecret = isTarget ? jobSecret with { Generation = generation } : jobSecret;
             jobSecrets.Add(updatedSecret);
         }

@@ -23,8 +23,8 @@ public static class PrometheusReport
             Conditions =
             [
                 CreateReadyCondition(context),
-                ServerConditions.CreateDegraded(context),
-                ServerConditions.CreateConfirmed(context),
+                ServerConditions.CreateDegradedCondition(context),
+                ServerConditions.CreateConfirmedCondition(context),
                 CreateSelectedCondition(context),
             ],
             Health = new(desired, live, PrometheusHealth.ListChecks(desired)),
@@ -81,7 +81,7 @@ public static class PrometheusReport
     private static List<string> ListShardsLackingReplica(PrometheusComparison context, Func<ReplicaLive, bool> isWanted)
     {
         var shardNames = new List<string>();
-        foreach (var shardIndex in context.Pods.ActiveShards)
+        foreach (var shardIndex in context.Pods.DesiredShardIndexes)
         {
             var replicas = context.Live.FindShard(shardIndex)?.Replicas ?? [];
             if (!replicas.Any(isWanted))

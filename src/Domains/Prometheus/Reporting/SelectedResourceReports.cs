@@ -116,7 +116,7 @@ internal static partial class SelectedResourceReports
         foreach (var job in files.ListJobTexts(except).SelectMany(text => JobStartRegex().Split(text).Skip(1)))
         {
             var jobName = job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))];
-            if (RenderingWithValues.FindMonitor(jobName) is { } monitor)
+            if (RenderingWithValues.FindMonitorName(jobName) is { } monitor)
             {
                 var jobWithoutLaterSections = NextSectionRegex().Split(job)[0].TrimEnd('\n');
                 textsByName[monitor] = textsByName.GetValueOrDefault(monitor) + jobWithoutLaterSections;

@@ -150,7 +150,7 @@ internal static class AdditionalArgsValidator
         }
 
         var hasCustomImage = HasText(thanos["image"]);
-        return hasCustomImage ? null : PrometheusFlags.Sidecar.Newest;
+        return hasCustomImage ? null : PrometheusFlags.Sidecar.NewestRelease;
     }
 
     private static ManagedFlag CreateListFlag(params string[] path) =>
@@ -167,7 +167,7 @@ internal static class AdditionalArgsValidator
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec)
     {
-        var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest;
+        var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.NewestRelease;
         var canThanosDelay = sidecarRelease.CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
         var canPrometheusDelay = PrometheusVersion.TryParse(spec["version"].Text, out var version) && version.IsAtLeastRelease(3, 9);
         var isCompactionDisabled = spec["disableCompaction"].Boolean == true;

@@ -43,7 +43,7 @@ public static class MonitorSelection
     public static bool MaySelect(MonitoringManifest prometheus, MonitoringManifest candidate)
     {
         var fieldPrefix = GetSelectorPrefix(candidate.Kind);
-        return PossibleSelection.Includes(
+        return PossibleSelection.MaySelect(
             prometheus.Spec[$"{fieldPrefix}Selector"],
             prometheus.Spec[$"{fieldPrefix}NamespaceSelector"],
             prometheus.Key.Namespace,

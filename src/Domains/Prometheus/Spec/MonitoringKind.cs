@@ -244,7 +244,10 @@ public sealed class MonitoringKind : ManifestKind
         foreach (var prometheus in prometheusManifests)
         {
             var lacksClass = prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != className);
-            if (lacksClass && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected)
+            if (
+                lacksClass
+                && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltInLabels(monitor.Key.Namespace)).IsSelected
+            )
             {
                 yield return new(
                     FindingSeverity.Warning,

@@ -46,7 +46,7 @@ public sealed record MonitoringManifest(
 
     public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, shard: 0) : Key.Name;
 
-    public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindObject(suffix, Spec) : null;
+    public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindReservedObject(suffix, Spec) : null;
 
     public override IEnumerable<(string Field, string Image)> Images
     {
@@ -92,7 +92,7 @@ public sealed record MonitoringManifest(
 
     public override IEnumerable<(string Field, string Namespace)> SelectedNamespaces =>
         from prefix in MonitorSelection.Prefixes
-        from name in NamespaceLabels.ListNamed(Spec[$"{prefix}NamespaceSelector"])
+        from name in NamespaceLabels.ListNamespacesSelectedByName(Spec[$"{prefix}NamespaceSelector"])
         select ($"spec.{prefix}NamespaceSelector", name);
 
     public override IEnumerable<(string Field, string Namespace)> ScrapedNamespaces

@@ -56,7 +56,7 @@ internal static class PrometheusConflicts
 
     private static void CheckListenAddress(Fields spec, SpecNode parsedSpec)
     {
-        var addressArguments = ServerConflicts.FindEntries(spec, "additionalArgs", "web.listen-address").ToList();
+        var addressArguments = ServerConflicts.FindNamedListEntries(spec, "additionalArgs", "web.listen-address").ToList();
         var listensLocally = parsedSpec["listenLocal"].Boolean == true;
         if (listensLocally || addressArguments.Count == 0 || addressArguments.Exists(argument => IsReachableAddress(argument.Entry)))
         {

@@ -59,9 +59,9 @@ public sealed partial record PrometheusManifest(
     /// </summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
-    public override ClusterManifest WithLastKnownGood(ClusterManifest before)
+    public override ClusterManifest WithLastKnownGood(ClusterManifest previousManifest)
     {
-        var previousObjects = ((PrometheusManifest)before).Objects;
+        var previousObjects = ((PrometheusManifest)previousManifest).Objects;
         var mergedObjects = Unread.KeepLastKnownGood(Objects, previousObjects, BrokenObjects);
         if (mergedObjects == Objects)
         {
@@ -76,23 +76,23 @@ public sealed partial record PrometheusManifest(
         };
     }
 
-    public override ClusterManifest ShareFieldsWith(ClusterManifest before)
+    public override ClusterManifest ShareFieldsWith(ClusterManifest previousManifest)
     {
         var currentFields = Fields;
-        var previousFields = before.Fields;
+        var previousFields = previousManifest.Fields;
         var removedPaths = previousFields.Keys.Where(path => !currentFields.ContainsKey(path));
         var changedFields = currentFields.Where(field => previousFields.GetValueOrDefault(field.Key) != field.Value);
         var sharedFields = previousFields.RemoveRange(removedPaths).SetItems(changedFields);
         return this with { _fields = new(sharedFields) };
     }
 
-    public override ClusterManifest WithSpecFrom(ClusterManifest other)
+    public override ClusterManifest WithSpecFrom(ClusterManifest specSource)
     {
         var prometheusWithSpec = Prometheus with
         {
-            Spec = ((PrometheusManifest)other).Prometheus.Spec,
-            Fields = Prometheus.Fields.SetItems(other.DesiredFields),
-            UnknownFields = other.UnknownFields,
+            Spec = ((PrometheusManifest)specSource).Prometheus.Spec,
+            Fields = Prometheus.Fields.SetItems(specSource.DesiredFields),
+            UnknownFields = specSource.UnknownFields,
             AwaitsSpec = false,
         };
         return Create(prometheusWithSpec, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };

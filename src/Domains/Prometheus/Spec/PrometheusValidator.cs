@@ -38,7 +38,7 @@ internal static partial class PrometheusValidator
         CheckThanosSecrets(spec, parsedSpec["thanos"]);
         if (metadata is not null)
         {
-            ShardNames.Check(spec, parsedSpec, metadata.Key);
+            ShardNames.WarnIfLastShardNameIsInvalid(spec, parsedSpec, metadata.Key);
             PrometheusVariables.CheckServer(spec, parsedSpec, metadata.Key);
         }
 

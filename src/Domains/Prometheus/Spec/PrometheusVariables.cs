@@ -32,18 +32,24 @@ internal static class PrometheusVariables
     public static ReloaderVariables Read(SpecNode spec, string @namespace) => new(spec, @namespace, [PodNameVariable, .. ShardVariables]);
 
     /// <summary>Returns the cause and the fix if a variable is not expanded, or null if the variable is expanded.</summary>
-    /// <param name="server">The kind and name of the Prometheus, as they appear in the message.</param>
-    public static string? FindProblem(ReloaderVariables variables, SpecNode spec, string name, string server, bool allowSecrets)
+    /// <param name="serverName">The kind and name of the Prometheus, as they appear in the message.</param>
+    public static string? FindExpansionProblem(
+        ReloaderVariables variables,
+        SpecNode spec,
+        string variableName,
+        string serverName,
+        bool allowSecrets
+    )
     {
-        var isNodeVariable = name == "NODE_NAME" && spec["mode"].Text == "DaemonSet";
-        if (isNodeVariable || ShardVariables.Contains(name))
+        var isNodeVariable = variableName == "NODE_NAME" && spec["mode"].Text == "DaemonSet";
+        if (isNodeVariable || ShardVariables.Contains(variableName))
         {
             return null;
         }
 
-        return name == PodNameVariable
+        return variableName == PodNameVariable
             ? "all replicas share one configuration file. Use the variable only in spec.externalLabels of the Prometheus"
-            : variables.FindProblem(name, server, allowSecrets);
+            : variables.FindExpansionProblem(variableName, serverName, allowSecrets);
     }
 
     public static void CheckServer(Fields spec, SpecNode parsedSpec, ClusterKey key)
@@ -66,7 +72,7 @@ internal static class PrometheusVariables
     }
 
     private static string? FindServerFieldProblem(ReloaderVariables variables, SpecNode spec, string variableName) =>
-        FindProblem(variables, spec, variableName, "this manifest", allowSecrets: true);
+        FindExpansionProblem(variables, spec, variableName, "this manifest", allowSecrets: true);
 
     /// <summary>Prometheus itself expands <c>${NAME}</c> in external labels, so these labels can differ between replicas.</summary>
     private static string? FindExternalLabelProblem(ReloaderVariables variables, SpecNode spec, string variableName)
@@ -129,7 +135,7 @@ internal static class PrometheusVariables
         var variables = Read(serverSpec, serverNamespace);
         foreach (var reference in monitor.VariableReferences)
         {
-            if (FindProblem(variables, serverSpec, reference.Text, serverName, allowSecrets: false) is { } problem)
+            if (FindExpansionProblem(variables, serverSpec, reference.Text, serverName, allowSecrets: false) is { } problem)
             {
                 yield return ReloaderVariables.CreateWarning(reference, problem, monitor.Key);
             }

@@ -8,7 +8,7 @@ public sealed record RuleLocations(ImmutableArray<ImmutableArray<SourceLocation>
     public static readonly RuleLocations None = new([]);
 
     /// <summary>Returns the location of a rule's expression, or null if the rule does not exist. Both indexes are zero-based.</summary>
-    public SourceLocation? Find(int groupIndex, int rule)
+    public SourceLocation? Find(int groupIndex, int ruleIndex)
     {
         if (groupIndex < 0 || groupIndex >= Groups.Length)
         {
@@ -16,8 +16,8 @@ public sealed record RuleLocations(ImmutableArray<ImmutableArray<SourceLocation>
         }
 
         var groupLocations = Groups[groupIndex];
-        var ruleExists = rule >= 0 && rule < groupLocations.Length;
-        return ruleExists ? groupLocations[rule] : null;
+        var ruleExists = ruleIndex >= 0 && ruleIndex < groupLocations.Length;
+        return ruleExists ? groupLocations[ruleIndex] : null;
     }
 
     public bool Equals(RuleLocations? other) =>

@@ -18,7 +18,7 @@ internal static partial class ShardNames
         return shard == 0 ? baseName : string.Create(CultureInfo.InvariantCulture, $"{baseName}-shard-{shard}");
     }
 
-    public static void Check(Fields spec, SpecNode parsedSpec, ClusterKey cluster)
+    public static void WarnIfLastShardNameIsInvalid(Fields spec, SpecNode parsedSpec, ClusterKey cluster)
     {
         const int MaxCheckedShards = 1000;
         var shardCount = (int)Math.Clamp(parsedSpec["shards"].WholeNumber ?? 1, min: 1, MaxCheckedShards);
@@ -33,7 +33,7 @@ internal static partial class ShardNames
     /// Checks whether a name is reserved for one of the operator's own objects. The name to check is the name of the first StatefulSet
     /// followed by <c>-SUFFIX</c>. Returns a description of the operator's object, or null if the name is not reserved.
     /// </summary>
-    public static OwnObject? FindObject(string suffix, SpecNode spec)
+    public static OwnObject? FindReservedObject(string suffix, SpecNode spec)
     {
         if (ShardSuffixRegex().Match(suffix) is { Success: true } shardMatch)
         {

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// monitors' targets in only one zone. If a zone has several shards, the zone's targets are divided among them by address.
 /// </summary>
 /// <param name="Zones">The values of the node label <see cref="NodeLabel"/>.</param>
-/// <param name="PerZone">The number of shards in each zone, which is at least 1.</param>
-public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
+/// <param name="ShardsPerZone">The number of shards in each zone, which is at least 1.</param>
+public sealed record ZoneShards(ImmutableArray<string> Zones, long ShardsPerZone)
 {
     /// <summary>
     /// The node label that contains the zone (https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone).

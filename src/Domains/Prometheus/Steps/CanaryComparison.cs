@@ -17,7 +17,7 @@ internal static class CanaryComparison
     private const double MinTargetRatio = 0.9;
 
     /// <summary>Returns a decision that pauses or blocks the upgrade, or null if the remaining replicas can be restarted.</summary>
-    public static Decision<ServerStep>? Evaluate(PrometheusComparison context, ShardLive shard)
+    public static Decision<ServerStep>? DecideCanaryHold(PrometheusComparison context, ShardLive shard)
     {
         bool IsUpdated(ReplicaLive replica) => replica.TemplateHash == shard.Set!.TemplateHash;
         var reportingReplicas = shard.Replicas.Where(HasReportedTargets).ToList();

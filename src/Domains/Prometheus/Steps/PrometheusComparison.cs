@@ -23,12 +23,12 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     public override PrometheusProcessComparison Processes => field ??= new(this);
 
-    public override ImmutableArray<DataEffect> Losses => PrometheusLosses.Find(this);
+    public override ImmutableArray<DataEffect> Losses => PrometheusLosses.FindDataLosses(this);
 
     /// <summary>
     /// True if new shards have not discovered their targets yet. The existing shards keep scraping those targets in the meantime.
     /// </summary>
-    public bool WaitsForShards => Desired.Replicas > 0 && live.WaitsForTargets(Desired.Shards);
+    public bool WaitsForShards => Desired.Replicas > 0 && live.HasNewShardWithoutTargets(Desired.Shards);
 
     protected override bool HasUnstoredState =>
         live.Confirmed is { Sources: null } or { Settings: null }
@@ -51,7 +51,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         {
             KeptHistory = new(PrometheusRendering.GetVersion(Desired), Desired.Retention),
             Removed = Pods
-                .RunningShards.Where(shard => shard.Index >= Desired.Shards)
+                .ShardsWithWorkload.Where(shard => shard.Index >= Desired.Shards)
                 .ToImmutableSortedDictionary(shard => shard.Index, shard => live.Removed.GetValueOrDefault(shard.Index, now)),
         };
     }

@@ -41,7 +41,9 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
         context.Desired.IsAgent || ((PrometheusFiles)files).SetsRetention || !context.Pods.RetainedShards.Any(ReadsRetentionFromFiles);
 
     private static bool ReadsRetentionFromFiles(ShardLive shard) =>
-        !shard.Set!.IsUpstream && PrometheusVersion.TryParse(shard.Set.Version, out var version) && PrometheusLive.ReadsRetention(version);
+        !shard.Set!.IsUpstream
+        && PrometheusVersion.TryParse(shard.Set.Version, out var version)
+        && PrometheusLive.ReadsRetentionFromConfiguration(version);
 
     public override ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards)
     {
@@ -53,7 +55,8 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
         ResourceDigests.GetDigests((PrometheusFiles)files);
 
-    public override ImmutableArray<ConfiguredItem> ListItems(ServerFiles files) => RenderedItems.List((PrometheusFiles)files);
+    public override ImmutableArray<ConfiguredItem> ListItems(ServerFiles files) =>
+        RenderedItems.ListJobsAndRuleGroups((PrometheusFiles)files);
 
     /// <summary>True if the manifest shortens the retention and the resulting data loss has not been approved.</summary>
     private bool HasUnapprovedRetentionCut =>
@@ -73,7 +76,7 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
             context.WaitsForShards
             || hasUnapprovedRetentionCut
             || Live.VersionStillServing is not null
-            || !context.Pods.Active.All(context.Pods.IsTemplateAsDesired);
+            || !context.Pods.DesiredShardsWithWorkload.All(context.Pods.IsTemplateAsDesired);
         var preferredFiles = mustSuitRunningPods ? Live.Rendered.ForRunningPods : Live.Rendered.Files;
         var alternativeFiles = mustSuitRunningPods ? Live.Rendered.Files : Live.Rendered.ForRunningPods;
         var files = preferredFiles ?? alternativeFiles;
@@ -82,7 +85,7 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
             return null;
         }
 
-        var fitsAllShards = context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout));
+        var fitsAllShards = context.Pods.DesiredShardsWithWorkload.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout));
         return fitsAllShards ? files : null;
     }
 }

@@ -12,7 +12,7 @@ internal static class PrometheusLosses
     /// <summary>
     /// Returns the data losses that the change would cause. Agents store no queryable data, so they can only lose jobs in a takeover.
     /// </summary>
-    public static ImmutableArray<DataEffect> Find(PrometheusComparison context) =>
+    public static ImmutableArray<DataEffect> FindDataLosses(PrometheusComparison context) =>
         context.Desired.IsAgent
             ? context.Takeover.Losses
             :
@@ -178,7 +178,7 @@ internal static class PrometheusLosses
         }
 
         return context
-            .Pods.ActiveShards.Where(shardIndex => shardIndex < confirmedFiles.Shards.Length)
+            .Pods.DesiredShardIndexes.Where(shardIndex => shardIndex < confirmedFiles.Shards.Length)
             .Where(shardIndex => context.Live.FindShard(shardIndex) is null or { Set: null, Replicas.IsEmpty: true })
             .Select(shardIndex => new OrphanedHistory(context.Names.GetShardName(shardIndex), history));
     }
@@ -242,7 +242,7 @@ internal static class PrometheusLosses
         }
 
         // Count terminating pods too, because the scale-down is in progress until they are deleted.
-        foreach (var shard in context.Pods.RunningShards)
+        foreach (var shard in context.Pods.ShardsWithWorkload)
         {
             var replicaCount = Math.Max(shard.Set!.Replicas, shard.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max());
             var removedOrdinals = Enumerable

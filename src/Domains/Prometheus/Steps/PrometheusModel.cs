@@ -69,7 +69,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         var readsRetention =
             PrometheusVersion.TryParse(oldProcess.Version, out var version)
             && VersionGates.Storage.Retention.Supports(version)
-            && Compare(live).FilePlan.ToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
+            && Compare(live).FilePlan.FilesToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
         return SimulateStatus(live, shard, replica) with
         {
             Version = oldProcess.Version,

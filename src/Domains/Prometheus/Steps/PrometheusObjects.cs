@@ -24,10 +24,14 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
             OnStoring?.Invoke(files);
         }
 
-        return ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, prometheusLive), ConfirmedFiles.FilesKey, findSecret);
+        return ChunkedSecret.SplitEntry(
+            PrometheusRendering.RenderConfirmedFilesSecret(desired, prometheusLive),
+            ConfirmedFiles.FilesKey,
+            findSecret
+        );
     }
 
-    public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
+    public override V1Secret? RenderPublishedSecret(ShardLive shard, string? generation) =>
         WrittenFiles.RenderConfiguration(desired, live, shard, generation);
 
     public override IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) =>

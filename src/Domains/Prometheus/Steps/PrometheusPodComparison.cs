@@ -14,7 +14,7 @@ public sealed class PrometheusPodComparison(PrometheusDesired desired, Prometheu
 
     public override string? ConfirmedVersion => _live.KeptHistory?.Version.ToString();
 
-    public override bool IsServiceOwned => PrometheusRendering.IsGoverningService(_desired, _live.ServiceHash);
+    public override bool IsServiceOwned => PrometheusRendering.IsGoverningServiceHash(_desired, _live.ServiceHash);
 
     public override string PodManagement => PrometheusRendering.GetPodManagement(_desired);
 

@@ -13,7 +13,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
         get
         {
             var digestsByPodName = ImmutableSortedDictionary.CreateBuilder<string, ReplicaReportedDigest>(StringComparer.Ordinal);
-            foreach (var (shard, replica) in context.Pods.CurrentReplicas)
+            foreach (var (shard, replica) in context.Pods.UpToDateReplicas)
             {
                 if (FindReportedDigest(shard, replica) is { } digest)
                 {
@@ -25,7 +25,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
         }
     }
 
-    public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
+    public override bool RunsPublishedFiles(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { ReloadSucceeded: true, Ready: true } server
         && HasPublishedMarks(shard, server)
         && server.JobMarks.SetEquals(shard.ListJobMarks());
@@ -47,7 +47,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
         && context.Desired.Retention.ExceedsPrometheusDefault();
 
     public override bool KeepsTargetsCovered(ShardLive shard, ReplicaLive replica, ServerFiles files) =>
-        TargetShares.CanLoad(context, shard, replica, (PrometheusFiles)files);
+        TargetShares.CanLoadWithoutDroppingTargets(context, shard, replica, (PrometheusFiles)files);
 
     /// <summary>
     /// Returns true if a process has loaded a manual edit that was undone before the operator observed it. Such a process reports the
@@ -74,7 +74,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     private ReplicaReportedDigest? FindReportedDigest(ShardLive shard, ReplicaLive replica)
     {
         var process = replica.GetProcess();
-        if (process?.ReportedDigest is null || !RunsPublished(shard, replica))
+        if (process?.ReportedDigest is null || !RunsPublishedFiles(shard, replica))
         {
             return null;
         }

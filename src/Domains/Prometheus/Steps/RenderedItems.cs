@@ -10,7 +10,7 @@ internal static class RenderedItems
     /// <summary>A plan compares the same files once for each of its steps, and the files can be many megabytes in size.</summary>
     private static readonly ConditionalWeakTable<PrometheusFiles, StrongBox<ImmutableArray<ConfiguredItem>>> Cache = [];
 
-    public static ImmutableArray<ConfiguredItem> List(PrometheusFiles files) =>
+    public static ImmutableArray<ConfiguredItem> ListJobsAndRuleGroups(PrometheusFiles files) =>
         Cache.GetValue(files, uncachedFiles => new([.. ListJobs(uncachedFiles), .. ListGroups(uncachedFiles)])).Value;
 
     private static IEnumerable<ConfiguredItem> ListJobs(PrometheusFiles files) => files.ListJobTexts().SelectMany(PrometheusItems.ReadJobs);

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 internal static class StuckUpgrade
 {
     /// <summary>Returns the blocking decision, or null if the upgrade is not stuck.</summary>
-    public static Blocked? Find(PrometheusComparison context)
+    public static Blocked? DecideStuckUpgrade(PrometheusComparison context)
     {
         if (context.Live.VersionWithoutFiles is not { } oldVersion)
         {
@@ -28,8 +28,8 @@ internal static class StuckUpgrade
 
     private static string? DescribeCause(PrometheusComparison context) =>
         context
-            .Pods.CurrentReplicas.Where(pod => pod.Replica.CannotStart)
+            .Pods.UpToDateReplicas.Where(pod => pod.Replica.CannotStart)
             .Select(pod => $"{context.GetPodName(pod.Shard, pod.Replica)}: {pod.Replica.NotReadyReason}")
-            .Concat(context.Pods.RunningShards.Select(shard => shard.Set!.PodRefusal).OfType<string>())
+            .Concat(context.Pods.ShardsWithWorkload.Select(shard => shard.Set!.PodRefusal).OfType<string>())
             .FirstOrDefault("the new pod is not ready");
 }

@@ -19,7 +19,12 @@ internal static class TargetShares
     /// Returns true if a replica can load the files without leaving any target unscraped. Every target that the replica would drop must
     /// already be scraped by another replica.
     /// </summary>
-    public static bool CanLoad(PrometheusComparison context, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
+    public static bool CanLoadWithoutDroppingTargets(
+        PrometheusComparison context,
+        ShardLive shard,
+        ReplicaLive replica,
+        PrometheusFiles files
+    )
     {
         var currentShare = GetShare(shard, replica);
         var nextShare = new Share(shard.Index, files.Shards[shard.Index].ScrapingShards);

@@ -12,15 +12,15 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>Reads a cluster's generated Secrets from the watch cache, and the user's Secrets from the API server.</summary>
 internal sealed class ClusterSecrets(DomainServices services, KubernetesView view, ValkeyNames names)
 {
-    public string InternalPassword => ReadKey(FindGenerated(names.Secret), names.Secret, ValkeyNames.InternalPasswordKey);
+    public string InternalPassword => ReadKey(FindGeneratedSecret(names.Secret), names.Secret, ValkeyNames.InternalPasswordKey);
 
-    public string TrustBundle => ReadKey(FindGenerated(names.Certificate), names.Certificate, CertificateSecret.TrustKey);
+    public string TrustBundle => ReadKey(FindGeneratedSecret(names.Certificate), names.Certificate, CertificateSecret.TrustKey);
 
-    public V1Secret? FindGenerated(string name) => view.Secrets!.Find(names.Cluster.Namespace, name);
+    public V1Secret? FindGeneratedSecret(string name) => view.Secrets!.Find(names.Cluster.Namespace, name);
 
     /// <exception cref="IOException">The Secret is missing or forbidden.</exception>
     /// <exception cref="HttpIOException">The API server is unavailable.</exception>
-    public async Task<V1Secret> RequireAsync(string name, CancellationToken cancellationToken)
+    public async Task<V1Secret> ReadRequiredSecretAsync(string name, CancellationToken cancellationToken)
     {
         var (secret, error) = await ReadSecretOrErrorAsync(name, cancellationToken);
         if (secret is null && error is null)
@@ -33,20 +33,21 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
 
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken) =>
-        name is null ? null : ReadKey(await RequireAsync(name, cancellationToken), name, ValkeyNames.PasswordKey);
+        name is null ? null : ReadKey(await ReadRequiredSecretAsync(name, cancellationToken), name, ValkeyNames.PasswordKey);
 
     /// <summary>Reads the user's password, and the previous one during a rotation.</summary>
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     public async Task<string[]> ReadPasswordsAsync(ValkeyUser user, CancellationToken cancellationToken)
     {
-        var secret = user.Secret == names.Secret ? FindGenerated(user.Secret) : await RequireAsync(user.Secret, cancellationToken);
+        var secret =
+            user.Secret == names.Secret ? FindGeneratedSecret(user.Secret) : await ReadRequiredSecretAsync(user.Secret, cancellationToken);
         var password = ReadKey(secret, user.Secret, user.Key);
         return CertificateSecret.ReadText(secret!, $"previous-{user.Key}") is { } previousPassword
             ? [password, previousPassword]
             : [password];
     }
 
-    public Task<UserPasswords[]> TryReadPasswordsAsync(IEnumerable<ValkeyUser> users, CancellationToken cancellationToken) =>
+    public Task<UserPasswords[]> ReadPasswordsOrErrorsAsync(IEnumerable<ValkeyUser> users, CancellationToken cancellationToken) =>
         Task.WhenAll(users.Select(user => ReadPasswordsOrErrorAsync(user, cancellationToken)));
 
     private async Task<UserPasswords> ReadPasswordsOrErrorAsync(ValkeyUser user, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>Compares a server with the settings that <c>start.sh</c> derives from its pod. </summary>
 internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<string, string> config)
 {
-    public const string Password = "primaryauth";
+    public const string PasswordSetting = "primaryauth";
 
     private const string BufferLimitSetting = "client-output-buffer-limit";
     private const string InternalPasswordPlaceholder = "the internal password";
@@ -29,18 +29,19 @@ internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<str
     };
 
     /// <summary>The settings to query, in addition to <see cref="ServerSettings.Names"/>.</summary>
-    public static ImmutableArray<string> Names { get; } = ["port", "bind", "primaryuser", Password, "tls-replication", .. TlsSettings.Keys];
+    public static ImmutableArray<string> Names { get; } =
+    ["port", "bind", "primaryuser", PasswordSetting, "tls-replication", .. TlsSettings.Keys];
 
     /// <summary>Reads the settings that the manifest determines directly.</summary>
-    public ServerSettings ReadOtherSettings() =>
+    public ServerSettings ReadManifestSettings() =>
         ServerSettings.Create(name => pod.WritesNoFiles && SettingsWithoutFiles.ContainsKey(name) ? null : config.GetValueOrDefault(name));
 
-    public ValueList<SettingEdit> ListEdits(ServerState server, string internalPassword)
+    public ValueList<SettingEdit> ListManualEdits(ServerState server, string internalPassword)
     {
         var liveValueByName = new Dictionary<string, string>(config)
         {
             [BufferLimitSetting] = SettingFormat.FindReplicaBuffer(config[BufferLimitSetting]),
-            [Password] = config[Password] == internalPassword ? InternalPasswordPlaceholder : "another password",
+            [PasswordSetting] = config[PasswordSetting] == internalPassword ? InternalPasswordPlaceholder : "another password",
         };
         var comparisons = ListExpectedSettings(server)
             .Select(setting => new SettingEdit(setting.Key, Found: liveValueByName[setting.Key], Expected: setting.Value));
@@ -62,7 +63,7 @@ internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<str
         if (server.Follows != ServerState.ImportedServer)
         {
             expectedValueByName["primaryuser"] = ValkeyNames.InternalUser;
-            expectedValueByName[Password] = InternalPasswordPlaceholder;
+            expectedValueByName[PasswordSetting] = InternalPasswordPlaceholder;
         }
 
         if (pod.Tls == TlsMode.Disabled)

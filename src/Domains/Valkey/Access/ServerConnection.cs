@@ -40,7 +40,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
                 stream = await ServerTls.AuthenticateAsync(stream, trustBundle, cancellationToken);
             }
 
-            await ServerProbe.CheckAsync(stream, user, password, cancellationToken);
+            await ServerProbe.EnsureServerAcceptsClientsAsync(stream, user, password, cancellationToken);
             var options = CreateClientOptions(endpoint, stream, user, password);
             var connection = new ServerConnection(await ConnectAsync(options, cancellationToken), stream);
             stream = null;
@@ -84,7 +84,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
     }
 
     /// <summary>Sends commands as one transaction, so that a crash of the operator cannot separate them.</summary>
-    public async Task SendTogetherAsync(string[][] commands, CancellationToken cancellationToken)
+    public async Task SendTransactionAsync(string[][] commands, CancellationToken cancellationToken)
     {
         foreach (var command in commands.Prepend(["MULTI"]))
         {

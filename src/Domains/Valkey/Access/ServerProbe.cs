@@ -11,7 +11,12 @@ internal static class ServerProbe
     private static readonly string[] Ping = ["PING"];
 
     /// <exception cref="IOException">The server runs a script, has no free connection, or has closed the connection.</exception>
-    public static async Task CheckAsync(Stream stream, string? user, string? password, CancellationToken cancellationToken)
+    public static async Task EnsureServerAcceptsClientsAsync(
+        Stream stream,
+        string? user,
+        string? password,
+        CancellationToken cancellationToken
+    )
     {
         // A server reports a running script only to a client that has authenticated.
         string[][] commands = password is null
@@ -21,7 +26,7 @@ internal static class ServerProbe
                 ["AUTH", user ?? "default", password],
                 Ping,
             ];
-        await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(commands.Select(Encode))), cancellationToken);
+        await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(commands.Select(EncodeCommand))), cancellationToken);
         await stream.FlushAsync(cancellationToken);
         foreach (var _ in commands)
         {
@@ -34,7 +39,7 @@ internal static class ServerProbe
         }
     }
 
-    public static string Encode(string[] command) =>
+    public static string EncodeCommand(string[] command) =>
         $"*{command.Length}\r\n" + string.Concat(command.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"));
 
     /// <summary>Reads without a buffer, because the library uses the stream next.</summary>

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>Connects to the servers of one cluster and reads their state.</summary>
 internal sealed class ServerQueries(DomainServices services, KubernetesView view, ValkeyNames names)
 {
-    public const string Fence = "min-replicas-to-write";
+    public const string FenceSetting = "min-replicas-to-write";
 
     private const string AnnouncedHostSetting = "replica-announce-ip";
 
@@ -43,7 +43,15 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     private async Task<ServerState> ReadMemberStateAsync(MemberLive member, ImportSource? import, CancellationToken cancellationToken)
     {
         using var connection = await ConnectAsync(member, cancellationToken);
-        string[] configQuery = ["CONFIG", "GET", AnnouncedHostSetting, Fence, .. ServerSettings.Names, .. PodDeterminedSettings.Names];
+        string[] configQuery =
+        [
+            "CONFIG",
+            "GET",
+            AnnouncedHostSetting,
+            FenceSetting,
+            .. ServerSettings.Names,
+            .. PodDeterminedSettings.Names,
+        ];
         var configReply = await connection.SendAsync(configQuery, cancellationToken);
         var config = configReply.ToDictionary().ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
         if (config.GetValueOrDefault(AnnouncedHostSetting) != names.GetHost(member.Index))
@@ -59,10 +67,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         return server with
         {
             Users = users,
-            IsFenced = config[Fence] != "0",
-            RequiresSeveralReplicas = config[Fence] is not ("0" or "1"),
-            Settings = podSettings.ReadOtherSettings(),
-            Edits = podSettings.ListEdits(server, Secrets.InternalPassword),
+            IsFenced = config[FenceSetting] != "0",
+            RequiresSeveralReplicas = config[FenceSetting] is not ("0" or "1"),
+            Settings = podSettings.ReadManifestSettings(),
+            Edits = podSettings.ListManualEdits(server, Secrets.InternalPassword),
             HasStrandedClients = clientList.Split('\n').Any(client => IsApplicationClient(client.Split(' '), users)),
         };
     }

@@ -46,10 +46,10 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
-    /// <param name="member">The source's current template, because a pending change may have an image or a node that does not work.</param>
-    public V1Pod RenderPod(MemberLive source, V1PodSpec member, BackupAction.Start attempt, string operatorImage)
+    /// <param name="memberPodSpec">The source's current template, because a pending change may have an image or a node that does not work.</param>
+    public V1Pod RenderPod(MemberLive source, V1PodSpec memberPodSpec, BackupAction.Start attempt, string operatorImage)
     {
-        var serverContainer = member.Containers.First(container => container.Name == ValkeyNames.Application);
+        var serverContainer = memberPodSpec.Containers.First(container => container.Name == ValkeyNames.Application);
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
         var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
@@ -75,8 +75,8 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             .UnionBy(KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations), annotation => annotation.Key);
         return new V1Pod
         {
-            Metadata = RenderMetadata(_names.BackupPod, ListSchedulableLabels(member), annotations.ToDictionary()),
-            Spec = ToolPods.RenderSpec(member, containers[..^1], containers[^1..], [volume]),
+            Metadata = RenderMetadata(_names.BackupPod, ListSchedulableLabels(memberPodSpec), annotations.ToDictionary()),
+            Spec = ToolPods.RenderSpec(memberPodSpec, containers[..^1], containers[^1..], [volume]),
         }.Initialize();
     }
 
@@ -114,12 +114,12 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         };
 
     /// <summary>Omits the labels by which the members' required anti-affinity could keep the pod off every node.</summary>
-    private Dictionary<string, string> ListSchedulableLabels(V1PodSpec member)
+    private Dictionary<string, string> ListSchedulableLabels(V1PodSpec memberPodSpec)
     {
         var labels = KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels);
         labels[ObjectLabels.Cluster] = desired.Cluster.Name;
         var antiAffinityKeys = new List<string>();
-        foreach (var term in member.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])
+        foreach (var term in memberPodSpec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])
         {
             antiAffinityKeys.AddRange(term.LabelSelector?.MatchLabels?.Keys ?? []);
             antiAffinityKeys.AddRange(term.LabelSelector?.MatchExpressions?.Select(expression => expression.Key) ?? []);

@@ -12,20 +12,20 @@ internal static class BackupRules
 {
     public const string Rule = "backup";
 
-    /// <param name="planned">The planner's decision, or null if its step is postponed.</param>
+    /// <param name="plannerDecision">The planner's decision, or null if its step is postponed.</param>
     /// <returns>Null if the planner's decision stays.</returns>
-    public static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep>? planned)
+    public static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep>? plannerDecision)
     {
         // A step that keeps failing, for example because of a quota, must not stop the backups.
-        var hasNextStep = planned is Decision<ValkeyStep>.Act && live.FailedStep is null;
+        var hasNextStep = plannerDecision is Decision<ValkeyStep>.Act && live.FailedStep is null;
         if (hasNextStep || desired.Manifest.IsSuspended || live.Obstacle is not null)
         {
             return null;
         }
 
         var backups = FindBackups(desired, live);
-        var action = backups?.Decide();
-        if (action is null || !(desired.Deletes(live.Record) || IsServing(desired, live)))
+        var action = backups?.DecideNextAction();
+        if (action is null || !(desired.RequestsDeletionOf(live.Record) || IsServing(desired, live)))
         {
             return null;
         }
@@ -35,7 +35,7 @@ internal static class BackupRules
         {
             BackupAction.DeletePod(var uid) => new DeleteBackupPod(uid),
             BackupAction.Record(var history) => new RecordBackup(history),
-            BackupAction.Start attempt when planned is not Decision<ValkeyStep>.Progress => DecideBackupStart(
+            BackupAction.Start attempt when plannerDecision is not Decision<ValkeyStep>.Progress => DecideBackupStart(
                 desired,
                 live,
                 backups!,
@@ -45,7 +45,7 @@ internal static class BackupRules
         };
     }
 
-    public static ClusterReport AddStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live)
+    public static ClusterReport AddBackupStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live)
     {
         if (FindBackups(desired, live) is not { } backups)
         {
@@ -55,7 +55,7 @@ internal static class BackupRules
         return report with
         {
             Backup = backups.CreateReport(),
-            Conditions = report.Conditions.AddRange(backups.ReportConditions(live.Names.BackupClaim)),
+            Conditions = report.Conditions.AddRange(backups.ListConditions(live.Names.BackupClaim)),
         };
     }
 
@@ -66,7 +66,7 @@ internal static class BackupRules
             return null;
         }
 
-        var settings = desired.Deletes(live.Record) ? null : live.Record.Spec.Backup;
+        var settings = desired.RequestsDeletionOf(live.Record) ? null : live.Record.Spec.Backup;
         return new(settings, live.Record.Backups, live.Backup, live.Record.Uid);
     }
 
@@ -83,12 +83,12 @@ internal static class BackupRules
         var violations = new PolicyViolations(desired.Manifest.Policy, "Valkey", desired.Manifest with { Spec = live.Record!.Spec });
         if ((violations.Cluster ?? violations.Pods) is { } violation)
         {
-            return new RecordBackup(backups.RecordFailure($"the repository's policy forbids the pod: {violation.Message}").History);
+            return new RecordBackup(backups.CreateFailureRecord($"the repository's policy forbids the pod: {violation.Message}").History);
         }
 
         return ChooseSourceMember(live) is { } source
             ? new StartBackup(source.Index, attempt)
-            : new RecordBackup(backups.RecordFailure("no replica has a complete copy of the primary's data").History);
+            : new RecordBackup(backups.CreateFailureRecord("no replica has a complete copy of the primary's data").History);
     }
 
     /// <summary>The pod connects as a replica, so it must stay away from a primary whose fence counts replicas.</summary>

@@ -29,14 +29,14 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
     private readonly ConcurrentDictionary<ClusterKey, string> _startErrorByCluster = new();
 
     /// <summary>Resolves the image only for a restore that is still pending, because that can take a request in every pass.</summary>
-    public async Task<ValkeyDesired> AddImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
+    public async Task<ValkeyDesired> AddRestoreImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
     {
-        var image = LacksRestoreImage(desired, record) ? await _images.ReadAsync(cancellationToken) : null;
+        var image = LacksRestoreImage(desired, record) ? await _images.ResolveImageAsync(cancellationToken) : null;
         return image is null ? desired : desired with { OperatorImage = image };
     }
 
     /// <summary>Rejects a manifest whose first pod could not download its data. A plan outside the operator cannot check this.</summary>
-    public static ValkeyLive RequireImage(ValkeyDesired desired, ValkeyLive live)
+    public static ValkeyLive RejectIfRestoreImageIsMissing(ValkeyDesired desired, ValkeyLive live)
     {
         if (!LacksRestoreImage(desired, live.Record))
         {
@@ -59,7 +59,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         }
 
         var claim = view.Claims.Find(live.Cluster.Namespace, live.Names.BackupClaim);
-        var limits = new BackupLimits(services.Grace, BackupRendering.EstimateBytes(record.Spec));
+        var limits = new BackupLimits(services.GracePeriod, BackupRendering.EstimateBytes(record.Spec));
         var backup = BackupLive.Read(ownedPod, claim, services.Time.GetUtcNow(), limits);
         return _startErrorByCluster.TryGetValue(live.Cluster, out var error) ? backup with { StartError = error } : backup;
     }
@@ -108,7 +108,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            if (await _images.ReadAsync(linkedCancellation.Token) is not { } image)
+            if (await _images.ResolveImageAsync(linkedCancellation.Token) is not { } image)
             {
                 return $"{UnknownImageError}. {SetImageAdvice}";
             }

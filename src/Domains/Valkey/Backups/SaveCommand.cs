@@ -123,7 +123,7 @@ internal static class SaveCommand
         CancellationToken cancellationToken
     )
     {
-        await server.WriteAsync(Encoding.UTF8.GetBytes(ServerProbe.Encode(command)), cancellationToken);
+        await server.WriteAsync(Encoding.UTF8.GetBytes(ServerProbe.EncodeCommand(command)), cancellationToken);
         var reply = "";
         while (reply.Length == 0)
         {

@@ -44,8 +44,8 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 ((Operation.Bootstrap)record.Operation!).Import!,
                 cancellationToken
             ),
-            Write.SetRole setRole => server.SendTogetherAsync(CreateRoleTransaction(setRole, record), cancellationToken),
-            Write.SetFence { IsFenced: var isFenced } => server.SendTogetherAsync(
+            Write.SetRole setRole => server.SendTransactionAsync(CreateRoleTransaction(setRole, record), cancellationToken),
+            Write.SetFence { IsFenced: var isFenced } => server.SendTransactionAsync(
                 [CreateFenceCommand(isFenced), RewriteConfigCommand],
                 cancellationToken
             ),
@@ -55,7 +55,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             Write.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
             Write.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
             Write.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
-            Write.Disconnect => server.SendTogetherAsync(
+            Write.Disconnect => server.SendTransactionAsync(
                 [.. live.Slots[write.Index].Server!.Users!.Applications.Select(user => new[] { "CLIENT", "KILL", "USER", user })],
                 cancellationToken
             ),
@@ -80,7 +80,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     private async Task StartImportAsync(ServerConnection server, ImportSource source, CancellationToken cancellationToken)
     {
         var password = await queries.Secrets.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
-        await server.SendTogetherAsync(
+        await server.SendTransactionAsync(
             [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", source.Host, $"{source.Port}"]],
             cancellationToken
         );
@@ -96,7 +96,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
 
         foreach (var edit in observedServer.Edits)
         {
-            var value = edit.Name == PodDeterminedSettings.Password ? queries.Secrets.InternalPassword : edit.Expected;
+            var value = edit.Name == PodDeterminedSettings.PasswordSetting ? queries.Secrets.InternalPassword : edit.Expected;
             await server.SendAsync(["CONFIG", "SET", edit.Name, value], cancellationToken);
         }
     }
@@ -105,14 +105,14 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     private async Task SetUsersAsync(MemberLive member, ValkeySpec spec, CancellationToken cancellationToken)
     {
         var users = ValkeyUser.List(spec, live.Names);
-        var passwordReads = await queries.Secrets.TryReadPasswordsAsync(users, cancellationToken);
+        var passwordReads = await queries.Secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken);
         var updates = passwordReads
             .Where(passwordRead => passwordRead.AppliesTo(member))
             .Select(passwordRead => ServerUsers.CreateSetCommand(passwordRead.User, passwordRead.Passwords!));
         var deletions = member
             .Server!.Users!.Names.Except(users.Select(user => user.Name))
             .Select(name => new[] { "ACL", "DELUSER", name });
-        await _connectionByIndex[member.Index].SendTogetherAsync([.. updates, .. deletions, RewriteConfigCommand], cancellationToken);
+        await _connectionByIndex[member.Index].SendTransactionAsync([.. updates, .. deletions, RewriteConfigCommand], cancellationToken);
     }
 
     private async Task HandOverAsync(int primaryIndex, int targetIndex, CancellationToken cancellationToken)
@@ -182,5 +182,5 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     private static string[] CreateCredentialsCommand(string user, string password) =>
         ["CONFIG", "SET", "primaryuser", user, "primaryauth", password];
 
-    private static string[] CreateFenceCommand(bool isFenced) => ["CONFIG", "SET", ServerQueries.Fence, isFenced ? "1" : "0"];
+    private static string[] CreateFenceCommand(bool isFenced) => ["CONFIG", "SET", ServerQueries.FenceSetting, isFenced ? "1" : "0"];
 }

@@ -138,7 +138,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         var certificates = new MemberCertificates(new(services, view, live.Names), live.Names, services.Time.GetUtcNow());
         var secretData = id.Type switch
         {
-            ObjectType.Certificate => await certificates.CreateDataAsync(_record!.Spec.Tls!, cancellationToken),
+            ObjectType.Certificate => await certificates.CreateSecretDataAsync(_record!.Spec.Tls!, cancellationToken),
             ObjectType.Authority => existingSecret?.Data ?? certificates.CreateAuthorityData(),
             _ => AddMissingPasswords(existingSecret?.Data),
         };
@@ -191,7 +191,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     private IKubernetesObject<V1ObjectMeta> RenderTarget(string target) =>
         new ValkeyExpectedObjects(desired, live, _record!) { Routed = live.Routed }
             .List()
-            .Render(view, target)
+            .RenderRevertTarget(view, target)
         ?? throw new IOException($"{target} no longer exists");
 
     private IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed) => Rendering.Render(id, routed, id.Find(view, live.Names));

@@ -27,7 +27,7 @@ internal sealed class ServerUsers(string[] lines)
     public static string[] CreateSetCommand(ValkeyUser user, string[] passwords) =>
         ["ACL", "SETUSER", user.Name, "reset", "on", "resetchannels", .. passwords.Select(Hash), .. user.Rules.Split(' ')];
 
-    public bool AcceptsExactly(string user, string[] passwords) =>
+    public bool HasExactPasswords(string user, string[] passwords) =>
         ListWords(user).Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
 
     public bool HasRules(string user, string rules) =>

@@ -142,10 +142,10 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool IsSynchronized(MemberLive member) =>
         member is { Server: { HasContact: true } server, Pod: not { IsTerminating: true } }
         && server.Follows == Primary.Index
-        && !FollowsOrphan(member);
+        && !FollowsOrphanedPrimary(member);
 
     /// <summary>Returns true if a replica hears from a primary's process that has outlived its pod, as after a forced deletion.</summary>
-    public bool FollowsOrphan(MemberLive member)
+    public bool FollowsOrphanedPrimary(MemberLive member)
     {
         var hearsFromPrimary = member.Server is { HasContact: true } && member.Server.Follows == Primary.Index;
         if (!hearsFromPrimary)
@@ -162,7 +162,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     }
 
     /// <summary>True if the primary's new pod runs, while a replica still hears from the previous process.</summary>
-    public bool HasTwoPrimaryProcesses => Primary.Server is not null && Replicas.Any(FollowsOrphan);
+    public bool HasTwoPrimaryProcesses => Primary.Server is not null && Replicas.Any(FollowsOrphanedPrimary);
 
     /// <summary>True if the primary rejects writes for lack of a replica. After a restart, its pod is then not ready either.</summary>
     public bool IsPrimaryAlone =>
@@ -170,7 +170,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && !Replicas.Any(member => IsSynchronized(member) || member is { Server: null, Pod.IsReady: true });
 
     /// <summary>Returns true if the primary rejects writes without this replica.</summary>
-    public bool IsLastLink(MemberLive member) =>
+    public bool IsLastSynchronizedReplica(MemberLive member) =>
         Record is { IsFenced: true } && IsSynchronized(member) && Replicas.Count(IsSynchronized) == 1;
 
     public bool IsHealthy(MemberLive member) =>
@@ -198,14 +198,15 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
             return false;
         }
 
-        var mayHoldLessData = settings.GetMaxMemory() < liveSettings.GetMaxMemory() || settings.RankPolicy() != liveSettings.RankPolicy();
+        var mayHoldLessData =
+            settings.GetMaxMemory() < liveSettings.GetMaxMemory() || settings.RankEvictionPolicy() != liveSettings.RankEvictionPolicy();
         return mayHoldLessData && IsNearlyFull(settings);
     }
 
     public bool IsNearlyFull(ServerSettings settings) => Primary.Server?.UsedMemory > NearlyFullRatio * settings.GetMaxMemory();
 
     /// <summary>Returns the hash of the template that a member runs, or will run when its pod returns.</summary>
-    public string? FindTemplate(MemberLive member) =>
+    public string? FindTemplateHash(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod ? pod.Hash : Objects.GetValueOrDefault(ObjectId.ForMember(member.Index));
 
     /// <summary>

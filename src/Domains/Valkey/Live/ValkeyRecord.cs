@@ -144,7 +144,7 @@ internal sealed record ValkeyRecord
     /// <summary>Returns the hash of the pod template, which is the same for all members.</summary>
     public string ComputeTemplateHash() => ObjectId.ForMember(0).ComputeHash(this);
 
-    public bool ChangesPods(ValkeySpec next) => (this with { Spec = next }).ComputeTemplateHash() != ComputeTemplateHash();
+    public bool ChangesPods(ValkeySpec newSpec) => (this with { Spec = newSpec }).ComputeTemplateHash() != ComputeTemplateHash();
 
     public string Serialize() => JsonSerializer.Serialize(this, Options);
 }

@@ -7,24 +7,24 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
 /// <summary>Compares the users of the running servers with the accepted spec and its Secrets.</summary>
-internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
+internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers)
 {
-    public ImmutableArray<MemberLive> MarkOutdated() => [.. live.Slots.Select(MarkOutdated)];
+    public ImmutableArray<MemberLive> MarkOutdatedUsers() => [.. live.Slots.Select(MarkOutdatedUsers)];
 
     public IEnumerable<DriftFact> Detect() => live.Members.SelectMany(CompareUsers).Distinct();
 
-    private MemberLive MarkOutdated(MemberLive member)
+    private MemberLive MarkOutdatedUsers(MemberLive member)
     {
         if (member.Server is not { Users: { } users } server)
         {
             return member;
         }
 
-        var comparableUsers = expected.Where(expectedUser => expectedUser.AppliesTo(member)).ToList();
+        var comparableUsers = expectedUsers.Where(expectedUser => expectedUser.AppliesTo(member)).ToList();
         var markedServer = server with
         {
             HasOutdatedPasswords = comparableUsers.Exists(expectedUser =>
-                !users.AcceptsExactly(expectedUser.User.Name, expectedUser.Passwords!)
+                !users.HasExactPasswords(expectedUser.User.Name, expectedUser.Passwords!)
             ),
             HasOtherPermissions =
                 comparableUsers.Exists(expectedUser => !users.HasRules(expectedUser.User.Name, expectedUser.User.Rules))
@@ -35,7 +35,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
 
     private IEnumerable<DriftFact> CompareUsers(MemberLive member)
     {
-        var facts = expected.SelectMany(expectedUser => CompareUser(member, expectedUser));
+        var facts = expectedUsers.SelectMany(expectedUser => CompareUser(member, expectedUser));
         var users = member.Server?.Users;
         if (users is null || !live.Record!.IsApplied)
         {
@@ -57,7 +57,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
         }
 
         // A new or emptied member gets its users from the operator, so a missing user is not a manual change.
-        if (!users.AcceptsExactly(user.Name, expectedUser.Passwords!))
+        if (!users.HasExactPasswords(user.Name, expectedUser.Passwords!))
         {
             const string Action = "applied without a restart";
             yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);
@@ -71,7 +71,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
     }
 
     private IEnumerable<string> ListUnknownUserNames(ServerUsers users) =>
-        users.Names.Except(expected.Select(expectedUser => expectedUser.User.Name));
+        users.Names.Except(expectedUsers.Select(expectedUser => expectedUser.User.Name));
 
     private DriftFact CreateUserFact(MemberLive member, string user, string desired, string found) =>
         new(

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 internal sealed class ManifestPrerequisites(DomainServices services, KubernetesView view)
 {
     /// <summary>Returns null if nothing is missing.</summary>
-    public async Task<PodCheck?> CheckAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
+    public async Task<PodCheck?> FindMissingPrerequisiteAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
         if (live.Record is null && await IsNamespaceMissingAsync(desired, cancellationToken))
         {
@@ -70,7 +70,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         var users = ValkeyUser
             .List(desired.Spec with { Metrics = null }, names)
             .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null);
-        var passwordReads = await secrets.TryReadPasswordsAsync(users, cancellationToken);
+        var passwordReads = await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken);
         var failedRead = Array.Find(passwordReads, passwordRead => passwordRead.Passwords is null);
         return failedRead switch
         {
@@ -95,7 +95,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         var certificates = new MemberCertificates(secrets, names, services.Time.GetUtcNow());
         try
         {
-            await certificates.ReadSourceAsync(name, cancellationToken);
+            await certificates.ReadValidatedUserSecretAsync(name, cancellationToken);
             return null;
         }
         catch (IOException error)

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// </summary>
 internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames names, DateTimeOffset now)
 {
-    private V1Secret? MountedSecret => secrets.FindGenerated(names.Certificate);
+    private V1Secret? MountedSecret => secrets.FindGeneratedSecret(names.Certificate);
 
     /// <param name="tls">The accepted settings, or null to read only the stored certificate.</param>
     public async Task<CertificateLive> ObserveAsync(ValkeyTls? tls, CancellationToken cancellationToken)
@@ -29,7 +29,7 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
                 null => certificate,
                 { MemberSecret: { } name } => certificate with
                 {
-                    IsOutdated = MountedSecretDiffersFrom(await ReadSourceAsync(name, cancellationToken)),
+                    IsOutdated = MountedSecretDiffersFrom(await ReadValidatedUserSecretAsync(name, cancellationToken)),
                 },
                 _ => certificate with { IsOutdated = NeedsRenewal(storedCertificate) },
             };
@@ -41,17 +41,22 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     }
 
     /// <exception cref="IOException">The CA or the user's Secret is unusable.</exception>
-    public async Task<Dictionary<string, byte[]>> CreateDataAsync(ValkeyTls tls, CancellationToken cancellationToken)
+    public async Task<Dictionary<string, byte[]>> CreateSecretDataAsync(ValkeyTls tls, CancellationToken cancellationToken)
     {
         if (tls.MemberSecret is { } name)
         {
-            var source = await ReadSourceAsync(name, cancellationToken);
+            var source = await ReadValidatedUserSecretAsync(name, cancellationToken);
             return CertificateSecret.CreateData(CertificateSecret.ReadKeyPair(source)!, AddPreviousIssuers(ReadTrustBundle(source)));
         }
 
         var secret = FindValidAuthoritySecret() ?? throw new IOException($"Secret {names.Authority} does not exist");
         var authority = CertificateSecret.ReadKeyPair(secret)!;
-        var issuedKeyPair = CertificateAuthority.Issue(authority, new(names.ClientService, tls.ListNames(names)), tls.Duration, now);
+        var issuedKeyPair = CertificateAuthority.Issue(
+            authority,
+            new(names.ClientService, tls.ListCertificateNames(names)),
+            tls.Duration,
+            now
+        );
         return CertificateSecret.CreateData(issuedKeyPair, AddPreviousIssuers(authority.Certificate));
     }
 
@@ -62,9 +67,9 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     }
 
     /// <exception cref="IOException">The Secret is missing, or a member could not use it.</exception>
-    public async Task<V1Secret> ReadSourceAsync(string name, CancellationToken cancellationToken)
+    public async Task<V1Secret> ReadValidatedUserSecretAsync(string name, CancellationToken cancellationToken)
     {
-        var source = await secrets.RequireAsync(name, cancellationToken);
+        var source = await secrets.ReadRequiredSecretAsync(name, cancellationToken);
         return ServerCertificateValidator.FindError(source, now) is { } error ? throw new IOException(error) : source;
     }
 
@@ -108,7 +113,7 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
 
     private V1Secret? FindValidAuthoritySecret()
     {
-        var secret = secrets.FindGenerated(names.Authority);
+        var secret = secrets.FindGeneratedSecret(names.Authority);
         return secret is not null && LoadedAuthority.Load(secret, now).Error is { } error ? throw new IOException(error) : secret;
     }
 

@@ -12,7 +12,7 @@ internal sealed class RoleMemory
     private readonly ConcurrentDictionary<int, Assignment> _lastMatchedAssignmentByIndex = [];
 
     /// <summary>Records an observation. Returns true if the process or its assigned role has changed since they last matched.</summary>
-    public bool TrackPending(MemberLive member, ValkeyRecord record)
+    public bool ObserveAndCheckIfRolePending(MemberLive member, ValkeyRecord record)
     {
         var assignment = new Assignment(member.Server?.RunId, record.Primary, record.IsFenced);
         int? upstream = member.Index == record.Primary ? null : record.Primary;

@@ -17,7 +17,7 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
         var secrets = new ClusterSecrets(services, view, live.Names);
         var users = ValkeyUser.List(spec, live.Names);
         var passwordReads = live.HasPrimary
-            ? await secrets.TryReadPasswordsAsync(users, cancellationToken)
+            ? await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken)
             : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
         var accessDrift = new AccessDrift(live, passwordReads);
 
@@ -30,7 +30,7 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
                 .Find(passwordReads, passwordRead => passwordRead is { Error: not null, User.Name: not ValkeyUser.ExporterName })
                 ?.Error,
             Certificate = await certificates.ObserveAsync(mayReadCertificate ? spec.Tls : null, cancellationToken),
-            Slots = accessDrift.MarkOutdated(),
+            Slots = accessDrift.MarkOutdatedUsers(),
             Drifts = [.. live.Drifts, .. accessDrift.Detect()],
         };
     }

@@ -41,8 +41,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var members = await Task.WhenAll(
             live.Slots.Select(slot => ObserveMemberAsync(desired, slot.Index, queries, import, cancellationToken))
         );
-        var timers = _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.Settle, services.Grace));
-        return timers.Apply(live with { Slots = [.. members] });
+        var timers = _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.SettleTime, services.GracePeriod));
+        return timers.AddTimedFacts(live with { Slots = [.. members] });
     }
 
     private static async Task<ValkeyLive> AddImportSourceAsync(
@@ -185,7 +185,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 HasUnreadySidecar = unreadySidecars.Count > 0,
                 SidecarError = FindSidecarError(pod, unreadySidecars),
                 UnreadySince = PodMessages.IsReady(pod) ? null : FindLastReadinessChange(pod),
-                IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
+                IsRestartDue = services.Restarts.IsRestartDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
             },
         };
     }

@@ -40,13 +40,13 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         }
 
         var settingName = fact.Path.Split('.')[^1];
-        return settingName is Role or ServerQueries.Fence || ServerSettings.IsFixed(settingName);
+        return settingName is Role or ServerQueries.FenceSetting || ServerSettings.IsFixed(settingName);
     }
 
     private List<DriftFact> CompareServer(MemberLive member)
     {
         var memberName = live.Names.GetMember(member.Index);
-        var isRolePending = roles.TrackPending(member, record);
+        var isRolePending = roles.ObserveAndCheckIfRolePending(member, record);
         var server = member.Server;
         if (server?.Settings is null || record is not { IsApplied: true, Operation: null })
         {
@@ -60,13 +60,13 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
             .. record.Spec.Settings.DescribeChangesFrom(server.Settings),
             .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
             (Role, DescribeRole(server.Follows), DescribeRole(expectedUpstream)),
-            (ServerQueries.Fence, DescribeFence(server), expectedFence),
+            (ServerQueries.FenceSetting, DescribeFence(server), expectedFence),
         ];
         var facts = new List<DriftFact>();
         foreach (var (settingName, liveValue, gitValue) in comparisons.Where(comparison => comparison.Live != comparison.Git))
         {
             var path = $"{memberName}.{settingName}";
-            var awaitsRole = isRolePending && settingName is Role or ServerQueries.Fence;
+            var awaitsRole = isRolePending && settingName is Role or ServerQueries.FenceSetting;
             var fact = awaitsRole
                 ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
                 : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Members;
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
 /// <summary>Adds the facts about one cluster that need more than one observation.</summary>
-internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan grace)
+internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, TimeSpan gracePeriod)
 {
     /// <summary>A copy can wait for another one, or fail and start again. This limit covers all attempts, or a restore.</summary>
     private static readonly TimeSpan SynchronizationLimit = TimeSpan.FromMinutes(30);
@@ -19,7 +19,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private string? _lastUid;
     private int? _lastAheadPrimaryIndex;
 
-    public ValkeyLive Apply(ValkeyLive live)
+    public ValkeyLive AddTimedFacts(ValkeyLive live)
     {
         lock (_lock)
         {
@@ -33,7 +33,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
             {
                 LastUid = _lastUid,
                 LastAhead = _lastAheadPrimaryIndex,
-                IsSettled = timeUnchanged >= settle && cachedLive.Members.SequenceEqual(live.Members),
+                IsSettled = timeUnchanged >= settlePeriod && cachedLive.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Select((member, index) => AddTimedMemberFacts(member, cachedLive.Slots[index], cachedLive))],
             };
             return timedLive.WithMember(
@@ -55,7 +55,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     }
 
     /// <summary>Replaces the timers for a command, which observes only once. The pods show since when they have not been ready.</summary>
-    public static ValkeyLive Estimate(ValkeyLive live, DateTime graceStart) =>
+    public static ValkeyLive EstimateTimedFacts(ValkeyLive live, DateTime graceStart) =>
         live with
         {
             IsSettled = true,
@@ -107,7 +107,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private bool UpdateTimersAndCheckOverdue(ValkeyLive live, MemberLive member)
     {
         // Kubernetes replaces a pod that the kubelet rejects at once, so a new pod is a new attempt only when its server has started.
-        var templateHash = live.FindTemplate(member);
+        var templateHash = live.FindTemplateHash(member);
         var attemptId = member.Pod is { HasNeverStarted: false } startedPod ? startedPod.Uid : templateHash;
         var failureId = HasFailed(live, member) ? $"{attemptId} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failureId, time);
@@ -116,8 +116,8 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
         // A server that is killed while it loads interrupts the failure with each attempt.
         var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: true } ? null : templateHash, time);
-        var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
-        return timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit;
+        var keepsCrashing = timeUnready >= gracePeriod && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
+        return timeWithFailure >= gracePeriod || keepsCrashing || timeWithoutData >= SynchronizationLimit;
     }
 
     /// <summary>
@@ -127,7 +127,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private MemberLive CacheOrRestoreResponse(MemberLive member)
     {
         if (
-            MeasureSilence(member) < settle
+            MeasureSilence(member) < settlePeriod
             && _lastResponses.TryGetValue(member.Index, out var lastResponse)
             && lastResponse.Pod?.Uid == member.Pod!.Uid
         )

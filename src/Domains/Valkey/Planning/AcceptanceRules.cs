@@ -31,7 +31,7 @@ internal static class AcceptanceRules
         }
 
         // A change can wait for days, while the data grows or the primary fails over.
-        return context.KeepsDrift ? null : DataChecks.Check(context, desired.Spec);
+        return context.KeepsDrift ? null : DataChecks.DecideDataSafetyBlock(context, desired.Spec);
     }
 
     private static Decision<ValkeyStep> DecideChangedSpec(PlanningContext context, string manifestPath)
@@ -45,7 +45,7 @@ internal static class AcceptanceRules
             IsApplied = false,
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
-            Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
+            Operation = context.IsBootstrapping && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
         };
 
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
@@ -57,7 +57,7 @@ internal static class AcceptanceRules
             ?? DecideImportSourceChangeApproval(context);
         if (objection is null && affectsData)
         {
-            objection = DataChecks.Check(context, desired.Spec);
+            objection = DataChecks.DecideDataSafetyBlock(context, desired.Spec);
         }
 
         return objection ?? DecideReviewHold(context) ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
@@ -91,19 +91,19 @@ internal static class AcceptanceRules
             return new Refused(
                 ReconcileBlockers.StorageChange,
                 "cannot shrink the volumes, or change their type or StorageClass",
-                context.IsNew
+                context.IsBootstrapping
                     ? "If no data is needed, or its source still has it, "
                         + "delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
                     : "Revert spec.storage, or restore a backup into a new cluster"
             );
         }
 
-        if (!context.IsNew && context.Desired.Spec.CountDatabases() < context.Accepted.CountDatabases())
+        if (!context.IsBootstrapping && context.Desired.Spec.CountDatabases() < context.AcceptedSpec.CountDatabases())
         {
             return new Refused(
                 ValkeyBlockers.HasData,
                 "cannot reduce the number of databases, because a member could no longer load its files",
-                $"Set config.databases to at least {context.Accepted.CountDatabases()}"
+                $"Set config.databases to at least {context.AcceptedSpec.CountDatabases()}"
             );
         }
 
@@ -131,7 +131,7 @@ internal static class AcceptanceRules
     private static Decision<ValkeyStep>? DecideDryRunBlock(PlanningContext context)
     {
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
-        var (acceptedSpec, desiredSpec) = (context.Accepted, context.Desired.Spec);
+        var (acceptedSpec, desiredSpec) = (context.AcceptedSpec, context.Desired.Spec);
         var needsCheck =
             desiredSpec.Size > acceptedSpec.Size || context.Record.ChangesPods(desiredSpec) || acceptedSpec.ChangesSecrets(desiredSpec);
         if (!needsCheck)
@@ -144,27 +144,27 @@ internal static class AcceptanceRules
             return new Blocked(rejection);
         }
 
-        return context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.WaitForDryRun(context);
+        return context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.DecideWaitForDryRun(context);
     }
 
     private static bool WouldCutOffClients(PlanningContext context)
     {
         var desiredMode = context.Desired.Spec.TlsMode;
-        if (context.IsNew || desiredMode == TlsMode.Allowed)
+        if (context.IsBootstrapping || desiredMode == TlsMode.Allowed)
         {
             return false;
         }
 
         var modesInUse = context
-            .Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode)
-            .Append(context.Accepted.TlsMode);
+            .Live.Members.Select(member => member.Pod?.Tls ?? context.AcceptedSpec.TlsMode)
+            .Append(context.AcceptedSpec.TlsMode);
         return modesInUse.Any(mode => mode != TlsMode.Allowed && mode != desiredMode);
     }
 
     /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>
     private static Decision<ValkeyStep>? DecideRestoreCancellationBlock(PlanningContext context)
     {
-        var cancelsRestore = context is { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null };
+        var cancelsRestore = context is { IsBootstrapping: true, AcceptedSpec.Restore: not null, Desired.Spec.Restore: null };
         if (!cancelsRestore)
         {
             return null;
@@ -193,13 +193,13 @@ internal static class AcceptanceRules
         }
 
         var loss = $"importing {newSource} erases the data that was copied from {oldSource}";
-        return context.RequireApproval(new($"import {newSource}", $"{oldSource}", loss));
+        return context.DecideApprovalBlock(new($"import {newSource}", $"{oldSource}", loss));
     }
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
     private static bool CanChangeStorage(PlanningContext context)
     {
-        var (oldStorage, newStorage) = (context.Accepted.Storage, context.Desired.Spec.Storage);
+        var (oldStorage, newStorage) = (context.AcceptedSpec.Storage, context.Desired.Spec.Storage);
         if (oldStorage is MemberStorage.Persistent oldVolume && newStorage is MemberStorage.Persistent newVolume)
         {
             bool AreAllClaimsLarger() => context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > newVolume.Size.Units;
@@ -213,8 +213,8 @@ internal static class AcceptanceRules
     /// <summary>A source can be corrected until its data is in use.</summary>
     private static bool CanChangeSource(PlanningContext context)
     {
-        var (oldSpec, newSpec) = (context.Accepted, context.Desired.Spec);
-        var isRestorePending = context.IsNew && oldSpec.Restore is not null;
+        var (oldSpec, newSpec) = (context.AcceptedSpec, context.Desired.Spec);
+        var isRestorePending = context.IsBootstrapping && oldSpec.Restore is not null;
         var isRestoreAllowed = newSpec.Restore is null || newSpec.Restore == oldSpec.Restore || isRestorePending;
         var isImportAllowed = newSpec.Import is null || context.Record.Operation is Operation.Bootstrap { Import: not null };
         return isRestoreAllowed && isImportAllowed;
@@ -223,7 +223,7 @@ internal static class AcceptanceRules
     private static Decision<ValkeyStep>? DecideReviewHold(PlanningContext context)
     {
         var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
-        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.Source.Reviewed;
+        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.Source.ReviewedPlan;
         var hold = context.ComputePlan is null ? null : ReviewHold.Decide(reviewedPlan, context.ComputePlan);
         if (hold is null)
         {

@@ -22,24 +22,24 @@ internal static class BootstrapRules
         if (primary is { Server: { IsLoading: false, HasDiskError: false } server, Pod.IsTerminating: false })
         {
             return DecideWaitForAcceptance(context, importSource)
-                ?? RolloutRules.CheckVersions(context)
+                ?? RolloutRules.DecideWrongVersionBlock(context)
                 ?? DecideFirstPromotion(context, importSource, server);
         }
 
-        return context.WaitFor(primary);
+        return context.DecideWaitForMember(primary);
     }
 
     /// <summary>A manifest that is not accepted yet may name another file, or may withdraw the end of an import.</summary>
     private static Decision<ValkeyStep>? DecideWaitForAcceptance(PlanningContext context, ImportSource? importSource)
     {
-        var (acceptedSpec, desired) = (context.Accepted, context.Desired);
+        var (acceptedSpec, desired) = (context.AcceptedSpec, context.Desired);
         var isImportEnding = importSource is not null && acceptedSpec.Import is null;
         var mayRequestImport = desired.IsFromRecord || desired.Spec.Import is not null;
         var mayResumeImport = isImportEnding && mayRequestImport;
         var changesRestore = desired.Spec.Restore is { } restore && restore != acceptedSpec.Restore;
         if (mayResumeImport || changesRestore)
         {
-            return desired.IsFromRecord ? RolloutRules.WaitForManifest() : new Progress("the manifest to be accepted");
+            return desired.IsFromRecord ? RolloutRules.DecideWaitForManifest() : new Progress("the manifest to be accepted");
         }
 
         return null;
@@ -54,7 +54,7 @@ internal static class BootstrapRules
 
         // Once the user has ended the import, an approval replaces whatever keeps it from completing.
         var importDecision = DecideImportOverwriteBlock(context, importSource, server) ?? DecideImport(context, importSource, server);
-        var hasUserEndedImport = context.Accepted.Import is null;
+        var hasUserEndedImport = context.AcceptedSpec.Import is null;
         return hasUserEndedImport && importDecision.Blocker is { Approval: null } blocker
             ? DecideIncompleteImportPromotion(context, blocker, server)
             : importDecision;
@@ -62,8 +62,8 @@ internal static class BootstrapRules
 
     /// <summary>A plan does not read the file.</summary>
     private static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server) =>
-        context.Accepted.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
-            ? context.RequireApproval(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
+        context.AcceptedSpec.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
+            ? context.DecideApprovalBlock(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
             : null;
 
     private static Decision<ValkeyStep> DecideIncompleteImportPromotion(PlanningContext context, Blocker cause, ServerState copy)
@@ -71,7 +71,8 @@ internal static class BootstrapRules
         var loss =
             $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because the import cannot complete: {cause.Reason}. "
             + "If possible, fix that instead. If the source has stopped, do not start it without its data, because that can erase the copy";
-        return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? DecidePromotionIfDataFits(context, copy);
+        return context.DecideApprovalBlock(new("end import", $"{copy.RunId} {copy.History}", loss))
+            ?? DecidePromotionIfDataFits(context, copy);
     }
 
     private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource source, ServerState copy)
@@ -149,7 +150,7 @@ internal static class BootstrapRules
         ServerState copy
     )
     {
-        if (context.Accepted.Import is not null)
+        if (context.AcceptedSpec.Import is not null)
         {
             return DecidePromotionPrerequisites(context, copy)
                 ?? new Blocked(
@@ -166,19 +167,19 @@ internal static class BootstrapRules
         }
 
         var emptyStart = new DataEffect("import nothing", Before: "", $"{source} has no keys, so it may have lost its data in a restart");
-        var missingApproval = copy.Keys == 0 ? context.RequireApproval(emptyStart) : null;
+        var missingApproval = copy.Keys == 0 ? context.DecideApprovalBlock(emptyStart) : null;
         return missingApproval ?? DecidePromotionIfDataFits(context, copy);
     }
 
     private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource source, ServerState sourceServer)
     {
-        if (new Version(sourceServer.Version.Major, sourceServer.Version.Minor) > context.Accepted.Version)
+        if (new Version(sourceServer.Version.Major, sourceServer.Version.Minor) > context.AcceptedSpec.Version)
         {
             return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {sourceServer.Version}", "Raise spec.version");
         }
 
         var neededMemory = sourceServer.UsedMemory * DataChecks.Headroom;
-        if (context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && neededMemory >= (double)limit.Units)
+        if (context.AcceptedSpec.Resources.Limits.TryGetValue("memory", out var limit) && neededMemory >= (double)limit.Units)
         {
             return new Blocked(
                 ValkeyBlockers.Importing,
@@ -198,20 +199,23 @@ internal static class BootstrapRules
     {
         const string DivergenceWarning =
             "the copy may differ from its source, because it could not run some commands. See the log of its pod";
-        if (server.HasSkippedCommands && context.RequireApproval(new("skipped commands", server.RunId, DivergenceWarning)) is { } approval)
+        if (
+            server.HasSkippedCommands
+            && context.DecideApprovalBlock(new("skipped commands", server.RunId, DivergenceWarning)) is { } approval
+        )
         {
             return approval;
         }
 
-        if (context.Accepted.Settings.ListChangesFrom(server.Settings!).Any())
+        if (context.AcceptedSpec.Settings.ListChangesFrom(server.Settings!).Any())
         {
             return new Act(new ApplySettings(0));
         }
 
-        var maxMemory = context.Accepted.Settings.GetMaxMemory();
-        var effect = DataChecks.DescribeShortage(context.Accepted.Settings);
+        var maxMemory = context.AcceptedSpec.Settings.GetMaxMemory();
+        var effect = DataChecks.DescribeFullMemoryBehavior(context.AcceptedSpec.Settings);
         var loss = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {effect}";
-        var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.Accepted.Settings);
-        return isNearlyFull ? context.RequireApproval(new($"maxmemory {maxMemory}", "", loss)) : null;
+        var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.AcceptedSpec.Settings);
+        return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", loss)) : null;
     }
 }

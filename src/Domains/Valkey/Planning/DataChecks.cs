@@ -14,7 +14,7 @@ internal static class DataChecks
     /// <summary>A new limit must leave room for the allocator and the process, which the memory in use omits.</summary>
     public const double Headroom = 1.1;
 
-    public static Decision<ValkeyStep>? Check(PlanningContext context, ValkeySpec spec)
+    public static Decision<ValkeyStep>? DecideDataSafetyBlock(PlanningContext context, ValkeySpec spec)
     {
         if (context.Record.HighestVersion is { } highestVersion && spec.Version < new Version(highestVersion.Major, highestVersion.Minor))
         {
@@ -38,20 +38,21 @@ internal static class DataChecks
             );
         }
 
-        return context.IsNew ? null : DecideEvictionApproval(context, spec);
+        return context.IsBootstrapping ? null : DecideEvictionApproval(context, spec);
     }
 
-    /// <summary>Returns null if the member can load its files or is down. <see cref="Check"/> covers a primary that is down.</summary>
-    public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
+    /// <summary>Returns null if the member can load its files or is down. <see cref="DecideDataSafetyBlock"/> covers a primary that is down.</summary>
+    public static Decision<ValkeyStep>? DecideMemoryFitBeforeRestart(PlanningContext context, MemberLive member)
     {
-        if (!context.Accepted.Resources.Limits.TryGetValue("memory", out var limit))
+        if (!context.AcceptedSpec.Resources.Limits.TryGetValue("memory", out var limit))
         {
             return null;
         }
 
         if (ExceedsMemoryLimit(member, limit) || ExceedsMemoryLimit(context.Live.Primary, limit))
         {
-            return Check(context, context.Accepted) ?? new Progress($"the primary to evict keys until the data fits {limit}");
+            return DecideDataSafetyBlock(context, context.AcceptedSpec)
+                ?? new Progress($"the primary to evict keys until the data fits {limit}");
         }
 
         return member.Claim is null ? null : DecideRewriteToFitLimit(context, member, limit);
@@ -63,24 +64,24 @@ internal static class DataChecks
         if (member.Server is { IsLoading: false } server)
         {
             var canLoadFiles = server.MemoryToLoad * headroomFactor < (double)memoryLimit.Units;
-            return canLoadFiles ? null : RewriteFiles(context, member);
+            return canLoadFiles ? null : DecideFileRewrite(context, member);
         }
 
         var lowersLimit = headroomFactor > 1;
         var mayRespondSoon = member is { Pod.IsRunning: true, IsOverdue: false };
-        return mayRespondSoon && lowersLimit && !context.IsNew ? context.WaitFor(member) : null;
+        return mayRespondSoon && lowersLimit && !context.IsBootstrapping ? context.DecideWaitForMember(member) : null;
     }
 
     /// <summary>
     /// A failing rewrite can fill the volume, and the server retries with its own backoff. The operator therefore tries once for each spec.
     /// </summary>
-    public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member)
+    public static Decision<ValkeyStep> DecideFileRewrite(PlanningContext context, MemberLive member)
     {
         var hasRewriteError = member.Server is { HasRewriteError: true };
         var failsWithAppliedSpec = hasRewriteError && context.Record.IsApplied;
         if (member.Server is { IsRewriting: true } && !failsWithAppliedSpec)
         {
-            return WaitForRewrite(context, member);
+            return DecideWaitForRewrite(context, member);
         }
 
         if (!hasRewriteError)
@@ -97,10 +98,10 @@ internal static class DataChecks
             );
         }
 
-        return ObjectRules.WaitForVolumes(context) ?? new Act(new RewriteFiles(member.Index));
+        return ObjectRules.DecideWaitForVolumeExpansion(context) ?? new Act(new RewriteFiles(member.Index));
     }
 
-    public static Decision<ValkeyStep> WaitForRewrite(PlanningContext context, MemberLive member) =>
+    public static Decision<ValkeyStep> DecideWaitForRewrite(PlanningContext context, MemberLive member) =>
         new Progress($"{context.GetName(member)} to rewrite its append-only file");
 
     /// <summary>Replicas must hold whatever the primary accepts, so maxmemory falls before the restarts and rises after them.</summary>
@@ -109,7 +110,7 @@ internal static class DataChecks
         var currentMaxMemory = context.Record.Settings.GetMaxMemory();
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
-        var mayRaise = context.IsNew || (!awaitsStart && AllMembersHaveEnoughMemory(context, spec));
+        var mayRaise = context.IsBootstrapping || (!awaitsStart && AllMembersHaveEnoughMemory(context, spec));
         return mayRaise || spec.Settings.GetMaxMemory() <= currentMaxMemory ? null : $"{currentMaxMemory}";
     }
 
@@ -126,13 +127,13 @@ internal static class DataChecks
             .Select(member => member.Pod!.Hash)
             .Append(newTemplateHash);
         bool HasTooSmallPod(MemberLive member) => member.Pod is { IsTerminating: false } pod && !IsLargeEnough(pod.MemoryLimit);
-        return live.Members.All(member => largeEnoughTemplateHashes.Contains(live.FindTemplate(member)) && !HasTooSmallPod(member));
+        return live.Members.All(member => largeEnoughTemplateHashes.Contains(live.FindTemplateHash(member)) && !HasTooSmallPod(member));
     }
 
     private static Decision<ValkeyStep>? DecideEvictionApproval(PlanningContext context, ValkeySpec spec)
     {
         var nextRecord = context.Record;
-        if (spec != context.Accepted)
+        if (spec != context.AcceptedSpec)
         {
             nextRecord = nextRecord with { Spec = spec, HeldMaxMemory = FindHeldMaxMemory(context, spec) };
         }
@@ -145,12 +146,12 @@ internal static class DataChecks
         }
 
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
-        var revertsDrift = context.Record.IsApplied && context.Accepted == spec;
+        var revertsDrift = context.Record.IsApplied && context.AcceptedSpec == spec;
         var primaryRunId = revertsDrift ? context.Live.Primary.Server?.RunId : null;
         var approvalScope = $"{context.Record.AppliedCount}{primaryRunId}";
         var action =
-            $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankPolicy()}";
-        var missingApproval = context.RequireApproval(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
+            $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankEvictionPolicy()}";
+        var missingApproval = context.DecideApprovalBlock(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
 
         // The approval to lose all keys in the restart covers their eviction too.
         var restartsEmpty =
@@ -158,7 +159,7 @@ internal static class DataChecks
             && context.Live.Primary.Pod is { } pod
             && pod.Hash != nextRecord.ComputeTemplateHash();
         return missingApproval is not null && restartsEmpty
-            ? PodStartChecks.RequireApprovalForLoss(context, context.Live.Primary)
+            ? PodStartChecks.DecideDataLossApproval(context, context.Live.Primary)
             : missingApproval;
     }
 
@@ -171,14 +172,14 @@ internal static class DataChecks
         }
 
         var maxMemory = ByteSize.Format(nextRecord.Settings.GetMaxMemory());
-        var loss = $"maxmemory ({maxMemory}) leaves no room for new data, so the primary {DescribeShortage(nextRecord.Settings)}";
+        var loss = $"maxmemory ({maxMemory}) leaves no room for new data, so the primary {DescribeFullMemoryBehavior(nextRecord.Settings)}";
         return nextRecord.HeldMaxMemory is null
             ? loss
             : $"{loss}. To avoid this, raise only config.maxmemory, and raise the memory limit in a later commit";
     }
 
-    public static string DescribeShortage(ServerSettings settings) =>
-        settings.RankPolicy() switch
+    public static string DescribeFullMemoryBehavior(ServerSettings settings) =>
+        settings.RankEvictionPolicy() switch
         {
             0 => "rejects new data",
             1 => "evicts keys that have an expiry, and then rejects new data",
@@ -188,10 +189,10 @@ internal static class DataChecks
     /// <summary>A volatile policy runs out of keys with an expiry, which shows only once the primary has the settings.</summary>
     private static bool CanEvict(PlanningContext context, ValkeySpec spec)
     {
-        var policyRank = spec.Settings.RankPolicy();
+        var policyRank = spec.Settings.RankEvictionPolicy();
         var isExhausted =
-            context.Live.Primary.Server is { IsFull: true, Settings: { } liveSettings } && liveSettings.RankPolicy() >= policyRank;
-        return policyRank > 0 && !context.IsNew && !isExhausted;
+            context.Live.Primary.Server is { IsFull: true, Settings: { } liveSettings } && liveSettings.RankEvictionPolicy() >= policyRank;
+        return policyRank > 0 && !context.IsBootstrapping && !isExhausted;
     }
 
     private static bool ExceedsMemoryLimit(MemberLive member, Quantity limit, long maxDataBytes = long.MaxValue) =>
@@ -200,7 +201,7 @@ internal static class DataChecks
     private static bool MayHoldLessData(PlanningContext context, ValkeyRecord nextRecord)
     {
         var (oldSettings, newSettings) = (context.Record.Settings, nextRecord.Settings);
-        if (newSettings.GetMaxMemory() < oldSettings.GetMaxMemory() || newSettings.RankPolicy() != oldSettings.RankPolicy())
+        if (newSettings.GetMaxMemory() < oldSettings.GetMaxMemory() || newSettings.RankEvictionPolicy() != oldSettings.RankEvictionPolicy())
         {
             return true;
         }

@@ -24,7 +24,7 @@ internal static class EvidenceRules
 
         // A plan omits the remaining steps, because they do not change its result.
         var isWithinPlan = context.ComputePlan is null;
-        if (isWithinPlan || RoleRules.ResumeOperation(context) is not null)
+        if (isWithinPlan || RoleRules.DecideInterruptedOperation(context) is not null)
         {
             return null;
         }

@@ -14,9 +14,9 @@ internal static class FailoverRules
     {
         var live = context.Live;
         var manualPrimary = Disputes.FindManualPrimary(live);
-        var hasOrphanedProcess = live.Replicas.Any(live.FollowsOrphan);
+        var hasOrphanedProcess = live.Replicas.Any(live.FollowsOrphanedPrimary);
         var hasRivalPrimary = manualPrimary is not null || hasOrphanedProcess || Disputes.IsDisputed(live);
-        if (!hasRivalPrimary && (live.HasPrimary || context.IsNew))
+        if (!hasRivalPrimary && (live.HasPrimary || context.IsBootstrapping))
         {
             return null;
         }
@@ -35,7 +35,7 @@ internal static class FailoverRules
         var actingPrimary = manualPrimary ?? live.Primary;
         return hasOrphanedProcess || HasPrimaryFailed(context, actingPrimary)
             ? DecideSuccessor(context, manualPrimary, hasOrphanedProcess)
-            : context.WaitFor(actingPrimary);
+            : context.DecideWaitForMember(actingPrimary);
     }
 
     private static Decision<ValkeyStep>? DecideSuccessor(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
@@ -85,7 +85,7 @@ internal static class FailoverRules
     }
 
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
-    public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsNew && Decide(context) is null;
+    public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsBootstrapping && Decide(context) is null;
 
     private static bool HasPrimaryFailed(PlanningContext context, MemberLive primary)
     {
@@ -102,7 +102,8 @@ internal static class FailoverRules
 
         var respondingServers = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
         var followers = respondingServers.Where(server => server.Follows == primary.Index);
-        return respondingServers.Count > 0 && followers.All(replica => HasLostPrimary(replica, primary, context.Accepted.FailoverDelay));
+        return respondingServers.Count > 0
+            && followers.All(replica => HasLostPrimary(replica, primary, context.AcceptedSpec.FailoverDelay));
     }
 
     private static bool HasLostPrimary(ServerState replica, MemberLive primary, TimeSpan failoverDelay)
@@ -177,7 +178,7 @@ internal static class FailoverRules
             contenders.RemoveAll(HasNoData);
         }
 
-        var isManual = context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover;
+        var isManual = context.AcceptedSpec.HasManualFailover || context.Desired.Spec.HasManualFailover;
         var manualModeReason = isManual ? "failover.mode is Manual" : null;
         return FindOffsetUncertainty(context, contenders, bestCandidate) ?? FindWriteLossRisk(context, bestCandidate) ?? manualModeReason;
     }
@@ -227,7 +228,7 @@ internal static class FailoverRules
 
     /// <summary>An ephemeral primary's earlier data is gone, while an empty volume may only be the wrong one.</summary>
     private static bool HasEphemeralPrimaryLostData(PlanningContext context) =>
-        context.Accepted.Storage is MemberStorage.Ephemeral && HasNoData(context.Live.Primary);
+        context.AcceptedSpec.Storage is MemberStorage.Ephemeral && HasNoData(context.Live.Primary);
 
     private static bool HasNoData(MemberLive member) =>
         member.Server is { Keys: 0, Offset: null, IsLinked: false, IsCopying: false, IsLoading: false };
@@ -235,7 +236,7 @@ internal static class FailoverRules
     private static Decision<ValkeyStep> DecideEmptyStart(PlanningContext context)
     {
         var live = context.Live;
-        var isEphemeral = context.Accepted.Storage is MemberStorage.Ephemeral;
+        var isEphemeral = context.AcceptedSpec.Storage is MemberStorage.Ephemeral;
         var members = live.Replicas.Prepend(live.Primary).ToList();
         var emptyMembers = members.FindAll(member => member.Server is { IsLoading: false });
         var membersWithUnknownData = members.Except(emptyMembers).ToList();
@@ -247,7 +248,7 @@ internal static class FailoverRules
         var awaitedMember = membersWithUnknownData.Find(member => !member.IsOverdue);
         if (emptyMembers.Count == 0 || awaitedMember is not null)
         {
-            return context.WaitFor(awaitedMember ?? live.Primary);
+            return context.DecideWaitForMember(awaitedMember ?? live.Primary);
         }
 
         var areAllEmpty = membersWithUnknownData.Count == 0;
@@ -257,7 +258,7 @@ internal static class FailoverRules
                 + "which may be the only copy. To keep that data, repair the pods that do not respond instead";
         var runIds = string.Join(',', members.Select(member => member.Server?.RunId));
         var missingApproval =
-            isEphemeral && areAllEmpty ? null : context.RequireApproval(CreateEffect(context, "start empty", runIds, loss));
+            isEphemeral && areAllEmpty ? null : context.DecideApprovalBlock(CreateEffect(context, "start empty", runIds, loss));
         return missingApproval ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
     }
 
@@ -275,7 +276,7 @@ internal static class FailoverRules
             loss += ". Until another member returns, writes also need size: 1";
         }
 
-        return context.RequireApproval(
+        return context.DecideApprovalBlock(
             CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {finalOffset} {processes}", loss)
         );
     }

@@ -12,7 +12,7 @@ internal static class LifecycleRules
 {
     private const string RestoreObjectAdvice = "Restore the object as described in docs/valkey/repair.md. Until then, no failover happens";
 
-    public static Decision<ValkeyStep>? RecordSwitches(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideSuspendAndDeleteFlags(PlanningContext context)
     {
         if (context.Live.Obstacle is not null)
         {
@@ -33,7 +33,7 @@ internal static class LifecycleRules
 
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var isSuspended = context.Desired.Manifest.IsSuspended;
-        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.Deletes(record);
+        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletionOf(record);
         var staysDeleted = record.IsDeleted && isSuspended;
         var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
         return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
@@ -59,7 +59,7 @@ internal static class LifecycleRules
         return DecideWaitForClaimDeletion(context);
     }
 
-    public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideSafetyBlock(PlanningContext context)
     {
         var live = context.Live;
         if (context.Desired.Manifest.IsSuspended)
@@ -96,16 +96,20 @@ internal static class LifecycleRules
     }
 
     /// <summary>Keeps the record and the Secrets, so that removing the tombstone starts the cluster again from its volumes.</summary>
-    public static Decision<ValkeyStep>? Delete(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideClusterDeletion(PlanningContext context)
     {
-        if (!context.Desired.Deletes(context.Live.Record))
+        if (!context.Desired.RequestsDeletionOf(context.Live.Record))
         {
             return null;
         }
 
         // A cluster whose deletion Kubernetes rejects keeps serving.
         var live = context.Live;
-        if (live.FailedStep == nameof(DeleteObject) && !IsPrimaryStatefulSetDeleted(live) && ValkeyPlanner.Repair(context) is Act repair)
+        if (
+            live.FailedStep == nameof(DeleteObject)
+            && !IsPrimaryStatefulSetDeleted(live)
+            && ValkeyPlanner.DecideRepair(context) is Act repair
+        )
         {
             return repair;
         }
@@ -128,7 +132,7 @@ internal static class LifecycleRules
             return new Act(new DeleteObject(id, EndsService: isStatefulSet));
         }
 
-        var waitForMember = isStatefulSet ? ObjectRules.WaitForRemoval(context, [live.Slots[id.Index]]) : null;
+        var waitForMember = isStatefulSet ? ObjectRules.DecideWaitForRemoval(context, [live.Slots[id.Index]]) : null;
         return waitForMember ?? new Progress($"the deletion of {id.GetTarget(live.Names)}");
     }
 
@@ -141,11 +145,11 @@ internal static class LifecycleRules
         }
 
         return memberWithClaim.Claim!.IsForeign
-            ? ObjectRules.WaitForRemoval(context, [memberWithClaim])
+            ? ObjectRules.DecideWaitForRemoval(context, [memberWithClaim])
             : new Act(new DeleteClaim(memberWithClaim.Index, LosesData: true));
     }
 
-    public static Decision<ValkeyStep>? CreateRecord(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideRecordCreation(PlanningContext context)
     {
         var desired = context.Desired;
         if (context.Live.Record is not null)
@@ -163,11 +167,11 @@ internal static class LifecycleRules
         return missingApproval ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }
 
-    public static Decision<ValkeyStep>? Finish(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideRolloutCompletion(PlanningContext context)
     {
         if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } memberWithRewriteError)
         {
-            return DataChecks.RewriteFiles(context, memberWithRewriteError);
+            return DataChecks.DecideFileRewrite(context, memberWithRewriteError);
         }
 
         if (context.Record.HeldMaxMemory is not null)
@@ -247,7 +251,7 @@ internal static class LifecycleRules
     }
 
     private static Decision<ValkeyStep>? DecideFirstPodBlock(PlanningContext context) =>
-        context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : PodStartChecks.WaitForDryRun(context);
+        context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : PodStartChecks.DecideWaitForDryRun(context);
 
     private static Decision<ValkeyStep>? DecideLostClusterApproval(PlanningContext context)
     {
@@ -261,7 +265,7 @@ internal static class LifecycleRules
 
         var content = restoreFile is null ? "empty" : $"from {restoreFile}";
         var loss = $"the cluster existed before, but its record and volumes are gone. A new cluster starts {content}";
-        return context.RequireApproval(new($"recreate {restoreFile}", previousUid, loss));
+        return context.DecideApprovalBlock(new($"recreate {restoreFile}", previousUid, loss));
     }
 
     private static Decision<ValkeyStep>? DecideWaitForClaimDeletion(PlanningContext context)
@@ -269,6 +273,6 @@ internal static class LifecycleRules
         var membersLosingClaims = context
             .Live.Slots.Where(member => member.Claim is { IsTerminating: true })
             .Where(member => !context.Live.Objects.ContainsKey(ObjectId.ForMember(member.Index)));
-        return ObjectRules.WaitForRemoval(context, membersLosingClaims);
+        return ObjectRules.DecideWaitForRemoval(context, membersLosingClaims);
     }
 }

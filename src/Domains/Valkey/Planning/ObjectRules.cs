@@ -14,13 +14,13 @@ internal static class ObjectRules
     private static readonly ObjectId Authority = new(ObjectType.Authority);
     private static readonly ObjectId Certificate = new(ObjectType.Certificate);
 
-    public static Decision<ValkeyStep>? Apply(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideObjectApply(PlanningContext context)
     {
         var outdatedObjects = ObjectId.ListRequired(context.Record).Where(id => NeedsApply(context, id));
         return DecideNextObjectWrite(context, outdatedObjects.Select(id => new ApplyObject(id)));
     }
 
-    public static Decision<ValkeyStep>? Revert(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideDriftRevert(PlanningContext context)
     {
         bool IsEnforcedSettingsDrift(DriftFact fact) => fact.Target == Settings.GetTarget(context.Live.Names) && !context.KeepsDrift;
         var revertSteps = context
@@ -34,7 +34,7 @@ internal static class ObjectRules
     /// Repairs pass a rejected object, and a rewrite that may wait for a window. They depend on the ConfigMap, and a cluster that does not
     /// serve yet needs all objects.
     /// </summary>
-    public static bool MayGoFirst(PlanningContext context, Decision<ValkeyStep>? decision)
+    public static bool MayRunBeforeRepairs(PlanningContext context, Decision<ValkeyStep>? decision)
     {
         var live = context.Live;
         return decision is Act(var step)
@@ -43,13 +43,13 @@ internal static class ObjectRules
     }
 
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
-    public static Decision<ValkeyStep>? DeleteRemoved(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideRemovedMemberCleanup(PlanningContext context)
     {
         var live = context.Live;
         foreach (var member in live.Slots.Skip(context.Record.Size))
         {
             var id = ObjectId.ForMember(member.Index);
-            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id) && !IsStarted(context, member))
+            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id) && !IsJoiningWithCurrentTemplate(context, member))
             {
                 return new Act(new DeleteObject(id, EndsService: false));
             }
@@ -64,7 +64,7 @@ internal static class ObjectRules
     }
 
     /// <summary>Returns true for the joining member if it has the current template. With another template, it is created again.</summary>
-    public static bool IsStarted(PlanningContext context, MemberLive member)
+    public static bool IsJoiningWithCurrentTemplate(PlanningContext context, MemberLive member)
     {
         var id = ObjectId.ForMember(member.Index);
         return member == context.Live.Joining
@@ -72,7 +72,7 @@ internal static class ObjectRules
             && !context.Live.Terminating.Contains(id);
     }
 
-    public static Decision<ValkeyStep>? WaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots)
+    public static Decision<ValkeyStep>? DecideWaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots)
     {
         bool HasAnyObject(MemberLive slot) =>
             slot.Pod is not null || slot.Claim is not null || context.Live.Objects.ContainsKey(ObjectId.ForMember(slot.Index));
@@ -80,7 +80,7 @@ internal static class ObjectRules
         return remainingMember switch
         {
             null => null,
-            { Pod.IsStranded: true } => context.WaitFor(remainingMember),
+            { Pod.IsStranded: true } => context.DecideWaitForMember(remainingMember),
             { Pod: null, Claim: { IsTerminating: false, IsForeign: true } } => new Blocked(
                 ReconcileBlockers.ForeignObjects,
                 $"cannot delete PVC {context.Live.Names.GetClaim(remainingMember.Index)}, because the operator did not create it",
@@ -90,22 +90,22 @@ internal static class ObjectRules
         };
     }
 
-    public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideVolumeExpansion(PlanningContext context)
     {
-        if (context.Accepted.Storage is not MemberStorage.Persistent storage)
+        if (context.AcceptedSpec.Storage is not MemberStorage.Persistent storage)
         {
             return null;
         }
 
         var memberToExpand = context
-            .Live.Members.Where(member => member.Index < context.Accepted.Size || member == context.Live.Primary)
-            .FirstOrDefault(member => member.Claim is { } claim && claim.NeedsRequest(storage.Size));
+            .Live.Members.Where(member => member.Index < context.AcceptedSpec.Size || member == context.Live.Primary)
+            .FirstOrDefault(member => member.Claim is { } claim && claim.NeedsResizeRequest(storage.Size));
         return memberToExpand is null ? null : new Act(new GrowClaim(memberToExpand.Index, storage.Size));
     }
 
-    public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideWaitForVolumeExpansion(PlanningContext context)
     {
-        var requestedSize = (context.Accepted.Storage as MemberStorage.Persistent)?.Size;
+        var requestedSize = (context.AcceptedSpec.Storage as MemberStorage.Persistent)?.Size;
         var expandingMember = context.Live.Members.FirstOrDefault(member => member.Claim?.SizeBeforeExpansion < requestedSize);
         return expandingMember switch
         {
@@ -124,7 +124,7 @@ internal static class ObjectRules
         var decisions = objectSteps
             .Select(step => DecideWritePrerequisite(context, step.FindTarget(context.Live)!) ?? new Act(step))
             .ToList();
-        return decisions.Find(decision => MayGoFirst(context, decision)) ?? decisions.FirstOrDefault();
+        return decisions.Find(decision => MayRunBeforeRepairs(context, decision)) ?? decisions.FirstOrDefault();
     }
 
     /// <summary>Checks each write that decides how a primary starts. A missing ConfigMap is exempt, because all pods need it.</summary>
@@ -136,7 +136,8 @@ internal static class ObjectRules
             .FirstOrDefault(member => ObjectId.ForMember(member.Index).GetTarget(live.Names) == target);
         if (targetedPrimary is not null)
         {
-            return DataChecks.Check(context, context.Accepted) ?? DataChecks.FitFilesIntoMemory(context, targetedPrimary);
+            return DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec)
+                ?? DataChecks.DecideMemoryFitBeforeRestart(context, targetedPrimary);
         }
 
         if (
@@ -160,8 +161,8 @@ internal static class ObjectRules
 
         // The data of a primary that does not respond may depend on a manual edit.
         return context.Record.IsApplied && live.Primary is { Server: null, Pod.IsRunning: true }
-            ? context.WaitFor(live.Primary)
-            : DataChecks.Check(context, context.Accepted);
+            ? context.DecideWaitForMember(live.Primary)
+            : DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec);
     }
 
     private static bool NeedsApply(PlanningContext context, ObjectId id)
@@ -193,10 +194,10 @@ internal static class ObjectRules
         }
 
         // No later pod may depend on the backup's PVC, which the user may delete.
-        var endsRestore = !context.IsNew && pod.MountsBackup && pod.Hash == templateHash;
+        var endsRestore = !context.IsBootstrapping && pod.MountsBackup && pod.Hash == templateHash;
 
         // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
-        return !endsRestore && context.IsOutdated(member);
+        return !endsRestore && context.HasOutdatedPod(member);
     }
 
     /// <summary>

@@ -12,12 +12,12 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <param name="ComputePlan">Plans the whole change. Null within a plan, which must not plan itself.</param>
 internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, Func<PlanForecast>? ComputePlan = null)
 {
-    /// <summary>Available to all rules after <see cref="LifecycleRules.CreateRecord"/>.</summary>
+    /// <summary>Available to all rules after <see cref="LifecycleRules.DecideRecordCreation"/>.</summary>
     public ValkeyRecord Record => Live.Record!;
 
-    public ValkeySpec Accepted => Record.Spec;
+    public ValkeySpec AcceptedSpec => Record.Spec;
 
-    public bool IsNew => Record.Operation is Operation.Bootstrap;
+    public bool IsBootstrapping => Record.Operation is Operation.Bootstrap;
 
     /// <summary>With mode: report, manual server settings stay until a commit or a restart is pending.</summary>
     public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied && !Live.Members.Any(NeedsRestart);
@@ -25,13 +25,13 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
     public bool MayLackSpace => Live.FailedStep is not (null or nameof(WriteRecord) or nameof(GrowClaim));
 
-    public bool HasTemplateFailed => TemplateGuard.FindFailure(this) is not null;
+    public bool HasTemplateFailed => TemplateGuard.FindMemberWithFailedTemplate(this) is not null;
 
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
-    public bool IsLeaving(MemberLive member) => member.Index >= Accepted.Size;
+    public bool IsLeaving(MemberLive member) => member.Index >= AcceptedSpec.Size;
 
-    public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
+    public bool HasOutdatedPod(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
     public bool NeedsRestart(MemberLive member)
     {
@@ -40,12 +40,12 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             return false;
         }
 
-        var wouldForgetUsers = pod.ForgetsUsers && Accepted.Users is not null;
-        return IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || wouldForgetUsers;
+        var wouldForgetUsers = pod.ForgetsUsers && AcceptedSpec.Users is not null;
+        return HasOutdatedPod(member) || pod.IsRestartDue || RunsWithManualEdit(member) || wouldForgetUsers;
     }
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
-    public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
+    public Decision<ValkeyStep>? DecideApprovalBlock(DataEffect effect)
     {
         if (effect.Before.Contains(ValkeyModel.PlannedId, StringComparison.Ordinal))
         {
@@ -56,21 +56,21 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             );
         }
 
-        var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovals: 0);
+        var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovalCount: 0);
         return Desired.Manifest.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
             ? null
             : new Blocked(ApprovalRules.CreateBlocker(Desired.Manifest, [effect], digest));
     }
 
     /// <summary>Returns null if all the members are healthy. The primary comes last, because it may only wait for a replica.</summary>
-    public Decision<ValkeyStep>? WaitUntilHealthy(IEnumerable<MemberLive> members)
+    public Decision<ValkeyStep>? DecideWaitUntilHealthy(IEnumerable<MemberLive> members)
     {
         bool IsPrimaryAwaitingReplica(MemberLive member) => Live.IsPrimaryAlone && member == Live.Primary;
         var unhealthyMember = members.Where(member => !Live.IsHealthy(member)).OrderBy(IsPrimaryAwaitingReplica).FirstOrDefault();
-        return unhealthyMember is null ? null : WaitFor(unhealthyMember);
+        return unhealthyMember is null ? null : DecideWaitForMember(unhealthyMember);
     }
 
-    public Decision<ValkeyStep> WaitFor(MemberLive member)
+    public Decision<ValkeyStep> DecideWaitForMember(MemberLive member)
     {
         var name = GetName(member);
         const string RepairVolumeAdvice = "Raise spec.storage.size. If the volume is not full, see docs/valkey/repair.md";

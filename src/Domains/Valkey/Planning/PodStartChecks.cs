@@ -8,17 +8,17 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Checks that a member can start, with its data, just before the operator replaces or adds its pod.</summary>
 internal static class PodStartChecks
 {
-    public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member)
+    public static Decision<ValkeyStep> DecideRestart(PlanningContext context, MemberLive member)
     {
-        if (TemplateGuard.FindFailure(context) is { } failedMember)
+        if (TemplateGuard.FindMemberWithFailedTemplate(context) is { } failedMember)
         {
-            return context.WaitFor(failedMember);
+            return context.DecideWaitForMember(failedMember);
         }
 
-        var objection = DecideOnlyCopyProtection(context, member) ?? FindRejection(context);
+        var objection = DecideOnlyCopyProtection(context, member) ?? DecidePodRejectionBlock(context);
         if (objection is null && context.Live.MayBePrimary(member))
         {
-            objection = DataChecks.Check(context, context.Accepted);
+            objection = DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec);
         }
 
         if (objection is null && member == context.Live.Primary)
@@ -26,45 +26,45 @@ internal static class PodStartChecks
             objection = DecidePendingAcceptance(context);
         }
 
-        return objection ?? DataChecks.FitFilesIntoMemory(context, member) ?? new Act(new RestartMember(member.Index));
+        return objection ?? DataChecks.DecideMemoryFitBeforeRestart(context, member) ?? new Act(new RestartMember(member.Index));
     }
 
     /// <summary>A policy or a Secret can change while a step waits. The check of a refused manifest must not stop repairs.</summary>
-    public static Decision<ValkeyStep>? FindRejection(PlanningContext context) =>
+    public static Decision<ValkeyStep>? DecidePodRejectionBlock(PlanningContext context) =>
         context.Live switch
         {
             { PasswordError: { } error } => new Blocked(ValkeyBlockers.CreatePasswordBlocker(error)),
-            { PodCheck.Rejection: { } rejection } when context.Accepted == context.Desired.Spec => new Blocked(rejection),
+            { PodCheck.Rejection: { } rejection } when context.AcceptedSpec == context.Desired.Spec => new Blocked(rejection),
             _ => null,
         };
 
-    public static Decision<ValkeyStep>? WaitForDryRun(PlanningContext context) =>
+    public static Decision<ValkeyStep>? DecideWaitForDryRun(PlanningContext context) =>
         context.Live.PodCheck is { Warning: { } pendingReason, IsPending: true }
             ? new Progress($"a result, because {pendingReason}")
             : null;
 
-    public static Decision<ValkeyStep>? RequireApprovalForLoss(PlanningContext context, MemberLive member)
+    public static Decision<ValkeyStep>? DecideDataLossApproval(PlanningContext context, MemberLive member)
     {
         var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
-        return context.RequireApproval(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
+        return context.DecideApprovalBlock(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
     }
 
     private static Decision<ValkeyStep>? DecideOnlyCopyProtection(PlanningContext context, MemberLive member)
     {
         if (context.Live.MayLoseDataInRestart(member))
         {
-            return RequireApprovalForLoss(context, member);
+            return DecideDataLossApproval(context, member);
         }
 
         // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.
         return context.Live.MayHaveOnlyCopy(member) && member.Server is { IsRewriting: true }
-            ? DataChecks.WaitForRewrite(context, member)
+            ? DataChecks.DecideWaitForRewrite(context, member)
             : null;
     }
 
     /// <summary>A manifest that is not accepted yet may withdraw the restart of a serving primary.</summary>
     private static Decision<ValkeyStep>? DecidePendingAcceptance(PlanningContext context) =>
-        context is { IsNew: false, Live.Primary.IsDown: false } && context.Accepted != context.Desired.Spec
+        context is { IsBootstrapping: false, Live.Primary.IsDown: false } && context.AcceptedSpec != context.Desired.Spec
             ? AcceptanceRules.Decide(context)
             : null;
 }

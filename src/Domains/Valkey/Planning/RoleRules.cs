@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class RoleRules
 {
     /// <summary>If the recorded primary is unreachable or has lost its role in a restart, the failover rules decide instead.</summary>
-    public static Decision<ValkeyStep>? ResumeOperation(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideInterruptedOperation(PlanningContext context)
     {
         var (record, primary) = (context.Record, context.Live.Primary);
         if (Disputes.FindManualPrimary(context.Live) is not null)
@@ -38,7 +38,7 @@ internal static class RoleRules
         return canResume ? new Act(new Promote(primary.Index, isFailover)) : null;
     }
 
-    public static Decision<ValkeyStep>? RepairRoles(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideRoleRepair(PlanningContext context)
     {
         var live = context.Live;
         if (!FailoverRules.HasUndisputedPrimary(context))
@@ -77,7 +77,7 @@ internal static class RoleRules
     private static Act? DecideFixedSettingsRepair(ValkeyLive live)
     {
         var editedMember = live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixed()
+            member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixedSettings()
         );
         return editedMember is null ? null : new Act(new ApplySettings(editedMember.Index, IsOnlyFixed: true));
     }
@@ -87,7 +87,7 @@ internal static class RoleRules
         live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
-    public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideHandoverFromUnreadyPrimary(PlanningContext context)
     {
         var live = context.Live;
         var needsHandover =
@@ -112,7 +112,7 @@ internal static class RoleRules
         context.Record switch
         {
             { Size: < 3 } => false,
-            { IsFenced: true } => context.Accepted.Size >= 3 || !context.Live.IsPrimaryAlone,
+            { IsFenced: true } => context.AcceptedSpec.Size >= 3 || !context.Live.IsPrimaryAlone,
             _ => context.Live.Members.All(context.Live.IsHealthy),
         };
 }

@@ -10,17 +10,17 @@ internal static class RolloutRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
-        var decision = context.IsNew ? null : DecideNextRolloutStep(context);
+        var decision = context.IsBootstrapping ? null : DecideNextRolloutStep(context);
         if (decision is Act(var step) && context is { Desired.IsFromRecord: true, Record.IsApplied: false })
         {
             var needsManifest = step is RestartMember or SwitchOver or RemoveReplica || step.Describe(context.Live).IsDisruptive;
-            return needsManifest ? WaitForManifest() : decision;
+            return needsManifest ? DecideWaitForManifest() : decision;
         }
 
         return decision;
     }
 
-    public static Decision<ValkeyStep> WaitForManifest() =>
+    public static Decision<ValkeyStep> DecideWaitForManifest() =>
         new Blocked(
             ReconcileBlockers.ManifestUnread,
             "the change in progress is paused, because a manifest that the operator cannot use may have withdrawn it",
@@ -31,26 +31,26 @@ internal static class RolloutRules
     {
         var removedSlots = context.Live.Slots.Skip(context.Record.Size).Where(slot => slot is not { Pod: null, Claim.IsForeign: true });
         return DecideWaitForFailedLeavingMember(context)
-            ?? ObjectRules.DeleteRemoved(context)
-            ?? CheckVersions(context)
+            ?? ObjectRules.DecideRemovedMemberCleanup(context)
+            ?? DecideWrongVersionBlock(context)
             ?? DecideScaleDown(context)
             ?? DecideScaleUp(context)
             ?? DecideReplicaRestart(context)
             ?? DecidePrimaryHandoverOrRestart(context)
-            ?? context.WaitUntilHealthy(context.Live.Members)
+            ?? context.DecideWaitUntilHealthy(context.Live.Members)
             ?? DecideLinkEncryption(context.Live)
-            ?? ObjectRules.WaitForRemoval(context, removedSlots)
-            ?? ObjectRules.WaitForVolumes(context);
+            ?? ObjectRules.DecideWaitForRemoval(context, removedSlots)
+            ?? ObjectRules.DecideWaitForVolumeExpansion(context);
     }
 
     /// <summary>A change may be the fix for a pod that cannot start, so this rule does not wait for a healthy cluster.</summary>
-    public static Decision<ValkeyStep>? ReplaceFailedPod(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideFailedPodReplacement(PlanningContext context)
     {
         var failedMember = context
             .Live.Replicas.Prepend(context.Live.Primary)
             .Where(context.NeedsRestart)
-            .FirstOrDefault(member => context.IsNew || MayReplaceFailedPod(context, member));
-        return failedMember is null ? null : PodStartChecks.Restart(context, failedMember);
+            .FirstOrDefault(member => context.IsBootstrapping || MayReplaceFailedPod(context, member));
+        return failedMember is null ? null : PodStartChecks.DecideRestart(context, failedMember);
     }
 
     /// <summary>A running server may hold the only copy of recent writes, unless there is another primary or no other member.</summary>
@@ -81,7 +81,7 @@ internal static class RolloutRules
         return live.HasPrimary ? member.IsDown && !context.IsLeaving(member) : member.IsDown && hasStopped;
     }
 
-    public static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideSettingsUpdate(PlanningContext context)
     {
         var outdatedMember = context.Live.Members.FirstOrDefault(member => HasOutdatedSettings(member, context.Record));
 
@@ -91,7 +91,7 @@ internal static class RolloutRules
             return null;
         }
 
-        var isSafeForData = DataChecks.Check(context, context.Accepted) is null;
+        var isSafeForData = DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec) is null;
         return isSafeForData ? new Act(new ApplySettings(outdatedMember.Index)) : null;
     }
 
@@ -111,7 +111,7 @@ internal static class RolloutRules
     }
 
     /// <summary>A changed password applies in every mode. The step also stores the role, so it needs an undisputed primary.</summary>
-    public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideUserUpdate(PlanningContext context)
     {
         bool NeedsPermissions(ServerState server) => server.HasOtherPermissions && !context.KeepsDrift;
         var outdatedMember = context
@@ -123,11 +123,11 @@ internal static class RolloutRules
     }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
-    public static Decision<ValkeyStep>? CheckVersions(PlanningContext context)
+    public static Decision<ValkeyStep>? DecideWrongVersionBlock(PlanningContext context)
     {
         var mismatchedMember = context
             .Live.Members.Where(member => member is { Server: not null, Pod.IsTerminating: false })
-            .FirstOrDefault(member => member.Server!.Version != context.Accepted.Version && !context.NeedsRestart(member));
+            .FirstOrDefault(member => member.Server!.Version != context.AcceptedSpec.Version && !context.NeedsRestart(member));
         if (mismatchedMember is null)
         {
             return null;
@@ -135,7 +135,7 @@ internal static class RolloutRules
 
         return new Blocked(
             ValkeyBlockers.WrongVersion,
-            $"{context.GetName(mismatchedMember)} runs {mismatchedMember.Server!.Version} instead of {context.Accepted.Version}",
+            $"{context.GetName(mismatchedMember)} runs {mismatchedMember.Server!.Version} instead of {context.AcceptedSpec.Version}",
             "Correct spec.image, including its digest, or spec.version"
         );
     }
@@ -143,15 +143,15 @@ internal static class RolloutRules
     /// <summary>Removing the member would erase the evidence against a template that no other replica could test.</summary>
     private static Decision<ValkeyStep>? DecideWaitForFailedLeavingMember(PlanningContext context)
     {
-        var failedMember = context.Accepted.Size == 1 ? TemplateGuard.FindFailure(context) : null;
+        var failedMember = context.AcceptedSpec.Size == 1 ? TemplateGuard.FindMemberWithFailedTemplate(context) : null;
         if (failedMember is null)
         {
             return null;
         }
 
         var isMemberOrUnresponsive = failedMember.Index < context.Record.Size || failedMember.Server is null;
-        var mustStay = isMemberOrUnresponsive && context.IsLeaving(failedMember) && ListStayingMembers(context).Any(context.IsOutdated);
-        return mustStay ? context.WaitFor(failedMember) : null;
+        var mustStay = isMemberOrUnresponsive && context.IsLeaving(failedMember) && ListStayingMembers(context).Any(context.HasOutdatedPod);
+        return mustStay ? context.DecideWaitForMember(failedMember) : null;
     }
 
     private static Decision<ValkeyStep>? DecideScaleDown(PlanningContext context)
@@ -193,28 +193,31 @@ internal static class RolloutRules
             return null;
         }
 
-        if (ObjectRules.IsStarted(context, joiningMember) && joiningMember is { Server: not null, Pod.IsTerminating: false })
+        if (
+            ObjectRules.IsJoiningWithCurrentTemplate(context, joiningMember)
+            && joiningMember is { Server: not null, Pod.IsTerminating: false }
+        )
         {
             return new Act(
                 new WriteRecord(context.Record with { Size = joiningMember.Index + 1 }, $"{context.GetName(joiningMember)} has started")
             );
         }
 
-        if (context.WaitUntilHealthy(context.Live.Members) is { } waitForMember)
+        if (context.DecideWaitUntilHealthy(context.Live.Members) is { } waitForMember)
         {
             // A restart may be the fix for a member that stays unhealthy.
             return context.Live.Members.Any(member => member.HasLastingFailure) ? null : waitForMember;
         }
 
-        if (!ObjectRules.IsStarted(context, joiningMember))
+        if (!ObjectRules.IsJoiningWithCurrentTemplate(context, joiningMember))
         {
-            return ObjectRules.WaitForRemoval(context, [joiningMember])
-                ?? PodStartChecks.FindRejection(context)
+            return ObjectRules.DecideWaitForRemoval(context, [joiningMember])
+                ?? PodStartChecks.DecidePodRejectionBlock(context)
                 ?? new Act(new AddReplica(joiningMember.Index));
         }
 
         const string Alternative = "If the other members must make room first, revert spec.size and raise it in a later commit";
-        var wait = context.WaitFor(joiningMember);
+        var wait = context.DecideWaitForMember(joiningMember);
         return wait.Blocker is { } blocker ? new Blocked(blocker.Kind, blocker.Reason, $"{blocker.Remediation}. {Alternative}") : wait;
     }
 
@@ -232,7 +235,7 @@ internal static class RolloutRules
             return null;
         }
 
-        return DecideWaitUntilStable(context, ListMembersToAwait(context, replica)) ?? PodStartChecks.Restart(context, replica);
+        return DecideWaitUntilStable(context, ListMembersToAwait(context, replica)) ?? PodStartChecks.DecideRestart(context, replica);
     }
 
     private static IEnumerable<MemberLive> ListMembersToAwait(PlanningContext context, MemberLive replicaToRestart)
@@ -240,7 +243,7 @@ internal static class RolloutRules
         var live = context.Live;
         var otherMembers = ListMembersNeededForRestart(context).Except([replicaToRestart]);
         var isReplicating = live.IsSynchronized(replicaToRestart) && !replicaToRestart.HasLastingFailure;
-        if (live.IsHealthy(replicaToRestart) || live.IsLastLink(replicaToRestart) || isReplicating)
+        if (live.IsHealthy(replicaToRestart) || live.IsLastSynchronizedReplica(replicaToRestart) || isReplicating)
         {
             return otherMembers;
         }
@@ -264,7 +267,7 @@ internal static class RolloutRules
         var successor = Successors.Rank(context.Live, replicas).FirstOrDefault();
         if (primary.Server is { HasDiskError: true })
         {
-            return context.WaitFor(primary);
+            return context.DecideWaitForMember(primary);
         }
 
         if (successor is not null)
@@ -272,13 +275,13 @@ internal static class RolloutRules
             return DecideWaitUntilStable(context, replicas) ?? DecideHandover(context, successor);
         }
 
-        var needsSuccessor = context.Accepted.Size > 1 && !primary.IsOutOfService;
+        var needsSuccessor = context.AcceptedSpec.Size > 1 && !primary.IsOutOfService;
         if (context.IsLeaving(primary) || needsSuccessor)
         {
             return null;
         }
 
-        return DecideWaitUntilStable(context, replicas) ?? PodStartChecks.Restart(context, primary);
+        return DecideWaitUntilStable(context, replicas) ?? PodStartChecks.DecideRestart(context, primary);
     }
 
     /// <summary>A member that has restarted with TLS keeps its stored link, because its primary may not have had TLS yet.</summary>
@@ -297,7 +300,7 @@ internal static class RolloutRules
             + "To copy the data again instead, delete its pod while the primary serves";
         if (
             successor.Server!.HasSkippedCommands
-            && context.RequireApproval(new("skipped commands", successor.Server.RunId, loss)) is { } approval
+            && context.DecideApprovalBlock(new("skipped commands", successor.Server.RunId, loss)) is { } approval
         )
         {
             return approval;
@@ -314,7 +317,7 @@ internal static class RolloutRules
     }
 
     private static Decision<ValkeyStep>? DecideWaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
-        context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
+        context.DecideWaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
 
     /// <summary>Lists the members that a restart waits for. If clients cannot connect, the fix does not wait for failed members.</summary>
     private static IEnumerable<MemberLive> ListMembersNeededForRestart(PlanningContext context) =>
@@ -323,5 +326,6 @@ internal static class RolloutRules
             .Append(context.Live.Primary)
             .Where(member => !(member.IsOutOfService && context.Live.Primary.IsOutOfService));
 
-    private static IEnumerable<MemberLive> ListStayingMembers(PlanningContext context) => context.Live.Members.Take(context.Accepted.Size);
+    private static IEnumerable<MemberLive> ListStayingMembers(PlanningContext context) =>
+        context.Live.Members.Take(context.AcceptedSpec.Size);
 }

@@ -30,7 +30,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     private ImmutableDictionary<string, long?> RewriteStartByRunId { get; init; } = [];
 
     /// <param name="failure">Null if the step has completed.</param>
-    public StepHistory Add(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
+    public StepHistory WithStepResult(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
         string GetRunId(int index) => live.Slots[index].Server!.RunId;
         var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };

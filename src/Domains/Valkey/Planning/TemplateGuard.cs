@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class TemplateGuard
 {
     /// <summary>Returns the member on which the template has not worked yet, or null if other members may get the template.</summary>
-    public static MemberLive? FindFailure(PlanningContext context)
+    public static MemberLive? FindMemberWithFailedTemplate(PlanningContext context)
     {
         var live = context.Live;
         var updatedMembers = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
@@ -18,12 +18,12 @@ internal static class TemplateGuard
         return failedMember is null || HasEarlierApproval(context) ? null : failedMember;
     }
 
-    public static Decision<ValkeyStep>? AddAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
+    public static Decision<ValkeyStep>? AddStoppedRolloutAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
     {
         if (
             decision is Blocked { Blocker: { } blocker }
-            && context.Live.Members.Any(context.IsOutdated)
-            && FindFailure(context) is { } failedMember
+            && context.Live.Members.Any(context.HasOutdatedPod)
+            && FindMemberWithFailedTemplate(context) is { } failedMember
         )
         {
             var advice = $"The rollout has stopped at {context.GetName(failedMember)}. Repair that member, or revert the change";
@@ -50,11 +50,13 @@ internal static class TemplateGuard
         var id = ObjectId.ForMember(member.Index);
         return context.Live.Objects.ContainsKey(id)
             && !context.Live.Terminating.Contains(id)
-            && context.Live.FindTemplate(member) == context.Record.ComputeTemplateHash();
+            && context.Live.FindTemplateHash(member) == context.Record.ComputeTemplateHash();
     }
 
     /// <summary>Earlier releases offered this approval, and a committed one remains valid.</summary>
     private static bool HasEarlierApproval(PlanningContext context) =>
-        context.RequireApproval(new("spread template", $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}", Loss: ""))
+        context.DecideApprovalBlock(
+            new("spread template", $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}", Loss: "")
+        )
             is null;
 }

@@ -52,8 +52,8 @@ internal static class ValkeyForecast
                 Slots = [.. start.Slots.Select(member => MarkIfStaysUnhealthy(start, member))],
             },
             live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
-            (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
-            ValkeyModel.Advance,
+            (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite),
+            ValkeyModel.PredictAfterWait,
             ListFigures,
             isSuspended: desired.Manifest.IsSuspended
         );
@@ -85,7 +85,7 @@ internal static class ValkeyForecast
     /// <summary>A replica that follows the wrong process recovers with the failover.</summary>
     private static MemberLive MarkIfStaysUnhealthy(ValkeyLive live, MemberLive member)
     {
-        if (live.FollowsOrphan(member))
+        if (live.FollowsOrphanedPrimary(member))
         {
             return member with { IsOverdue = false };
         }
@@ -143,7 +143,7 @@ internal static class ValkeyForecast
             yield return $"user {deletedUserName} is deleted, and its connections are closed";
         }
 
-        if (record.Spec.Backup is { } oldBackup && desired.Spec.Backup is { } newBackup && newBackup.KeepsLessThan(oldBackup))
+        if (record.Spec.Backup is { } oldBackup && desired.Spec.Backup is { } newBackup && newBackup.KeepsFewerSnapshotsThan(oldBackup))
         {
             yield return "the lower retention deletes older backups within minutes, and a revert does not restore them";
         }
@@ -155,7 +155,7 @@ internal static class ValkeyForecast
 
         if (live.WouldLackMemory(desired.Spec.Settings))
         {
-            yield return $"maxmemory leaves no room for new data, so the primary {DataChecks.DescribeShortage(desired.Spec.Settings)}";
+            yield return $"maxmemory leaves no room for new data, so the primary {DataChecks.DescribeFullMemoryBehavior(desired.Spec.Settings)}";
         }
     }
 }

@@ -12,13 +12,13 @@ internal static class ValkeyModel
     /// <summary>The ID of each pod, PVC and process that does not exist yet. No valid name contains it.</summary>
     public const string PlannedId = "<planned>";
 
-    public static ValkeyLive Apply(ValkeyLive live, Write write) =>
+    public static ValkeyLive PredictAfterWrite(ValkeyLive live, Write write) =>
         write switch
         {
             Write.Store(var record) when record.Spec != live.Record?.Spec => PredictAcceptedSpec(live, record),
             Write.Store(var record) => live with { Record = record },
             Write.Apply({ Type: ObjectType.StatefulSet, Index: var index }) when live.Slots[index] is { Pod: null, IsOverdue: true } =>
-                Apply(live.WithMember(index, member => member with { IsOverdue = false }), write),
+                PredictAfterWrite(live.WithMember(index, member => member with { IsOverdue = false }), write),
             Write.Apply(var id) => WithoutDrift(live, id.GetTarget(live.Names)) with
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
@@ -27,7 +27,7 @@ internal static class ValkeyModel
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
-            Write.Route => Apply(live with { Routed = live.Primary.Index }, new Write.Apply(new(ObjectType.ClientService))),
+            Write.Route => PredictAfterWrite(live with { Routed = live.Primary.Index }, new Write.Apply(new(ObjectType.ClientService))),
             Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(
                 index,
                 member => member with { Pod = pod with { IsTerminating = true } }
@@ -52,13 +52,13 @@ internal static class ValkeyModel
             ),
             Write.ToServer command => (live with { IsSettled = false }).WithMember(
                 command.Index,
-                member => member with { Server = Apply(member.Server!, command, live) }
+                member => member with { Server = PredictAfterWrite(member.Server!, command, live) }
             ),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
 
     /// <summary>Returns the same instance if nothing would change without the operator.</summary>
-    public static ValkeyLive Advance(ValkeyLive live)
+    public static ValkeyLive PredictAfterWait(ValkeyLive live)
     {
         if (live.Terminating.RemoveAll(id => IsStranded(live, id)) is [_, ..] deletedObjects)
         {
@@ -69,7 +69,7 @@ internal static class ValkeyModel
             };
         }
 
-        ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => Advance(live, member))];
+        ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => PredictAfterWait(live, member))];
         return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
     }
 
@@ -102,7 +102,7 @@ internal static class ValkeyModel
             Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
         };
 
-    private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyLive live) =>
+    private static ServerState PredictAfterWrite(ServerState server, Write.ToServer write, ValkeyLive live) =>
         write switch
         {
             Write.SetRole { Follows: var follows } => server with
@@ -120,7 +120,7 @@ internal static class ValkeyModel
                 IsFull =
                     server is { IsFull: true, Settings: { } oldSettings }
                     && settings.GetMaxMemory() <= oldSettings.GetMaxMemory()
-                    && settings.RankPolicy() <= oldSettings.RankPolicy(),
+                    && settings.RankEvictionPolicy() <= oldSettings.RankEvictionPolicy(),
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
@@ -132,7 +132,7 @@ internal static class ValkeyModel
         };
 
     /// <summary>A pod that exists and does not respond is not expected to recover, so the plan reports that it waits.</summary>
-    private static MemberLive Advance(ValkeyLive live, MemberLive member)
+    private static MemberLive PredictAfterWait(ValkeyLive live, MemberLive member)
     {
         if (member.Pod is { IsStranded: true })
         {
@@ -172,7 +172,7 @@ internal static class ValkeyModel
             server = server with { History = source.History, Offset = source.Offset, Keys = source.Keys, UsedMemory = source.UsedMemory };
         }
 
-        if (live.Primary.Server is { IsPrimary: true, IsFull: false, Settings: { } settings } && settings.RankPolicy() > 0)
+        if (live.Primary.Server is { IsPrimary: true, IsFull: false, Settings: { } settings } && settings.RankEvictionPolicy() > 0)
         {
             server = server with { UsedMemory = Math.Min(server.UsedMemory, settings.GetMaxMemory()) };
         }

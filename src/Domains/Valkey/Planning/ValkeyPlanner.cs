@@ -12,54 +12,67 @@ internal static class ValkeyPlanner
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
             new("evidence", context => context.Live.FailedStep == nameof(WriteRecord) ? null : EvidenceRules.Decide(context)),
-            new("switches", LifecycleRules.RecordSwitches),
-            new("guard", LifecycleRules.StopIfUnsafe),
-            new("delete", LifecycleRules.Delete),
-            new("create", LifecycleRules.CreateRecord),
+            new("switches", LifecycleRules.DecideSuspendAndDeleteFlags),
+            new("guard", LifecycleRules.DecideSafetyBlock),
+            new("delete", LifecycleRules.DecideClusterDeletion),
+            new("create", LifecycleRules.DecideRecordCreation),
             new("free-space", DecideExpansionAfterFailedStep),
-            new("resume", RoleRules.ResumeOperation),
+            new("resume", RoleRules.DecideInterruptedOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("roles", RoleRules.RepairRoles),
+            new("roles", RoleRules.DecideRoleRepair),
             new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("relieve-primary", RoleRules.RelievePrimary),
-            new("objects", context => ObjectRules.Apply(context) is var apply && ObjectRules.MayGoFirst(context, apply) ? apply : null),
-            new("revert", context => ObjectRules.Revert(context) is var revert && ObjectRules.MayGoFirst(context, revert) ? revert : null),
-            new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
-            new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
-            new("access", RolloutRules.ApplyAccess),
-            new("settings", RolloutRules.ApplySettings),
+            new("relieve-primary", RoleRules.DecideHandoverFromUnreadyPrimary),
+            new(
+                "objects",
+                context =>
+                    ObjectRules.DecideObjectApply(context) is var apply && ObjectRules.MayRunBeforeRepairs(context, apply) ? apply : null
+            ),
+            new(
+                "revert",
+                context =>
+                    ObjectRules.DecideDriftRevert(context) is var revert && ObjectRules.MayRunBeforeRepairs(context, revert) ? revert : null
+            ),
+            new("repair-pod", context => RolloutRules.DecideFailedPodReplacement(context) as Decision<ValkeyStep>.Act),
+            new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.DecideVolumeExpansion(context)),
+            new("access", RolloutRules.DecideUserUpdate),
+            new("settings", RolloutRules.DecideSettingsUpdate),
             new("retry-evidence", EvidenceRules.Decide),
             new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideWaitForRepair(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new(
                 "await-primary",
-                context => DecideWaitOrVolumeExpansion(context, TemplateGuard.AddAdvice(context, FailoverRules.Decide(context)))
+                context =>
+                    DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, FailoverRules.Decide(context)))
             ),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-bootstrap", context => DecideWaitOrVolumeExpansion(context, BootstrapRules.Decide(context))),
             new(
                 "await-members",
-                context => DecideWaitOrVolumeExpansion(context, TemplateGuard.AddAdvice(context, RolloutRules.Decide(context)))
+                context =>
+                    DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, RolloutRules.Decide(context)))
             ),
-            new("retry-volumes", ObjectRules.ExpandVolumes),
-            new("finish", LifecycleRules.Finish)
+            new("retry-volumes", ObjectRules.DecideVolumeExpansion),
+            new("finish", LifecycleRules.DecideRolloutCompletion)
         );
 
     /// <summary>A cluster whose deletion waits for a maintenance window keeps serving, so it keeps its failover.</summary>
-    public static Decision<ValkeyStep>? Repair(PlanningContext context) =>
+    public static Decision<ValkeyStep>? DecideRepair(PlanningContext context) =>
         context.Live.Record is null
             ? null
-            : RoleRules.ResumeOperation(context)
+            : RoleRules.DecideInterruptedOperation(context)
                 ?? FailoverRules.Decide(context)
-                ?? RoleRules.RepairRoles(context)
-                ?? RoleRules.RelievePrimary(context)
-                ?? ObjectRules.ExpandVolumes(context);
+                ?? RoleRules.DecideRoleRepair(context)
+                ?? RoleRules.DecideHandoverFromUnreadyPrimary(context)
+                ?? ObjectRules.DecideVolumeExpansion(context);
 
     /// <summary>A failover can end an outage without the repair, so its approval comes first.</summary>
     private static Decision<ValkeyStep>? DecideWaitForRepair(PlanningContext context)
     {
-        var repair = ObjectRules.Apply(context) ?? ObjectRules.Revert(context) ?? RolloutRules.ReplaceFailedPod(context);
+        var repair =
+            ObjectRules.DecideObjectApply(context)
+            ?? ObjectRules.DecideDriftRevert(context)
+            ?? RolloutRules.DecideFailedPodReplacement(context);
         if (repair is null)
         {
             return null;
@@ -79,13 +92,13 @@ internal static class ValkeyPlanner
         {
             null => null,
             { Blocker: { } blocker } approval when blocker.NeedsApproval() => approval,
-            var wait => ObjectRules.ExpandVolumes(context) ?? wait,
+            var wait => ObjectRules.DecideVolumeExpansion(context) ?? wait,
         };
 
     /// <summary>The manifest in Git may be the fix for the wait, so the status shows what keeps it from being accepted.</summary>
     private static Decision<ValkeyStep>? DecideWaitOrRefusal(PlanningContext context, Decision<ValkeyStep>? wait)
     {
-        if (wait is null || context.Accepted == context.Desired.Spec)
+        if (wait is null || context.AcceptedSpec == context.Desired.Spec)
         {
             return wait;
         }
@@ -111,5 +124,7 @@ internal static class ValkeyPlanner
 
     /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? DecideExpansionAfterFailedStep(PlanningContext context) =>
-        context.MayLackSpace ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context) : null;
+        context.MayLackSpace
+            ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.DecideVolumeExpansion(context)
+            : null;
 }

@@ -26,9 +26,9 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
     private ExpectedObject ExpectObject(ObjectId id) =>
         new(id.Kind, id.GetName(live.Names), existing => new ValkeyRendering(desired, record).Render(id, Routed, existing))
         {
-            Inputs = (desired, record, Routed),
+            CacheInputs = (desired, record, Routed),
             IsSameManifest = null,
-            WhenMissing = id.Type switch
+            ActionWhenMissing = id.Type switch
             {
                 ObjectType.Secret => "not recreated, because the passwords would change",
                 ObjectType.Authority => "not recreated while clients rely on it",

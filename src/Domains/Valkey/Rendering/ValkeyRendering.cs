@@ -155,7 +155,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             [
                 IngressRules.SelectPods(Selector),
                 IngressRules.SelectPods(Names.BackupSelector),
-                IngressRules.SelectOperator(desired.OperatorNamespace),
+                IngressRules.CreateOperatorPeer(desired.OperatorNamespace),
                 .. IngressRules.ParsePeers(clients),
             ]
             : null;
@@ -212,6 +212,6 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
             ]),
         };
-        return RenderedHash.WithHash(renderedObject.Initialize());
+        return RenderedHash.AddHashAnnotation(renderedObject.Initialize());
     }
 }

@@ -76,7 +76,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         foreach (var (name, oldValue, newValue) in ListChangesFrom(previous))
         {
             var format = SettingDefinition.Find(name)?.Format ?? new(definition: "");
-            var (roundedOldValue, roundedNewValue) = (format.Display(oldValue), format.Display(newValue));
+            var (roundedOldValue, roundedNewValue) = (format.FormatForDisplay(oldValue), format.FormatForDisplay(newValue));
             yield return roundedOldValue == roundedNewValue ? (name, oldValue, newValue) : (name, roundedOldValue, roundedNewValue);
         }
     }
@@ -97,13 +97,13 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         );
     }
 
-    public bool HasChangedFixed() =>
+    public bool HasChangedFixedSettings() =>
         ListValues().Any(setting => IsFixed(setting.Name) && setting.Value != SettingDefinition.Compared[setting.Name].Default);
 
-    public ServerSettings RestoreFixed() => WithReplacedValues(name => IsFixed(name) ? FindDefault(name) : null);
+    public ServerSettings WithDefaultFixedSettings() => WithReplacedValues(name => IsFixed(name) ? FindDefault(name) : null);
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
-    public int RankPolicy() =>
+    public int RankEvictionPolicy() =>
         FindValue(Policy).Split('-')[0] switch
         {
             "allkeys" => 2,

@@ -52,7 +52,7 @@ internal sealed partial class SettingFormat(string definition)
     public static string FindReplicaBuffer(string limits) =>
         ReplicaBufferRegex().Match(limits).Value.Trim().Replace("slave", "replica", StringComparison.Ordinal);
 
-    public string Display(string value)
+    public string FormatForDisplay(string value)
     {
         const double Mebibyte = 1 << 20;
         if (Type is "bytes" or "share" && ParseInteger(value) is { } bytes && bytes >= Mebibyte)

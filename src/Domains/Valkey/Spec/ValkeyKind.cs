@@ -32,7 +32,7 @@ internal sealed class ValkeyKind : ManifestKind
         var parsedSpec = ReadSpec(section);
         var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(section, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(section, mayBeDeleted);
-        reader.ValidateRemaining(section);
+        reader.ValidateRemainingFields(section);
         if (metadata is null || parsedSpec is null || spec.Findings.HasErrors)
         {
             return null;

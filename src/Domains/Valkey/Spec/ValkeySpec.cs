@@ -93,7 +93,7 @@ internal sealed record ValkeySpec
         };
 
     /// <summary>Returns true if the other spec needs Secrets that the pod template does not reference.</summary>
-    public bool ChangesSecrets(ValkeySpec next) => Users != next.Users || Tls?.MemberSecret != next.Tls?.MemberSecret;
+    public bool ChangesSecrets(ValkeySpec newSpec) => Users != newSpec.Users || Tls?.MemberSecret != newSpec.Tls?.MemberSecret;
 
     public int CountDatabases() =>
         int.TryParse(StartSettings?.FindValue("databases"), CultureInfo.InvariantCulture, out var count) ? count : 16;

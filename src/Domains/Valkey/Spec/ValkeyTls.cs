@@ -45,7 +45,7 @@ internal sealed record ValkeyTls(
     }
 
     /// <summary>Lists the DNS names and addresses of an issued certificate, which all members share.</summary>
-    public ImmutableArray<string> ListNames(ValkeyNames names)
+    public ImmutableArray<string> ListCertificateNames(ValkeyNames names)
     {
         var service = $"{names.ClientService}.{names.Cluster.Namespace}";
         var members = $"*.{names.PeerService}.{names.Cluster.Namespace}.svc";

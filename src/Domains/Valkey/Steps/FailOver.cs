@@ -24,7 +24,7 @@ internal sealed record FailOver(int Index) : ValkeyStep
         // Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.
         var detachments = live
             .Replicas.Where(member => member.Index != Index && member.Server is { HasContact: true })
-            .Where(member => member.Server!.Follows != Index || live.FollowsOrphan(member))
+            .Where(member => member.Server!.Follows != Index || live.FollowsOrphanedPrimary(member))
             .Select(member => new Write.SetRole(member.Index, Follows: member.Index));
         return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceProbe, .. detachments, .. Promotion.ListWrites(live)];
     }

@@ -18,7 +18,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             }
 
             var mayEvict = before.Primary.Server!.Keys > 0 && before.IsNearlyFull(before.Record.Settings);
-            return mayEvict ? AddEvictions(description) : description;
+            return mayEvict ? AddEvictionRisk(description) : description;
         }
 
         if (!IsFailover)

@@ -10,7 +10,7 @@ internal sealed record RemoveReplica(int Index) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
             Risk = RiskClass.Availability,
-            ClientImpact = before.IsLastLink(before.Slots[Index]) ? "writes fail briefly" : ClientImpact.None,
+            ClientImpact = before.IsLastSynchronizedReplica(before.Slots[Index]) ? "writes fail briefly" : ClientImpact.None,
             IsDisruptive = !before.Slots[Index].IsOutOfService,
         };
 

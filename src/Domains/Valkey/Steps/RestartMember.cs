@@ -29,7 +29,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = impact };
         }
 
-        if (live.IsLastLink(member))
+        if (live.IsLastSynchronizedReplica(member))
         {
             return description with { Risk = RiskClass.Outage, ClientImpact = "writes fail until a replica has synchronized" };
         }

@@ -54,7 +54,7 @@ internal static class ValkeyReplacements
             desired.Manifest.Approvals
         )
         {
-            IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
+            IsLastServing = member.Index == record.Primary || live.IsLastSynchronizedReplica(member),
             RequiresTrial = member.Index == record.Primary,
             IsRepair = !IsWorking(member),
             VersionCommand = ["/bin/sh", "-c", "valkey-server --version"],
@@ -62,7 +62,7 @@ internal static class ValkeyReplacements
 
         // Earlier releases asked for this digest, which applies to one pod.
         var effect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {templateHash}", Loss: "");
-        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
+        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovalCount: 0);
         var isApproved = approvals.Contains(legacyApproval) || approvals.Contains(replacement.Approval);
         return isApproved ? replacement with { Approvals = [replacement.Approval] } : replacement;
     }

@@ -24,13 +24,13 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
     {
         if (before.WouldLackMemory(settings))
         {
-            return AddEvictions(description);
+            return AddEvictionRisk(description);
         }
 
         return before.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
     }
 
-    protected static StepDescription AddEvictions(StepDescription description)
+    protected static StepDescription AddEvictionRisk(StepDescription description)
     {
         const string Eviction = "keys are evicted or writes are rejected";
         var impact = description.ClientImpact == ClientImpact.None ? Eviction : $"{Eviction}. In addition, {description.ClientImpact.Text}";

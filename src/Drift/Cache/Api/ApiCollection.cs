@@ -23,11 +23,11 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
 
     internal string BuildListPath(string? continueToken) => BuildPath(("limit", FormatNumber(PageSize)), ("continue", continueToken));
 
-    internal string BuildWatchPath(string version, TimeSpan timeout) =>
+    internal string BuildWatchPath(string resourceVersion, TimeSpan timeout) =>
         BuildPath(
             ("watch", "true"),
             ("allowWatchBookmarks", "true"),
-            ("resourceVersion", version),
+            ("resourceVersion", resourceVersion),
             ("timeoutSeconds", FormatNumber((int)timeout.TotalSeconds))
         );
 

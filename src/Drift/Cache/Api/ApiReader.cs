@@ -59,7 +59,7 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     /// <exception cref="ApiResponseException">The server rejected the watch or sent an error event.</exception>
     public async IAsyncEnumerable<WatchLine<T>> WatchAsync<T>(
         ApiCollection collection,
-        string version,
+        string resourceVersion,
         TimeSpan timeout,
         Action<Version> onOpened,
         [EnumeratorCancellation] CancellationToken cancellationToken
@@ -67,7 +67,7 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadata") : JsonMediaType;
-        using var response = await SendGetRequestAsync(collection.BuildWatchPath(version, timeout), accept, cancellationToken);
+        using var response = await SendGetRequestAsync(collection.BuildWatchPath(resourceVersion, timeout), accept, cancellationToken);
         onOpened(response.Version);
         using var lineReader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
         while (await lineReader.ReadLineAsync(cancellationToken) is { } line)

@@ -40,8 +40,8 @@ public sealed class JoinedSource<T> : IObjectSource
         var metadataCollection = collection with { MetadataOnly = true };
         void OnChanged(T changedObject) => PublishIfChanged(ObjectKey.From(changedObject), changedObject);
         _metadataWatch = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, OnChanged);
-        _ownedObjectsWatch = content.OwnedObjects
-            ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.KeepFullObject, OnChanged)
+        _ownedObjectsWatch = content.IncludesOwnedObjects
+            ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.PruneStatusManagedFields, OnChanged)
             : null;
         _bodyReader = new(reflectors, collection.Resource, (key, changedObject) => PublishIfChanged(key, changedObject));
         Synced = WaitSyncedAsync();
@@ -140,7 +140,7 @@ public sealed class JoinedSource<T> : IObjectSource
 
     private bool NeedsIndividualFetch(V1ObjectMeta metadata)
     {
-        if (_content.Desired is { } shouldFetch && shouldFetch(metadata))
+        if (_content.ShouldFetchInFull is { } shouldFetch && shouldFetch(metadata))
         {
             return true;
         }

@@ -96,7 +96,7 @@ public sealed partial class Reflector<T>(
             }
             catch (ApiResponseException exception) when (IsOptionalKindNotFound(exception))
             {
-                missingKinds.Report(collection.Resource, MissingKindRetryDelay);
+                missingKinds.ReportMissing(collection.Resource, MissingKindRetryDelay);
                 MarkKindMissing();
                 failureCount = 0;
                 await Task.Delay(MissingKindRetryDelay, time, cancellationToken);
@@ -239,7 +239,7 @@ public sealed partial class Reflector<T>(
         using var idleTimeout = new CancellationTokenSource(_timeouts.OpenTimeout, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token);
 
-        void RestartIdleTimeout() => idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(_freshness.IsPinged));
+        void RestartIdleTimeout() => idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(_freshness.HasHttp2Pings));
 
         void OnOpened(Version protocol)
         {
@@ -249,7 +249,7 @@ public sealed partial class Reflector<T>(
 
         try
         {
-            var watchDuration = _timeouts.GetDuration(_freshness.IsPinged);
+            var watchDuration = _timeouts.GetDuration(_freshness.HasHttp2Pings);
             var watchEvents = reader.WatchAsync<T>(collection, _resumeVersion!, watchDuration, OnOpened, cancellation.Token);
             await foreach (var watchEvent in watchEvents)
             {

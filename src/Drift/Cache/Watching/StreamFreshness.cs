@@ -14,7 +14,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     private string? _staleReason = "the initial list request has not completed";
 
     /// <summary>True if the watch was last opened over HTTP/2, which supports pings.</summary>
-    public bool IsPinged => Volatile.Read(ref _hasPings);
+    public bool HasHttp2Pings => Volatile.Read(ref _hasPings);
 
     public (TimeSpan Age, string? Reason) Current
     {

@@ -35,7 +35,7 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     public virtual bool IsServiceOwned => false;
 
     /// <summary>The PVC template for the replicas, or null if they use ephemeral storage.</summary>
-    public ClaimTemplate? Claim => ServerObjects.GetClaimTemplate(desired);
+    public ClaimTemplate? DesiredClaim => ServerObjects.GetClaimTemplate(desired);
 
     public string ServiceName => ServerObjects.GetServiceName(desired);
 
@@ -61,7 +61,7 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
             Version = DesiredVersion,
             ServiceName = ServiceName,
             PodManagement = PodManagement,
-            Claim = Claim,
+            Claim = DesiredClaim,
             Layout = desired.Layout,
         };
 
@@ -82,7 +82,7 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
         var keepsBudget = shard.DisruptionBudgetHash is not null && liveCount > 1;
         var isReplicated = desired.Replicas > 1 || keepsBudget;
         var canHaveBudget = !desired.OnEachNode && live is { ServesDisruptionBudgets: true, HasOtherBudget: false };
-        return isReplicated && canHaveBudget && !desired.IsLeaving(shard);
+        return isReplicated && canHaveBudget && !desired.IsBeingRemoved(shard);
     }
 
     /// <summary>
@@ -91,25 +91,25 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     public string LiveTemplateHash => live.FindShard(0)?.Set?.TemplateHash ?? GetTemplateHash(0);
 
     /// <summary>The indexes of the desired shards.</summary>
-    public IEnumerable<int> ActiveShards => Enumerable.Range(0, desired.Shards);
+    public IEnumerable<int> DesiredShardIndexes => Enumerable.Range(0, desired.Shards);
 
     /// <summary>The shards that have a workload, including removed shards that are retained for queries.</summary>
-    public IEnumerable<ShardLive> RunningShards => live.Shards.Where(shard => shard.Set is not null);
+    public IEnumerable<ShardLive> ShardsWithWorkload => live.Shards.Where(shard => shard.Set is not null);
 
     /// <summary>The desired shards that have a workload.</summary>
-    public IEnumerable<ShardLive> Active => RunningShards.Where(shard => shard.Index < desired.Shards);
+    public IEnumerable<ShardLive> DesiredShardsWithWorkload => ShardsWithWorkload.Where(shard => shard.Index < desired.Shards);
 
     /// <summary>
     /// The shards that have a workload and are not being removed. The operator does not change a shard that is being removed until other
     /// shards have taken over its scrape targets.
     /// </summary>
-    public IEnumerable<ShardLive> RetainedShards => RunningShards.Where(shard => !desired.IsLeaving(shard));
+    public IEnumerable<ShardLive> RetainedShards => ShardsWithWorkload.Where(shard => !desired.IsBeingRemoved(shard));
 
     /// <summary>
     /// The replicas that match their shard's current pod template and are not terminating. The result includes replicas with a pending
     /// restart request.
     /// </summary>
-    public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> CurrentReplicas =>
+    public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> UpToDateReplicas =>
         FilterReplicas(
             RetainedShards,
             (shard, replica) => !replica.Terminating && !IsIgnoredAgent(replica) && replica.TemplateHash == shard.Set!.TemplateHash
@@ -122,12 +122,12 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ManagedReplicas =>
         FilterReplicas(
-            live.Shards.Where(shard => !desired.IsLeaving(shard) && shard.Set is not { IsUpstream: true }),
+            live.Shards.Where(shard => !desired.IsBeingRemoved(shard) && shard.Set is not { IsUpstream: true }),
             (_, replica) => replica is { Terminating: false, IsNodeUnresponsive: false, TemplateHash: not null }
         );
 
     /// <summary>The replicas that are due for a restart.</summary>
-    public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Outdated =>
+    public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> OutdatedReplicas =>
         FilterReplicas(
             RetainedShards,
             (shard, replica) =>
@@ -144,11 +144,11 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// are ignored, unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such differences with the next
     /// change to the manifest. Always returns true for a shard that is being removed.
     /// </summary>
-    public bool IsAsDesired(ShardLive shard) => desired.IsLeaving(shard) || HasDesiredSet(shard);
+    public bool IsWorkloadAsDesired(ShardLive shard) => desired.IsBeingRemoved(shard) || HasDesiredSet(shard);
 
     /// <summary>
     /// Returns true if a shard's pod template matches the desired state. Differences that result only from an operator upgrade are treated
-    /// as in <see cref="IsAsDesired"/>.
+    /// as in <see cref="IsWorkloadAsDesired"/>.
     /// </summary>
     public bool IsTemplateAsDesired(ShardLive shard)
     {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Monitoring.Steps;
 /// <summary>Interprets the status that the server processes of a cluster report.</summary>
 public abstract class ProcessComparison
 {
-    public abstract bool RunsPublished(ShardLive shard, ReplicaLive replica);
+    public abstract bool RunsPublishedFiles(ShardLive shard, ReplicaLive replica);
 
     /// <summary>Returns whether a server has read the published configuration but has not fully activated it yet.</summary>
     public virtual bool IsLoading(ShardLive shard, ReplicaLive replica) => false;

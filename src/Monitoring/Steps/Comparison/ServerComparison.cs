@@ -29,7 +29,7 @@ public abstract class ServerComparison
     public TakeoverComparison Takeover => field ??= new(this);
 
     /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
-    public bool IsLost(ShardLive shard)
+    public bool HasLostWorkload(ShardLive shard)
     {
         if (shard.Set is not null || shard.Index >= Desired.Shards)
         {
@@ -42,13 +42,13 @@ public abstract class ServerComparison
     public bool HasConfirmedFiles(ShardLive shard) => shard.Index < Live.Confirmed?.ShardCount;
 
     /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
-    public Blocker? OtherOperatorBlocker => UpstreamSets.FindBlocker(Live);
+    public Blocker? OtherOperatorBlocker => UpstreamSets.FindTakeoverBlocker(Live);
 
     /// <summary>The permanent data losses that the desired change would cause.</summary>
     public virtual ImmutableArray<DataEffect> Losses => [];
 
-    public string ComputeApproval(ImmutableArray<DataEffect> losses) =>
-        ApprovalDigest.Compute(Desired.Cluster, Pods.RunningShards.Select(shard => shard.Set!.Uid), losses, Live.Approval.UsedCount);
+    public string ComputeApprovalDigest(ImmutableArray<DataEffect> losses) =>
+        ApprovalDigest.Compute(Desired.Cluster, Pods.ShardsWithWorkload.Select(shard => shard.Set!.Uid), losses, Live.Approval.UsedCount);
 
     public virtual Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
         ApprovalRules.CreateBlocker(Desired.Source, losses, digest);
@@ -56,7 +56,7 @@ public abstract class ServerComparison
     /// <summary>
     /// True if the desired state is fully applied, and the operator has stored the configuration and related state as last known good.
     /// </summary>
-    public bool IsConfirmed => Live.Confirmed?.Digest == FilePlan.Desired!.Digest && Pods.IsRolledOut && !HasUnstoredState;
+    public bool IsConfirmed => Live.Confirmed?.Digest == FilePlan.DesiredFiles!.Digest && Pods.IsRolledOut && !HasUnstoredState;
 
     /// <summary>
     /// True if the subclass has Prometheus-specific or Alertmanager-specific state that still has to be stored. This can happen even if the

@@ -35,13 +35,13 @@ public sealed class TakeoverComparison
             select (shard, replica),
         ];
         var reportingReplicas = _oldReplicas.Select(shardReplica => shardReplica.Replica).Where(HasReportedItems).ToList();
-        if (reportingReplicas.Count == 0 || context.FilePlan.Desired is null)
+        if (reportingReplicas.Count == 0 || context.FilePlan.DesiredFiles is null)
         {
             return;
         }
 
-        var desiredItems = context.Files.ListItems(context.FilePlan.Desired);
-        Lost =
+        var desiredItems = context.Files.ListItems(context.FilePlan.DesiredFiles);
+        RemovedItems =
         [
             .. reportingReplicas
                 .SelectMany(replica => FindMissingItems(replica.Server!.Items, desiredItems))
@@ -53,7 +53,7 @@ public sealed class TakeoverComparison
     }
 
     /// <summary>The items that an old replica runs and that the desired configuration lacks.</summary>
-    public ImmutableArray<ConfiguredItem> Lost { get; } = [];
+    public ImmutableArray<ConfiguredItem> RemovedItems { get; } = [];
 
     public ImmutableArray<DataEffect> Losses => [.. ItemLosses, .. IgnoredFieldLosses];
 
@@ -80,7 +80,7 @@ public sealed class TakeoverComparison
                 return [new("unverified takeover", "running", DescribeUnverifiedTakeover())];
             }
 
-            var unapprovedItemsByKind = Lost.Where(item => !IsApprovedByName(item)).GroupBy(item => item.Kind);
+            var unapprovedItemsByKind = RemovedItems.Where(item => !IsApprovedByName(item)).GroupBy(item => item.Kind);
             return [.. unapprovedItemsByKind.SelectMany(itemsOfKind => CreateItemLosses([.. itemsOfKind]))];
         }
     }
@@ -95,7 +95,7 @@ public sealed class TakeoverComparison
         }
     }
 
-    public IEnumerable<string> Changes => Lost.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
+    public IEnumerable<string> Changes => RemovedItems.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
 
     public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverifiedTakeover()] : [];
 

@@ -29,14 +29,14 @@ public sealed class RecentRefusals(TimeProvider time)
             return;
         }
 
-        var remainingPodUids = refusal.Pods.Remove(podUid);
+        var remainingPodUids = refusal.PodUids.Remove(podUid);
         if (remainingPodUids.IsEmpty)
         {
             _refusalsByCluster.TryRemove(cluster, out _);
             return;
         }
 
-        _refusalsByCluster[cluster] = refusal with { Pods = remainingPodUids };
+        _refusalsByCluster[cluster] = refusal with { PodUids = remainingPodUids };
     }
 
     /// <summary>
@@ -60,8 +60,8 @@ public sealed class RecentRefusals(TimeProvider time)
         return true;
     }
 
-    /// <param name="Pods">The UIDs of the pods that may still have the rejected files.</param>
-    private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> Pods)
+    /// <param name="PodUids">The UIDs of the pods that may still have the rejected files.</param>
+    private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> PodUids)
     {
         /// <summary>
         /// The time at which a pod first returned this error again after the operator published a new configuration. Null if the error has
@@ -70,6 +70,6 @@ public sealed class RecentRefusals(TimeProvider time)
         public long? RepeatedSince { get; init; }
 
         public bool IsRepeatedBy(string podUid, ReloadError error) =>
-            error.Digest != Error.Digest && error.Error == Error.Error && Pods.Contains(podUid);
+            error.Digest != Error.Digest && error.Error == Error.Error && PodUids.Contains(podUid);
     }
 }

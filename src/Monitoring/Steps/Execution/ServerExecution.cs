@@ -38,7 +38,7 @@ public sealed record ServerExecution(
         where T : class, IKubernetesObject<V1ObjectMeta> => Objects.ApplyAsync(kind, PruneProtection.Protect(rendered), cancellationToken);
 
     /// <summary>Stores the state that must survive an operator restart.</summary>
-    public async Task<StepOutcome> StoreAsync(ServersLive state, CancellationToken cancellationToken)
+    public async Task<StepOutcome> StoreStateAsync(ServersLive state, CancellationToken cancellationToken)
     {
         foreach (var secret in Rendering.RenderStateSecrets(state, name => View.Secrets?.Find(Desired.Cluster.Namespace, name)))
         {

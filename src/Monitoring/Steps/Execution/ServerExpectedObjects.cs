@@ -20,7 +20,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         context switch
         {
             { Live: not { ForeignObjects.IsEmpty: true, OtherOperator: null } } => "some objects have another owner",
-            { FilePlan.Desired: null } or { Live.Confirmed: null } => "the operator has no working configuration to compare with",
+            { FilePlan.DesiredFiles: null } or { Live.Confirmed: null } => "the operator has no working configuration to compare with",
             _ => null,
         };
 
@@ -31,7 +31,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
             return new(context.Desired.Cluster, []);
         }
 
-        var leavingObjects = context.Pods.RunningShards.Where(context.Desired.IsLeaving).SelectMany(ListShardExpectations);
+        var leavingObjects = context.Pods.ShardsWithWorkload.Where(context.Desired.IsBeingRemoved).SelectMany(ListShardExpectations);
         return new(
             context.Desired.Cluster,
             [
@@ -59,11 +59,12 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
 
     private IEnumerable<ShardLive> ListShards() =>
         context
-            .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new(index))
+            .Pods.DesiredShardIndexes.Select(index => context.Live.FindShard(index) ?? new(index))
             .Concat(context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards));
 
     /// <summary>Returns true if a shard should have a workload now. A shard that the plan has yet to create is not drift.</summary>
-    private bool ShouldHaveWorkload(ShardLive shard) => shard.Set is null ? context.IsLost(shard) : !context.Desired.IsLeaving(shard);
+    private bool ShouldHaveWorkload(ShardLive shard) =>
+        shard.Set is null ? context.HasLostWorkload(shard) : !context.Desired.IsBeingRemoved(shard);
 
     private IEnumerable<Expectation> ListShardExpectations(ShardLive shard)
     {
@@ -96,7 +97,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         IKubernetesObject<V1ObjectMeta>? cachedWorkload = null;
         return new(kind, context.Names.GetShardName(shard.Index), _ => cachedWorkload ??= RenderWorkload(shard))
         {
-            WhenMissing = actionWhenMissing,
+            ActionWhenMissing = actionWhenMissing,
             IsSameManifest = context.Pods.IsRolledOut,
             Interpret = fact => context.Pods.IsRolledOut ? fact : AttributeToRollout(fact),
         };
@@ -126,7 +127,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
 
     private IEnumerable<ExpectedObject> ListExpectedBudgets()
     {
-        foreach (var shard in context.Pods.Active)
+        foreach (var shard in context.Pods.DesiredShardsWithWorkload)
         {
             var wasDeployed = shard.DisruptionBudgetHash is not null || context.Pods.IsRolledOut;
             if (wasDeployed && context.Pods.NeedsDisruptionBudget(shard))
@@ -142,12 +143,12 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         foreach (var shard in ListShards())
         {
             var wasDeployed = context.Pods.IsRolledOut || !shard.Replicas.IsEmpty;
-            var awaitsRecreation = wasDeployed && context.IsLost(shard);
+            var awaitsRecreation = wasDeployed && context.HasLostWorkload(shard);
             yield return new(
                 V1Secret.KubeKind,
                 context.Names.GetSecretName(shard.Index),
                 shard.ConfigurationDigest,
-                generation => rendering.RenderPublished(shard, generation),
+                generation => rendering.RenderPublishedSecret(shard, generation),
                 IsRequired: shard.Set is not null || awaitsRecreation
             );
         }
@@ -163,8 +164,8 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         {
             HoldsFiles = true,
             IsIncomplete = files.Digest is null,
-            WhenMissing = files.IsRequired ? "recreated" : null,
-            Inputs = cacheInputs,
+            ActionWhenMissing = files.IsRequired ? "recreated" : null,
+            CacheInputs = cacheInputs,
         };
     }
 }

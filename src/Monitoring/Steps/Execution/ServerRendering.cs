@@ -24,7 +24,7 @@ public abstract class ServerRendering
 
     /// <summary>Renders a shard's configuration Secret as the operator wrote it. Returns null if that content is unknown.</summary>
     /// <param name="generation">The new generation for rewritten files, or null to keep the current generation.</param>
-    public abstract V1Secret? RenderPublished(ShardLive shard, string? generation);
+    public abstract V1Secret? RenderPublishedSecret(ShardLive shard, string? generation);
 
     /// <summary>Returns the shards' configuration Secrets together with all other generated files that the pods mount.</summary>
     public virtual IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) => configurations;

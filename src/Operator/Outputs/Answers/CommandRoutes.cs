@@ -109,7 +109,7 @@ internal sealed class CommandRoutes(
         foreach (var repository in repositories)
         {
             namespaces.UnionWith(state.Clusters.ListByRepository(repository).Select(report => report.Cluster.Namespace));
-            namespaces.UnionWith(state.Clusters.ListUnobserved(repository).Select(cluster => cluster.Namespace));
+            namespaces.UnionWith(state.Clusters.ListUnobservedClusters(repository).Select(cluster => cluster.Namespace));
         }
 
         return namespaces;

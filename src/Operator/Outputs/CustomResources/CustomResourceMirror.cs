@@ -62,7 +62,7 @@ internal sealed partial class CustomResourceMirror
         _logger = logger;
         _debouncer = new(DebounceWindow, time);
         _calls = new(client, kind);
-        _cache = cache.RequestOnDemand<CustomObject>(
+        _cache = cache.RegisterOnDemandWatch<CustomObject>(
             _calls.Resource,
             PruneForCache,
             resource =>
@@ -96,7 +96,7 @@ internal sealed partial class CustomResourceMirror
     /// Returns a reference to a cluster's custom resource. Waits briefly, because the resource of a new cluster may not exist yet.
     /// </summary>
     /// <returns>The reference, or null if the resource does not exist.</returns>
-    public async Task<V1ObjectReference?> FindReferenceAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    public async Task<V1ObjectReference?> WaitForResourceReferenceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(2 * DebounceWindow, _time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -135,7 +135,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     private CustomObject PruneForCache(CustomObject resource) =>
-        Pruning.KeepFullObject(HasOtherOwner(resource) ? new() { Metadata = resource.Metadata } : resource);
+        Pruning.PruneStatusManagedFields(HasOtherOwner(resource) ? new() { Metadata = resource.Metadata } : resource);
 
     private bool HasOtherOwner(CustomObject resource) => resource.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label;
 

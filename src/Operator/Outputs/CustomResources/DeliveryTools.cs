@@ -10,6 +10,6 @@ internal static class DeliveryTools
     /// <summary>The field managers of Flux and Argo CD. A change by any other field manager counts as a manual edit.</summary>
     private static readonly string[] FieldManagers = ["kustomize-controller", "argocd-controller", "argocd-application-controller"];
 
-    public static bool IsManaged(CustomObject live) =>
+    public static bool IsManagedByFluxOrArgo(CustomObject live) =>
         live.Metadata.ManagedFields?.Any(entry => FieldManagers.Contains(entry.Manager)) is true;
 }

@@ -41,7 +41,12 @@ internal sealed class MirroredObject(
 
     /// <summary>Updates the resource to match the report. Makes no API call if the resource is up to date.</summary>
     /// <param name="live">The cached resource, or null if the resource does not exist.</param>
-    public async Task PublishReportAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
+    public async Task PublishReportAsync(
+        ClusterReport report,
+        string repositoryUrl,
+        CustomObject? live,
+        CancellationToken cancellationToken
+    )
     {
         var version = live?.Metadata.ResourceVersion;
         var isUnchanged = _lastWrite is { } lastWrite && version == lastWrite.Version && report.EqualsIgnoringFigures(lastWrite.Report);
@@ -51,10 +56,10 @@ internal sealed class MirroredObject(
             return;
         }
 
-        if (CustomResourceRenderer.Render(report, kind, owner, repository) is { } desired)
+        if (CustomResourceRenderer.Render(report, kind, owner, repositoryUrl) is { } desired)
         {
             live =
-                live is not null && DeliveryTools.IsManaged(live)
+                live is not null && DeliveryTools.IsManagedByFluxOrArgo(live)
                     ? await ReleaseSpecOwnershipAsync(desired, live, cancellationToken)
                     : await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
         }

@@ -22,7 +22,7 @@ internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(stri
             return false;
         }
 
-        return DeliveryTools.IsManaged(live) || !new FieldOwners(live.Metadata).IsOwned(Spec);
+        return DeliveryTools.IsManagedByFluxOrArgo(live) || !new FieldOwners(live.Metadata).IsOwned(Spec);
     }
 
     public string DescribeRejection(string @namespace)

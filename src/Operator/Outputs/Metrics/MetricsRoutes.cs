@@ -49,15 +49,15 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
     {
         lock (_gate)
         {
-            var series = SeriesCapacity.CollectSeries(_meters);
-            if (!_currentExporter!.Capacity.TryReserve(series))
+            var series = SeriesCapacity.CollectSeriesHashes(_meters);
+            if (!_currentExporter!.Capacity.ReserveAndCheckCapacity(series))
             {
                 var fullExporter = _currentExporter;
                 _currentExporter = CreateExporter(web, new(series));
                 DisposeExporterIfUnused(fullExporter);
             }
 
-            _currentExporter.Scrapes++;
+            _currentExporter.ActiveScrapeCount++;
             return _currentExporter;
         }
     }
@@ -66,14 +66,14 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
     {
         lock (_gate)
         {
-            exporter.Scrapes--;
+            exporter.ActiveScrapeCount--;
             DisposeExporterIfUnused(exporter);
         }
     }
 
     private void DisposeExporterIfUnused(Exporter exporter)
     {
-        if (exporter != _currentExporter && exporter.Scrapes == 0)
+        if (exporter != _currentExporter && exporter.ActiveScrapeCount == 0)
         {
             exporter.Provider.Dispose();
         }
@@ -116,6 +116,6 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
     private sealed record Exporter(SeriesCapacity Capacity, MeterProvider Provider, RequestDelegate Handler)
     {
         /// <summary>The number of scrapes in progress.</summary>
-        public int Scrapes { get; set; }
+        public int ActiveScrapeCount { get; set; }
     }
 }

@@ -179,13 +179,13 @@ internal sealed class OperatorMetrics : IDisposable
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.timestamp",
-            () => GetBackupTimes(backup => backup.Kept),
+            () => GetBackupTimes(backup => backup.LastBackupAt),
             "s",
             "Unix time when the most recent verified backup started"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.due.timestamp",
-            () => GetBackupTimes(backup => backup.Due),
+            () => GetBackupTimes(backup => backup.NextBackupAt),
             "s",
             "Unix time when the next backup is due"
         );
@@ -209,7 +209,7 @@ internal sealed class OperatorMetrics : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    private static double GetStaleness(IClusterDomain domain) => domain.Stale is { } stale ? stale.Age.TotalSeconds : 0;
+    private static double GetStaleness(IClusterDomain domain) => domain.StaleView is { } stale ? stale.Age.TotalSeconds : 0;
 
     private IEnumerable<Measurement<double>> GetSyncAges() =>
         from repository in Repositories

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Outputs.Metrics;
 /// Tracks how many series one exporter can hold for each gauge, and how many it has used. An exporter never frees a series. A gauge with
 /// changing labels, such as the applied revision, therefore fills its capacity even if it has only a few series at a time.
 /// </summary>
-/// <param name="initial">The series that exist when the exporter is created, as returned by <see cref="CollectSeries"/>.</param>
+/// <param name="initial">The series that exist when the exporter is created, as returned by <see cref="CollectSeriesHashes"/>.</param>
 internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
 {
     /// <summary>The number of clusters that fit into the smallest exporter. An exporter of this size uses about 4 MB.</summary>
@@ -17,7 +17,7 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
     private readonly Dictionary<string, HashSet<int>> _usedSeriesByGauge = initial;
 
     /// <summary>Evaluates all gauges of the given meters. Returns a hash of each series' labels, keyed by the name of the gauge.</summary>
-    public static Dictionary<string, HashSet<int>> CollectSeries(IReadOnlyCollection<string> meters)
+    public static Dictionary<string, HashSet<int>> CollectSeriesHashes(IReadOnlyCollection<string> meters)
     {
         var seriesByGauge = new Dictionary<string, HashSet<int>>();
         void AddSeries(Instrument gauge, ReadOnlySpan<KeyValuePair<string, object?>> labels) =>
@@ -43,9 +43,9 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
     public int GetLimit(string gauge) => GetCapacity(gauge) / 10 * 11;
 
     /// <summary>Marks the given series as used. Returns false if a gauge exceeds its capacity.</summary>
-    public bool TryReserve(Dictionary<string, HashSet<int>> current)
+    public bool ReserveAndCheckCapacity(Dictionary<string, HashSet<int>> currentSeriesByGauge)
     {
-        foreach (var (gauge, series) in current)
+        foreach (var (gauge, series) in currentSeriesByGauge)
         {
             GetOrAddSeries(_usedSeriesByGauge, gauge).UnionWith(series);
         }

@@ -117,7 +117,7 @@ internal sealed class ClusterReportDto
         dto.FindingDetails = [.. report.FindingDetails.Select(RepositoryFindingDto.FromFinding)];
         dto.LeftOut = report.Skipped.IsEmpty ? null : [.. report.Skipped.Select(resource => resource.Message)];
         dto.Backup = report.Backup is { } backup
-            ? new() { Kept = DriftTime.ToText(backup.Kept), Due = DriftTime.ToText(backup.Due) }
+            ? new() { Kept = DriftTime.ToText(backup.LastBackupAt), Due = DriftTime.ToText(backup.NextBackupAt) }
             : null;
         dto.Drifts = [.. report.Drifts.Select(ToDriftDto)];
         foreach (var (memberDto, memberReport) in dto.Members!.Zip(report.Members))

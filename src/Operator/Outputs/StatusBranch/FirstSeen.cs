@@ -33,7 +33,7 @@ internal sealed class FirstSeen
         return firstSeen;
     }
 
-    public ClusterReport RestoreTimes(ClusterReport report)
+    public ClusterReport PruneAndRestoreTimes(ClusterReport report)
     {
         RemoveStaleTimes(report);
         return report with { Drifts = [.. report.Drifts.Select(entry => WithEarliestTime(report, entry))] };

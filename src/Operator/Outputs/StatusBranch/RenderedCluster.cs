@@ -3,13 +3,13 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>The rendered content of the status branch for one cluster. The same report always produces the same bytes.</summary>
-/// <param name="File">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
+/// <param name="BasePath">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
 /// <param name="Files">The file contents, keyed by path.</param>
 /// <param name="StatusRow">The cluster's row in <c>status/README.md</c>.</param>
 /// <param name="DriftRow">The cluster's row in <c>drift/README.md</c>, or null if the cluster has no drift entries.</param>
 internal sealed record RenderedCluster(
     ClusterReport Report,
-    string File,
+    string BasePath,
     ImmutableSortedDictionary<string, string> Files,
     string StatusRow,
     string? DriftRow

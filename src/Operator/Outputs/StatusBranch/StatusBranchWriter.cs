@@ -65,7 +65,7 @@ internal sealed partial class StatusBranchWriter
     /// Wraps the function that loads the existing status files, so that the files count against the repository's memory budget. That
     /// function receives a callback to report the number of bytes that it loads.
     /// </summary>
-    public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
+    public Func<Func<Action<long>, Task>, Task> RunWithinMemoryBudget { get; init; } = read => read(_ => { });
 
     /// <summary>Schedules a write because a cluster's status may have changed.</summary>
     public void Notify(ClusterChangeNotice change)
@@ -145,7 +145,7 @@ internal sealed partial class StatusBranchWriter
         CancellationToken cancellationToken
     )
     {
-        _tree.Update(_debouncer.TakeBatch().Clusters, firstSeen);
+        _tree.RenderChangedClusters(_debouncer.TakeBatch().Clusters, firstSeen);
         var files = _tree.GetFiles(repository.Report);
         var changedReports = ReferenceEquals(files, _writtenFiles) ? [] : ListChangedReports(files);
         var hasNewSyncError = repository.Report.Error is { } error && error != _writtenSyncError;
@@ -237,7 +237,7 @@ internal sealed partial class StatusBranchWriter
 
         try
         {
-            await WithinBudget(async chargeBytes =>
+            await RunWithinMemoryBudget(async chargeBytes =>
             {
                 var driftFiles = await _branch.ReadAsync("drift", chargeBytes, cancellationToken);
                 var statusFiles = await _branch.ReadAsync("status", chargeBytes, cancellationToken);
@@ -280,7 +280,7 @@ internal sealed partial class StatusBranchWriter
         List<ClusterReport> changedReports = [];
         foreach (var cluster in _tree.Clusters)
         {
-            var paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml"));
+            var paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.BasePath, "yaml"));
             if (paths.Any(path => HasChanged(files, path)))
             {
                 changedReports.Add(cluster.Report);

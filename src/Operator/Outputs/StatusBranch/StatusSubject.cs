@@ -41,7 +41,7 @@ internal static class StatusSubject
 
     private static ReportChange FindChange(ClusterReport? previousReport, ClusterReport report)
     {
-        var change = ReportChange.Find(previousReport, report);
+        var change = ReportChange.FindMostImportant(previousReport, report);
         var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Rule == WaveWaitRule;
         return waitsForWave ? change with { Importance = ChangeImportance.None } : change;
     }

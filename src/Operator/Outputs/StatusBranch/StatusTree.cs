@@ -29,7 +29,7 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     /// <summary>Keeps each cluster's status files from before the restart until this process has a report for that cluster.</summary>
     public void SetEarlierFiles(EarlierFiles files) => _earlierFiles = files;
 
-    public void Update(IEnumerable<ClusterKey> changedClusters, FirstSeen firstSeen)
+    public void RenderChangedClusters(IEnumerable<ClusterKey> changedClusters, FirstSeen firstSeen)
     {
         foreach (var cluster in WithCollidingClusters(changedClusters))
         {
@@ -43,7 +43,7 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
             // Each step of a change skips other comparisons, which would add commits without information.
             var isProgressing = report.Phase == ClusterPhase.Progressing;
             var drifts = isProgressing ? report.Drifts.Where(drift => !drift.Fact.IsNotChecked) : report.Drifts;
-            var reportToWrite = firstSeen.RestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] });
+            var reportToWrite = firstSeen.PruneAndRestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] });
             var hasCollision = HasReport(StatusFiles.GetCollidingKey(cluster));
             _renderedClusters[cluster] = RenderedCluster.Render(reportToWrite, StatusFiles.GetBasePath(cluster, hasCollision));
         }

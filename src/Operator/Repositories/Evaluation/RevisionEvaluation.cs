@@ -14,7 +14,7 @@ internal static class RevisionEvaluation
         var definedKeys = ListDefinedKeys(revision);
         var pathsByRemovedCluster = FindRemovedClusters(revision, definedKeys);
         var changedManifests = ownManifests.RemoveAll(manifest => !CountsTowardLimit(manifest, revision));
-        var refusal = revision.Limit?.Check(changedManifests, pathsByRemovedCluster.Keys, revision.Approvals);
+        var refusal = revision.Limit?.FindRefusal(changedManifests, pathsByRemovedCluster.Keys, revision.Approvals);
         var heldKeys = refusal is null ? [] : changedManifests.Select(manifest => manifest.Key);
         var bulkErrors = refusal is null ? [] : CreateBulkErrors(refusal, changedManifests, pathsByRemovedCluster);
         return new(

@@ -17,12 +17,12 @@ internal sealed record RevisionOutcome(
 {
     public IEnumerable<Finding> RenameWarnings => Renames.Select(rename => rename.Warning);
 
-    public ImmutableArray<SourcedManifest> SelectAccepted(ImmutableArray<SourcedManifest> manifests) =>
+    public ImmutableArray<SourcedManifest> SelectAcceptedManifests(ImmutableArray<SourcedManifest> manifests) =>
         manifests.RemoveAll(manifest => !AcceptedKeys.Contains(manifest.Cluster));
 
     /// <summary>Returns the accepted manifests, with the notes that their plans show.</summary>
-    public ImmutableArray<SourcedManifest> SelectForPlans(ImmutableArray<SourcedManifest> manifests) =>
-        [.. SelectAccepted(manifests).Select(AddRenameNote)];
+    public ImmutableArray<SourcedManifest> SelectManifestsForPlans(ImmutableArray<SourcedManifest> manifests) =>
+        [.. SelectAcceptedManifests(manifests).Select(AddRenameNote)];
 
     private SourcedManifest AddRenameNote(SourcedManifest manifest)
     {

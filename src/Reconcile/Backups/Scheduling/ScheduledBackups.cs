@@ -26,7 +26,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
     private StoredBackup? AvailableBackup => IsLastBackupOnClaim || history?.LastSuccess?.Object is not null ? history!.LastSuccess : null;
 
     /// <summary>Returns null if there is nothing to do.</summary>
-    public BackupAction? Decide()
+    public BackupAction? DecideNextAction()
     {
         if (live.Pod is { } pod)
         {
@@ -41,14 +41,14 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
 
         if (live.StartError is { } error)
         {
-            return RecordFailure(error);
+            return CreateFailureRecord(error);
         }
 
         return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, SettingsDigest);
     }
 
     /// <summary>Ends the attempt that is due without starting it.</summary>
-    public BackupAction.Record RecordFailure(string error) => new(CreateHistory(live.Now) with { Error = error });
+    public BackupAction.Record CreateFailureRecord(string error) => new(CreateHistory(live.Now) with { Error = error });
 
     public BackupReport? CreateReport()
     {
@@ -59,20 +59,20 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
 
         if (history?.LastSuccess is not { } lastBackup)
         {
-            return new(Kept: null, Due: history?.FirstAttempt ?? live.Pod?.StartedAt);
+            return new(LastBackupAt: null, NextBackupAt: history?.FirstAttempt ?? live.Pod?.StartedAt);
         }
 
         var isLost = AvailableBackup is null;
         if (isLost)
         {
-            return new(Kept: null, Due: lastBackup.TakenAt);
+            return new(LastBackupAt: null, NextBackupAt: lastBackup.TakenAt);
         }
 
-        return new(Kept: lastBackup.TakenAt, Due: settings.GetNextStart(lastBackup.TakenAt, clusterUid));
+        return new(LastBackupAt: lastBackup.TakenAt, NextBackupAt: settings.GetNextStart(lastBackup.TakenAt, clusterUid));
     }
 
     /// <param name="claimName">The name of the PVC that stores the backups.</param>
-    public ImmutableArray<Condition> ReportConditions(string claimName)
+    public ImmutableArray<Condition> ListConditions(string claimName)
     {
         if (settings is null)
         {

@@ -32,7 +32,7 @@ public sealed record BackupSettings(
     private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns true if these settings delete snapshots that the previous ones kept.</summary>
-    public bool KeepsLessThan(BackupSettings previous)
+    public bool KeepsFewerSnapshotsThan(BackupSettings previous)
     {
         var oldRetention = previous.Retain ?? SnapshotRetention.None;
         var newRetention = Retain ?? SnapshotRetention.None;

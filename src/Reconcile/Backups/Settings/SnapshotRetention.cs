@@ -15,7 +15,7 @@ public sealed record SnapshotRetention(
     public static readonly SnapshotRetention None = new(0, 0, 0);
 
     /// <param name="recentCount">The number of most recent snapshots to keep regardless of their dates.</param>
-    public IReadOnlySet<DateTime> SelectRetained(IEnumerable<DateTime> timestamps, int recentCount)
+    public IReadOnlySet<DateTime> SelectRetainedTimestamps(IEnumerable<DateTime> timestamps, int recentCount)
     {
         var newestFirst = timestamps.OrderDescending().ToArray();
         return newestFirst

@@ -17,7 +17,7 @@ internal static class ObjectUpload
 
     private const int BufferSize = 1024 * 1024;
 
-    public static Task SendAsync(
+    public static Task UploadFileAsync(
         AmazonS3Client client,
         string path,
         StoredObject target,

@@ -68,14 +68,14 @@ public sealed partial class SnapshotStore : IDisposable
     /// <summary>Uploads a file, verifies it by reading it back, and deletes expired snapshots.</summary>
     /// <param name="folder">The cluster's folder, relative to the store's prefix and without a trailing slash.</param>
     /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
-    /// <param name="keep">The number of most recent snapshots to keep, including this one.</param>
+    /// <param name="keepCount">The number of most recent snapshots to keep, including this one.</param>
     /// <param name="warn">Receives a warning if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
     /// <returns>The full name of the object.</returns>
-    public Task<string> PutAsync(
+    public Task<string> UploadAndPruneAsync(
         string path,
         string folder,
         string purpose,
-        int keep,
+        int keepCount,
         SnapshotRetention retention,
         Action<string> warn,
         CancellationToken cancellationToken
@@ -85,13 +85,19 @@ public sealed partial class SnapshotStore : IDisposable
             {
                 var hash = await HashAndDisposeAsync(File.OpenRead(path), cancellationToken);
                 var timestamp = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-                var name = $"{_store.Prefix}{folder}/{timestamp}-{purpose}";
-                await ObjectUpload.SendAsync(_client, path, new(_store.Bucket, name, HashKey, hash), _stallLimit, cancellationToken);
-                await VerifyOrDeleteObjectAsync(name, hash, cancellationToken);
+                var objectName = $"{_store.Prefix}{folder}/{timestamp}-{purpose}";
+                await ObjectUpload.UploadFileAsync(
+                    _client,
+                    path,
+                    new(_store.Bucket, objectName, HashKey, hash),
+                    _stallLimit,
+                    cancellationToken
+                );
+                await VerifyOrDeleteObjectAsync(objectName, hash, cancellationToken);
 
                 try
                 {
-                    await DeleteExpiredSnapshotsAsync($"{_store.Prefix}{folder}/", name, keep, retention, cancellationToken);
+                    await DeleteExpiredSnapshotsAsync($"{_store.Prefix}{folder}/", objectName, keepCount, retention, cancellationToken);
                 }
                 catch (Exception exception)
                     when (exception is AmazonServiceException or HttpRequestException || _tooManyStalls.Task.IsCompleted)
@@ -99,23 +105,25 @@ public sealed partial class SnapshotStore : IDisposable
                     warn($"Cannot delete old snapshots: {exception.Message}");
                 }
 
-                return name;
+                return objectName;
             },
             cancellationToken
         );
 
     /// <summary>Downloads an object to a new file and returns the object's name.</summary>
-    public Task<string> GetAsync(string name, string path, CancellationToken cancellationToken) =>
+    public Task<string> DownloadAsync(string objectName, string path, CancellationToken cancellationToken) =>
         RunWithLocationInErrorsAsync(
             async cancellationToken =>
             {
-                var expectedHash = await DownloadAndGetStoredHashAsync(name, path, cancellationToken);
+                var expectedHash = await DownloadAndGetStoredHashAsync(objectName, path, cancellationToken);
                 if (expectedHash is not null && expectedHash != await HashAndDisposeAsync(File.OpenRead(path), cancellationToken))
                 {
-                    throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
+                    throw new SnapshotStoreException(
+                        $"checksum mismatch: {objectName} differs from the snapshot that was originally uploaded"
+                    );
                 }
 
-                return name;
+                return objectName;
             },
             cancellationToken
         );
@@ -135,27 +143,27 @@ public sealed partial class SnapshotStore : IDisposable
         );
     }
 
-    private async Task VerifyOrDeleteObjectAsync(string name, string hash, CancellationToken cancellationToken)
+    private async Task VerifyOrDeleteObjectAsync(string objectName, string hash, CancellationToken cancellationToken)
     {
         try
         {
-            if (await HashObjectAsync(name, cancellationToken) != hash)
+            if (await HashObjectAsync(objectName, cancellationToken) != hash)
             {
-                throw new SnapshotStoreException($"checksum mismatch after uploading {name}. The corrupt object was deleted");
+                throw new SnapshotStoreException($"checksum mismatch after uploading {objectName}. The corrupt object was deleted");
             }
         }
         catch
         {
             // Otherwise, the retention policy would count the unverified object and delete a verified snapshot instead.
             using var cleanup = new CancellationTokenSource(_stallLimit);
-            await _client.DeleteObjectAsync(_store.Bucket, name, cleanup.Token);
+            await _client.DeleteObjectAsync(_store.Bucket, objectName, cleanup.Token);
             throw;
         }
     }
 
-    private Task<string?> HashObjectAsync(string name, CancellationToken cancellationToken) =>
+    private Task<string?> HashObjectAsync(string objectName, CancellationToken cancellationToken) =>
         ReadObjectWithRetryAsync(
-            name,
+            objectName,
             async response => (string?)await HashAndDisposeAsync(response.ResponseStream, cancellationToken),
             cancellationToken
         );
@@ -164,7 +172,7 @@ public sealed partial class SnapshotStore : IDisposable
     /// Reads an object and retries if the response body is truncated. The AWS SDK retries failed requests but not truncated responses.
     /// </summary>
     private async Task<string?> ReadObjectWithRetryAsync(
-        string name,
+        string objectName,
         Func<GetObjectResponse, Task<string?>> readResponse,
         CancellationToken cancellationToken
     )
@@ -173,7 +181,7 @@ public sealed partial class SnapshotStore : IDisposable
         {
             try
             {
-                using var response = await _client.GetObjectAsync(_store.Bucket, name, cancellationToken);
+                using var response = await _client.GetObjectAsync(_store.Bucket, objectName, cancellationToken);
                 return await readResponse(response);
             }
             catch (IOException) when (retriesLeft > 0)
@@ -182,7 +190,7 @@ public sealed partial class SnapshotStore : IDisposable
             }
             catch (IOException exception)
             {
-                throw new SnapshotStoreException($"cannot finish reading {name}: {exception.Message}", exception);
+                throw new SnapshotStoreException($"cannot finish reading {objectName}: {exception.Message}", exception);
             }
         }
     }
@@ -202,7 +210,7 @@ public sealed partial class SnapshotStore : IDisposable
         var timesByKey = await ListSnapshotTimesAsync(folder, cancellationToken);
 
         // Delete objects individually. Older stores require a checksum for bulk deletes, and this client does not send that checksum.
-        var retainedTimes = retention.SelectRetained(timesByKey.Values, keepCount);
+        var retainedTimes = retention.SelectRetainedTimestamps(timesByKey.Values, keepCount);
         foreach (var (key, takenAt) in timesByKey)
         {
             if (key != newestKey && !retainedTimes.Contains(takenAt))

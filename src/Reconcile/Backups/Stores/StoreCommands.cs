@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Backups;
 /// </summary>
 public static class StoreCommands
 {
-    public static OperatorCommand CreateFetch()
+    public static OperatorCommand CreateFetchCommand()
     {
         var nameArgument = new Argument<string>("name");
         var pathArgument = new Argument<string>("file");
@@ -37,7 +37,7 @@ public static class StoreCommands
 
                 using var snapshotStore = new SnapshotStore(ParseStore(parseResult.GetRequiredValue(storeOption)), TimeProvider.System);
                 await TranslateStoreErrorsAsync(() =>
-                    snapshotStore.GetAsync(
+                    snapshotStore.DownloadAsync(
                         parseResult.GetRequiredValue(nameArgument),
                         parseResult.GetRequiredValue(pathArgument),
                         cancellationToken
@@ -58,18 +58,18 @@ public static class StoreCommands
         string path,
         string folder,
         string purpose,
-        int keep,
+        int keepCount,
         SnapshotRetention? retention,
         CancellationToken cancellationToken
     )
     {
         using var snapshotStore = new SnapshotStore(store, TimeProvider.System);
         return await TranslateStoreErrorsAsync(() =>
-            snapshotStore.PutAsync(
+            snapshotStore.UploadAndPruneAsync(
                 path,
                 folder,
                 purpose,
-                keep,
+                keepCount,
                 retention ?? SnapshotRetention.None,
                 Console.Error.WriteLine,
                 cancellationToken

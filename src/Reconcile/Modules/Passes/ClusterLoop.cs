@@ -65,7 +65,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// The last observation of the cluster. The operator reuses this observation to compute plans for pull requests. Null if there is no
     /// reliable observation.
     /// </summary>
-    public TLive? Observed => _lastPass?.Observed;
+    public TLive? LastObservation => _lastPass?.Observed;
 
     public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
     {
@@ -80,7 +80,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return true;
     }
 
-    public bool KeepAccepted(ManifestRevision source) => _targets.KeepAccepted(source);
+    public bool TryKeepAcceptedManifest(ManifestRevision source) => _targets.TryKeepAcceptedManifest(source);
 
     public Task ReconcileNowAsync()
     {
@@ -187,7 +187,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         _lastPass = pass;
         var report = _reporter.ReportPass(pass);
-        _reportedTarget = pass.Target.Declared;
+        _reportedTarget = pass.Target.DeclaredTarget;
         _status.Publish(report);
     }
 

@@ -23,7 +23,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
     private readonly Dictionary<string, string> _uidsByPodName = [];
 
     /// <summary>Must be called before the step of a pass runs.</summary>
-    public async Task HandleAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
+    public async Task TrackPodsAndReclaimObjectsAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
     {
         ReportDeletedPods();
         if (pass.Decision is Decision<TStep>.Act)
@@ -75,14 +75,14 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
     {
         foreach (var expectedObject in expectedObjects.Items.OfType<ExpectedObject>())
         {
-            var liveObject = expectedObjects.FindLive(domain.View, expectedObject);
+            var liveObject = expectedObjects.FindLiveObject(domain.View, expectedObject);
             var shouldReclaim = liveObject is not null && RestoredObject.NeedsOwner(liveObject) && AreChangesAllowed();
             if (!shouldReclaim)
             {
                 continue;
             }
 
-            var renderedObject = expectedObjects.Render(domain.View, expectedObject.Target);
+            var renderedObject = expectedObjects.RenderRevertTarget(domain.View, expectedObject.Target);
             if (renderedObject is null)
             {
                 continue;
@@ -92,7 +92,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
             try
             {
                 var ownedObjects = new OwnedObjects(services.Kubernetes, domain.View, services.Leadership, services.Time);
-                await ownedObjects.ReclaimAsync(renderedObject, cancellationToken);
+                await ownedObjects.ReclaimFieldOwnershipAsync(renderedObject, cancellationToken);
             }
             catch (Exception exception) when (exception is KubernetesCallException or ForeignObjectException)
             {

@@ -21,7 +21,7 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     public bool IsPostponed => PostponedStep is not null;
 
     /// <summary>True if the step waits for a newer manifest, whose plan will replace the remaining steps.</summary>
-    public bool WaitsForNewer => IsPostponed && Target.HoldReason is { } hold && Decision.Blocker?.Kind == hold.Kind;
+    public bool WaitsForNewerManifest => IsPostponed && Target.HoldReason is { } hold && Decision.Blocker?.Kind == hold.Kind;
 
     /// <summary>The outcome of the step, or null if no step was executed.</summary>
     public StepOutcome? Outcome { get; init; }

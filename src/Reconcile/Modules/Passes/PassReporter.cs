@@ -31,7 +31,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         _decisionReporter.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
         var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason) with { Drifts = ListDrifts(pass) };
         var isChanging = pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress;
-        var willResume = pass.IsPostponed && !pass.WaitsForNewer;
+        var willResume = pass.IsPostponed && !pass.WaitsForNewerManifest;
         if (isChanging || willResume)
         {
             report = TrackRemainingSteps(report, pass);
@@ -153,7 +153,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
                 var description = step.Describe(pass.Live);
                 if (pass.Outcome is StepOutcome.Done && !description.IsMinor)
                 {
-                    domain.Times.StartMeasurement(cluster, StepKind.GetName(step), description.Subject);
+                    domain.StepTimes.StartMeasurement(cluster, StepKind.GetName(step), description.Subject);
                 }
 
                 if (description.IsDisruptive)
@@ -163,11 +163,11 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
                 break;
             case Decision<TStep>.Converged:
-                domain.Times.EndMeasurement(cluster);
+                domain.StepTimes.EndMeasurement(cluster);
                 status.EndDisruption();
                 break;
             case Decision<TStep>.Blocked or Decision<TStep>.Refused:
-                domain.Times.DiscardMeasurement(cluster);
+                domain.StepTimes.DiscardMeasurement(cluster);
                 break;
         }
     }
@@ -183,7 +183,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             loggedException,
             "{Cluster}: reconcile failed ({Failures} in a row): {Message}. Retrying in {Pause}",
             cluster,
-            schedule.Failures,
+            schedule.FailureCount,
             error.Message,
             schedule.Delay
         );

@@ -59,8 +59,8 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
                 decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
             }
 
-            var clearedPass = await _clearance.ClearAsync(decidedPass, cancellationToken);
-            await _externalChanges.HandleAsync(clearedPass, cancellationToken);
+            var clearedPass = await _clearance.EnforceRestrictionsAsync(decidedPass, cancellationToken);
+            await _externalChanges.TrackPodsAndReclaimObjectsAsync(clearedPass, cancellationToken);
             try
             {
                 executedPass = await _stepRunner.ExecuteAsync(clearedPass, cancellationToken);
@@ -71,7 +71,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
                 throw;
             }
 
-            _clearance.UpdateSlot(executedPass);
+            _clearance.RenewOrReleaseDisruptionSlot(executedPass);
         }
 
         return executedPass;
@@ -106,7 +106,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
 
         // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
         var desired = pass.Target.Desired;
-        var facts = _domain.Guard.Run<object?>(
+        var facts = _domain.Guard.RunWithFallback<object?>(
             desired,
             simulate: () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision),
             fallback: _ => null

@@ -12,7 +12,7 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason
     private PassTarget<TDesired>? _resolvedTarget;
 
     /// <summary>The target as Git declares it, before <see cref="WithResolvedSpec"/>.</summary>
-    public PassTarget<TDesired> Declared
+    public PassTarget<TDesired> DeclaredTarget
     {
         get => field ?? this;
         private init;
@@ -37,7 +37,7 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason
 
         if (_resolvedTarget is null || !ReferenceEquals(resolvedDesired, _resolvedTarget.Desired))
         {
-            _resolvedTarget = new(resolvedDesired, holdReason ?? rejection) { Policy = Policy, Declared = this };
+            _resolvedTarget = new(resolvedDesired, holdReason ?? rejection) { Policy = Policy, DeclaredTarget = this };
         }
 
         return _resolvedTarget;
@@ -46,7 +46,7 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason
     /// <summary>Returns the last pass's target if its spec came from Kubernetes, because Git alone cannot be planned then.</summary>
     public PassTarget<TDesired> ChoosePlannableTarget(PassTarget<TDesired> lastTarget)
     {
-        var isSpecFromKubernetes = lastTarget.Declared != lastTarget;
+        var isSpecFromKubernetes = lastTarget.DeclaredTarget != lastTarget;
         return isSpecFromKubernetes ? lastTarget : this;
     }
 }

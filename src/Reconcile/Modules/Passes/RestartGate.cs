@@ -65,13 +65,13 @@ internal sealed class RestartGate
     }
 
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
-    public async Task<Decision<TStep>?> CheckAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
+    public async Task<Decision<TStep>?> DecideWaitAfterChecksAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
     {
         var attempt = FindOrStartAttempt(replacement);
         var problems = await WaitForChecksAsync(replacement, cancellationToken);
 
         // Even an approved restart waits for the response, which may be a rejection.
-        var obstacle = problems is null ? SlowResponse : replacement.FindObstacle(problems);
+        var obstacle = problems is null ? SlowResponse : replacement.FindBlockingProblem(problems);
         if (obstacle is null)
         {
             ReportSkippedChecks(replacement, problems!);
@@ -91,7 +91,7 @@ internal sealed class RestartGate
     }
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
-    public async Task CleanUpAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
+    public async Task DeleteUnusedTrialPodsAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
     {
         if (hasConverged)
         {
@@ -125,7 +125,7 @@ internal sealed class RestartGate
         var attemptKey =
             $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} "
             + $"{replacement.IsLastServing} {replacement.IsApproved}";
-        if (_attempt?.Subject != attemptKey || IsIdle)
+        if (_attempt?.Key != attemptKey || IsIdle)
         {
             _attempt = new(attemptKey) { PendingSince = _services.Time.GetTimestamp() };
             _checks = null;
@@ -187,7 +187,7 @@ internal sealed class RestartGate
             cancellationToken
         );
         var preflightProblems = await _preflight.ListProblemsAsync(replacement.Next, currentPod);
-        var needsTrial = replacement.IsLastServing && replacement.FindObstacle(preflightProblems) is null;
+        var needsTrial = replacement.IsLastServing && replacement.FindBlockingProblem(preflightProblems) is null;
         if (!needsTrial)
         {
             return preflightProblems;
@@ -228,14 +228,14 @@ internal sealed class RestartGate
     {
         if (problems.Count > 0)
         {
-            var message = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.Summarize(problems)}";
+            var message = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.SummarizeProblems(problems)}";
             _reportEvent(new(replacement.Cluster, ClusterEventKind.Warning, "RestartNotChecked", message));
         }
     }
 
     private sealed class Attempt(string key)
     {
-        public string Subject => key;
+        public string Key => key;
 
         public long PendingSince { get; set; }
 

@@ -6,13 +6,13 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>Checks whether a step may run now. The repository's policy, change control and the restart gate must all allow it.</summary>
-/// <param name="record">Records a decision that replaces the original decision, together with its rule ID.</param>
+/// <param name="recordDecision">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepClearance<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
     DriftLedger drifts,
     RestartGate restartGate,
-    Action<Pass<TDesired, TLive, TStep>, string> record
+    Action<Pass<TDesired, TLive, TStep>, string> recordDecision
 )
     where TDesired : class, IDesired
     where TLive : class
@@ -24,7 +24,10 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     private readonly DomainServices _services = domain.Services;
 
     /// <summary>The gate comes last, so that it creates no pod during an emergency stop or outside a maintenance window.</summary>
-    public async Task<Pass<TDesired, TLive, TStep>> ClearAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
+    public async Task<Pass<TDesired, TLive, TStep>> EnforceRestrictionsAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        CancellationToken cancellationToken
+    )
     {
         pass = EnforcePolicy(pass);
         pass = EnforceChangeControl(pass);
@@ -33,7 +36,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         return pass;
     }
 
-    public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
+    public void RenewOrReleaseDisruptionSlot(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass is { Outcome: StepOutcome.Done, Decision: Decision<TStep>.Act(var step) } && !domain.BypassesChangeControl(step))
         {
@@ -68,7 +71,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return alternativePass;
         }
 
-        var blocker = ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
+        var blocker = ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(pass.Live).Sentence})", violation);
         return pass with { Decision = new Decision<TStep>.Blocked(blocker), PostponedStep = step };
     }
 
@@ -79,7 +82,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         if (fallback is (Decision<TStep>.Act alternative, var rule) && mayRun(alternative.Step))
         {
             var alternativePass = pass with { Decision = alternative };
-            record(alternativePass, rule);
+            recordDecision(alternativePass, rule);
             return alternativePass;
         }
 
@@ -110,12 +113,18 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     {
         if (pass.Decision is not Decision<TStep>.Act(var step))
         {
-            await restartGate.CleanUpAsync(cluster, hasConverged: pass.Decision is Decision<TStep>.Converged, cancellationToken);
+            await restartGate.DeleteUnusedTrialPodsAsync(
+                cluster,
+                hasConverged: pass.Decision is Decision<TStep>.Converged,
+                cancellationToken
+            );
             return pass;
         }
 
         var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
-        var waitDecision = restartGate.AppliesTo(replacement) ? await restartGate.CheckAsync<TStep>(replacement, cancellationToken) : null;
+        var waitDecision = restartGate.AppliesTo(replacement)
+            ? await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, cancellationToken)
+            : null;
         if (waitDecision is null)
         {
             return pass;
@@ -167,7 +176,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         var alternativePass = pass with { Decision = alternativeDecision };
-        record(alternativePass, rule);
+        recordDecision(alternativePass, rule);
         return alternativePass;
     }
 
@@ -178,7 +187,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         if (pass.Target.HoldReason is { SupersedesManifest: true } holdReason)
         {
             var denial = new Denied(holdReason.Kind, holdReason.Reason, $"{holdReason.Remediation}. {SupersededNote}");
-            return request with { Superseded = denial };
+            return request with { SupersededDenial = denial };
         }
 
         return request;

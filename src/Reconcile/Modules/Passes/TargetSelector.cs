@@ -52,8 +52,8 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
         && inputs.Manifest.Equals(manifest)
         && inputs.Source.LeadsToSameDecisions(source);
 
-    /// <inheritdoc cref="IClusterControl.KeepAccepted"/>
-    public bool KeepAccepted(ManifestRevision source)
+    /// <inheritdoc cref="IClusterControl.TryKeepAcceptedManifest"/>
+    public bool TryKeepAcceptedManifest(ManifestRevision source)
     {
         RestoreStatusIfMissing(source);
 
@@ -147,7 +147,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
             return currentDesired;
         }
 
-        var storedDesired = domain.LoadAccepted(cluster, source);
+        var storedDesired = domain.LoadAcceptedDesired(cluster, source);
         _acceptedSource = source.DecisionInputs;
         return storedDesired ?? currentDesired;
     }

@@ -12,12 +12,13 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     where TStep : class, IStep<TLive>
 {
     /// <summary>Only simulates the steps. If the simulation throws, the result is an unknown plan.</summary>
-    public PlanForecast ComputePlan(TDesired desired, TLive live) => domain.Guard.Compute(desired, () => domain.Plan(desired, live));
+    public PlanForecast ComputePlan(TDesired desired, TLive live) =>
+        domain.Guard.ComputePlanOrUnknown(desired, () => domain.Plan(desired, live));
 
     public PlanForecast ComputeDetailedPlan(TDesired desired, TLive live)
     {
         var plan = ComputePlan(desired, live);
-        var planWithChecks = PlannedChecks.AddTo(plan, ListReplacements(desired, plan), problems: null);
+        var planWithChecks = PlannedChecks.AddToForecast(plan, ListReplacements(desired, plan), problems: null);
         return AddAnalysis(desired, live, planWithChecks);
     }
 
@@ -33,7 +34,7 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
             problems = await domain.Preflight.ListProblemsAsync(firstReplacement.Next, currentPod).WaitAsync(cancellationToken);
         }
 
-        return AddAnalysis(desired, live, PlannedChecks.AddTo(plan, replacements, problems));
+        return AddAnalysis(desired, live, PlannedChecks.AddToForecast(plan, replacements, problems));
     }
 
     private List<PodReplacement> ListReplacements(TDesired desired, PlanForecast plan)
@@ -53,7 +54,7 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
 
     private PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
     {
-        var plan = domain.Times.WithEstimates(simulatedPlan with { Trace = [] });
+        var plan = domain.StepTimes.WithEstimates(simulatedPlan with { Trace = [] });
         if (plan.Summary.Restart > 0 && domain.GetDrifts(live).FirstOrDefault(fact => fact.IsAddition) is { } addition)
         {
             plan = plan.WithWarning(
@@ -61,12 +62,12 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
             );
         }
 
-        var analyzedPlan = domain.Guard.Run(
+        var analyzedPlan = domain.Guard.RunWithFallback(
             desired,
             simulate: () => domain.AddDetails(desired, live, plan),
             fallback: cause =>
                 plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
         );
-        return domain.DescribeUnresponsive(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
+        return domain.DescribeUnresponsiveMembers(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         try
         {
             var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
-            domain.Services.Connections?.EnsureReached();
+            domain.Services.Connections?.ThrowIfMembersUnreachable();
             var plan = await domain.Forecaster.ComputePlanWithPreflightAsync(desired, live, cancellationToken);
             if (desired.SpecRejection is { } rejection)
             {
@@ -39,7 +39,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     )
     {
         var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
-        domain.Services.Connections?.EnsureReached();
+        domain.Services.Connections?.ThrowIfMembersUnreachable();
         try
         {
             var plans = await domain.PlanAfterLossAsync(loss, desired, live, cancellationToken);
@@ -59,7 +59,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     {
         var desired = await BuildProposalAsync(manifest, source, cancellationToken);
         var live = await domain.ObserveAsync(desired, cancellationToken);
-        domain.Services.Connections?.EnsureReached();
+        domain.Services.Connections?.ThrowIfMembersUnreachable();
         return domain.Explain(desired, domain.AssumeStable(live), omitsWarning: _ => false);
     }
 
@@ -70,7 +70,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     )
     {
         var desired = await BuildProposalAsync(manifest, source, cancellationToken);
-        var lastObservation = domain.FindLoop(manifest.Key)?.Observed;
+        var lastObservation = domain.FindLoop(manifest.Key)?.LastObservation;
         return (desired, await domain.ObserveForPlanAsync(desired, lastObservation, cancellationToken));
     }
 

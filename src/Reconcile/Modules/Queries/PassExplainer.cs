@@ -25,7 +25,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
         if (target.HoldReason is { } holdReason)
         {
-            if (lastPass.WaitsForNewer)
+            if (lastPass.WaitsForNewerManifest)
             {
                 plan = plan.WithoutChanges();
             }

@@ -17,11 +17,11 @@ internal sealed class PlanGuard(ILogger logger)
     private readonly HashSet<(ClusterKey Cluster, string Commit, Type Error)> _loggedFailures = [];
 
     /// <summary>Returns the plan, or a plan with the verdict <see cref="PlanVerdict.Unknown"/> if the computation throws.</summary>
-    public PlanForecast Compute(IDesired desired, Func<PlanForecast> computePlan) =>
-        Run(desired, computePlan, cause => CreateUnknownPlan(desired, cause));
+    public PlanForecast ComputePlanOrUnknown(IDesired desired, Func<PlanForecast> computePlan) =>
+        RunWithFallback(desired, computePlan, cause => CreateUnknownPlan(desired, cause));
 
     /// <param name="fallback">Receives the result of <see cref="ReportFailure"/> if the simulation throws.</param>
-    public T Run<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
+    public T RunWithFallback<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
     {
         try
         {

@@ -38,8 +38,8 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
     public void DiscardToken() => _token = null;
 
-    /// <inheritdoc cref="Git.ITokenSource.WaitIfNewAsync"/>
-    public async Task<bool> WaitIfNewAsync(CancellationToken cancellationToken)
+    /// <inheritdoc cref="Git.ITokenSource.WaitIfTokenIsNewAsync"/>
+    public async Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken)
     {
         if (_token is null || time.GetElapsedTime(Volatile.Read(ref _issuedAt)) >= ReplicationDelay)
         {

@@ -12,7 +12,7 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubApp tokens) : I
     public string Remedy =>
         "Check that the App is installed on the repository with the 'contents: read' permission ('contents: write' for the status branch)";
 
-    public async Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken)
+    public async Task<(string? Token, SyncError? Error)> GetTokenAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -24,7 +24,7 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubApp tokens) : I
         }
     }
 
-    public Task<bool> WaitIfNewAsync(CancellationToken cancellationToken) => tokens.WaitIfNewAsync(cancellationToken);
+    public Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken) => tokens.WaitIfTokenIsNewAsync(cancellationToken);
 
     public void DiscardToken() => tokens.DiscardToken();
 

@@ -20,7 +20,7 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
     /// True if the check run was created or updated. False if the commit already has a commit status with the same name, or if the App
     /// lacks the checks permission. After a false result, the caller must set a commit status instead.
     /// </returns>
-    public async Task<bool> TrySetAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
+    public async Task<bool> TryPublishCheckRunAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
     {
         var annotations = GitHubCheckOutput.CreateAnnotations(status.Findings);
         var hasCheckRun = false;

@@ -62,7 +62,7 @@ internal sealed class GitHubConnection
             while (
                 response.StatusCode == HttpStatusCode.Unauthorized
                 && connection.App is { } app
-                && await app.WaitIfNewAsync(cancellationToken)
+                && await app.WaitIfTokenIsNewAsync(cancellationToken)
             )
             {
                 response.Dispose();

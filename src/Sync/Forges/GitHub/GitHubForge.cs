@@ -40,10 +40,10 @@ internal sealed class GitHubForge : IForge
 
     public string GetHeadRef(int number) => $"refs/pull/{number}/head";
 
-    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
+    public async Task<OpenPulls> ListOpenPullsAsync(string targetBranch, CancellationToken cancellationToken)
     {
         // Sort pull requests from oldest to newest, so that opening a pull request changes only the last page.
-        var query = $"state=open&base={Uri.EscapeDataString(target)}&sort=created&direction=asc&per_page={PageSize}";
+        var query = $"state=open&base={Uri.EscapeDataString(targetBranch)}&sort=created&direction=asc&per_page={PageSize}";
         var openPulls = new OpenPulls();
         for (var page = 1; ; page++)
         {
@@ -56,7 +56,7 @@ internal sealed class GitHubForge : IForge
         }
     }
 
-    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedPullsAsync(CancellationToken cancellationToken)
     {
         var pulls = await ListPullsAsync(
             $"state=closed&sort=updated&direction=desc&per_page={MaxRecentlyClosed}&page=1",
@@ -69,15 +69,15 @@ internal sealed class GitHubForge : IForge
     /// Returns the entries of the merge queue. GitHub stores each entry in a branch that is named after the target branch, the pull request
     /// and the preceding commit.
     /// </summary>
-    public async Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string targetBranch, CancellationToken cancellationToken)
     {
-        var branch = string.Join('/', target.Split('/').Select(Uri.EscapeDataString));
+        var branch = string.Join('/', targetBranch.Split('/').Select(Uri.EscapeDataString));
         var path = $"{_repositoryPath}/git/matching-refs/heads/gh-readonly-queue/{branch}/pr-";
         var references = await _api.SendRequestAsync<List<GitHubReference>>(HttpMethod.Get, path, body: null, cancellationToken);
-        return [.. references.Select(reference => reference.ToQueuedMerge(target)).OfType<QueuedMerge>()];
+        return [.. references.Select(reference => reference.ToQueuedMerge(targetBranch)).OfType<QueuedMerge>()];
     }
 
-    public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
+    public async Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken) =>
         (
             await _api.FindAsync<GitHubPull>(HttpMethod.Get, $"{_repositoryPath}/pulls/{number}", body: null, cancellationToken)
         )?.ToPullRequest();
@@ -115,7 +115,7 @@ internal sealed class GitHubForge : IForge
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
-        if (_checks is not null && await _checks.TrySetAsync(pull.Head, status, cancellationToken))
+        if (_checks is not null && await _checks.TryPublishCheckRunAsync(pull.Head, status, cancellationToken))
         {
             return true;
         }

@@ -24,10 +24,10 @@ internal sealed class GitHubKind : IForgeKind
 
         var path = repositoryUrl.AbsolutePath.Trim('/');
         path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
-        return IsRepository(path) ? (GetApiUrl(repositoryUrl), path) : null;
+        return IsValidRepositoryName(path) ? (GetApiUrl(repositoryUrl), path) : null;
     }
 
-    public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
+    public bool IsValidRepositoryName(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
 
     public IEnumerable<string> ValidateApp(ForgeAppOptions app)
     {

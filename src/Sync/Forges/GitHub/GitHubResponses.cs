@@ -45,12 +45,12 @@ internal sealed record GitHubRepository(long? Id);
 
 internal sealed record GitHubUser(string? Login) : IIdentified
 {
-    public bool IsIdentified => Login is { Length: > 0 };
+    public bool HasIdentifier => Login is { Length: > 0 };
 }
 
 internal sealed record GitHubComment(long Id, string? Body, string? HtmlUrl, GitHubUser? User) : IIdentified
 {
-    public bool IsIdentified => Id > 0;
+    public bool HasIdentifier => Id > 0;
 
     public ForgeComment ToComment() => new(Id, Body ?? "", HtmlUrl);
 }
@@ -94,20 +94,20 @@ internal sealed record GitHubStatus(string? Context);
 
 internal sealed record GitHubCombinedStatus(IReadOnlyList<GitHubStatus?>? Statuses) : IIdentified
 {
-    public bool IsIdentified => Statuses is not null;
+    public bool HasIdentifier => Statuses is not null;
 }
 
 /// <summary>A GitHub App, which the API calls an integration.</summary>
 internal sealed record GitHubIntegration(string? Slug) : IIdentified
 {
-    public bool IsIdentified => Slug is { Length: > 0 };
+    public bool HasIdentifier => Slug is { Length: > 0 };
 
     public string Login => $"{Slug}[bot]";
 }
 
 internal sealed record GitHubToken(string? Token, DateTimeOffset ExpiresAt) : IIdentified
 {
-    public bool IsIdentified => Token is { Length: > 0 } && !Token.Any(char.IsControl);
+    public bool HasIdentifier => Token is { Length: > 0 } && !Token.Any(char.IsControl);
 
     // The generated ToString method would print the token.
     public override string ToString() => $"installation token that expires at {ExpiresAt:O}";
@@ -116,12 +116,12 @@ internal sealed record GitHubToken(string? Token, DateTimeOffset ExpiresAt) : II
 internal sealed record GitHubCheckRun(long Id, string? Status, string? ExternalId, GitHubIntegration? App, GitHubCheckCounts? Output)
     : IIdentified
 {
-    public bool IsIdentified => Id > 0;
+    public bool HasIdentifier => Id > 0;
 }
 
 internal sealed record GitHubCheckCounts(int? AnnotationsCount);
 
 internal sealed record GitHubCheckRunList(IReadOnlyList<GitHubCheckRun?>? CheckRuns) : IIdentified
 {
-    public bool IsIdentified => CheckRuns is not null;
+    public bool HasIdentifier => CheckRuns is not null;
 }

@@ -53,19 +53,19 @@ internal sealed record GitLabDiffRefs(string? BaseSha);
 
 internal sealed record GitLabUser(string? Username) : IIdentified
 {
-    public bool IsIdentified => Username is { Length: > 0 };
+    public bool HasIdentifier => Username is { Length: > 0 };
 }
 
 internal sealed record GitLabProject(long Id, string? WebUrl, bool? OnlyAllowMergeIfPipelineSucceeds, bool? AllowMergeOnSkippedPipeline)
     : IIdentified
 {
-    public bool IsIdentified => Id > 0;
+    public bool HasIdentifier => Id > 0;
 }
 
 /// <param name="System">True if GitLab generated the note, for example after a push.</param>
 internal sealed record GitLabNote(long Id, string? Body, bool System, GitLabUser? Author) : IIdentified
 {
-    public bool IsIdentified => Id > 0;
+    public bool HasIdentifier => Id > 0;
 }
 
 internal sealed record GitLabPipeline(long Id, string? Sha, string? Ref, long? ProjectId, string? Source, string? Status, string? StartedAt)

@@ -40,10 +40,10 @@ internal sealed class GitLabForge : IForge
 
     public string GetHeadRef(int number) => $"refs/merge-requests/{number}/head";
 
-    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
+    public async Task<OpenPulls> ListOpenPullsAsync(string targetBranch, CancellationToken cancellationToken)
     {
         var openPulls = new OpenPulls();
-        var query = $"state=opened&target_branch={Uri.EscapeDataString(target)}&order_by=created_at&sort=asc&per_page={PageSize}";
+        var query = $"state=opened&target_branch={Uri.EscapeDataString(targetBranch)}&order_by=created_at&sort=asc&per_page={PageSize}";
         while (query is not null)
         {
             var (mergeRequests, nextQuery) = await ReadMergeRequestPageAsync(query, cancellationToken);
@@ -56,7 +56,7 @@ internal sealed class GitLabForge : IForge
         return openPulls;
     }
 
-    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedPullsAsync(CancellationToken cancellationToken)
     {
         var (mergeRequests, _) = await ReadMergeRequestPageAsync(
             $"state=merged&order_by=updated_at&sort=desc&per_page={MaxRecentlyMerged}",
@@ -65,7 +65,7 @@ internal sealed class GitLabForge : IForge
         return [.. mergeRequests.Select(mergeRequest => mergeRequest.ToPullRequest()).OfType<PullRequest>()];
     }
 
-    public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken)
+    public async Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken)
     {
         var path = await GetMergeRequestPathAsync(number, cancellationToken);
         var request = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken);
@@ -86,8 +86,8 @@ internal sealed class GitLabForge : IForge
                 return ToComment(number, operatorNote);
             }
 
-            var shouldContinueFromNewest = page == 0 && response.NextQuery is not null;
-            query = shouldContinueFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : response.NextQuery;
+            var shouldContinueFromNewest = page == 0 && response.NextPageQuery is not null;
+            query = shouldContinueFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : response.NextPageQuery;
         }
 
         return null;
@@ -129,7 +129,7 @@ internal sealed class GitLabForge : IForge
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);
-        return await _statuses.SetAsync(project.Id, pull, status, cancellationToken);
+        return await _statuses.TrySetStatusAsync(project.Id, pull, status, cancellationToken);
     }
 
     public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken)
@@ -167,7 +167,7 @@ internal sealed class GitLabForge : IForge
     /// <summary>A 403 response does not state its cause, so a separate request checks for a locked discussion.</summary>
     private async Task ThrowIfDiscussionLockedAsync(int number, ForgeResponse response, CancellationToken cancellationToken)
     {
-        if (response.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
+        if (response.Status == System.Net.HttpStatusCode.Forbidden && await FindPullAsync(number, cancellationToken) is { IsLocked: true })
         {
             throw new ForgeException(
                 ForgeErrorKind.Locked,
@@ -188,7 +188,7 @@ internal sealed class GitLabForge : IForge
         var project = await GetProjectAsync(cancellationToken);
         var path = $"projects/{project.Id}/merge_requests?{query}";
         var response = await _api.SendRequestAsync(HttpMethod.Get, path, body: null, cancellationToken);
-        return new(_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextQuery);
+        return new(_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextPageQuery);
     }
 
     private async Task<string> GetMergeRequestPathAsync(int number, CancellationToken cancellationToken) =>

@@ -24,10 +24,10 @@ internal sealed class GitLabKind : IForgeKind
         }
 
         var projectPath = ForgePath.FromUrl(repositoryUrl);
-        return IsRepository(projectPath) ? (new Uri($"https://{repositoryUrl.Authority}/api/v4/"), projectPath) : null;
+        return IsValidRepositoryName(projectPath) ? (new Uri($"https://{repositoryUrl.Authority}/api/v4/"), projectPath) : null;
     }
 
-    public bool IsRepository(string repository) =>
+    public bool IsValidRepositoryName(string repository) =>
         repository.Split('/') is { Length: > 1 } parts && Array.TrueForAll(parts, part => part.Length > 0);
 
     public IForge Open(ForgeOptions options, TimeProvider time) => new GitLabForge(options, time);

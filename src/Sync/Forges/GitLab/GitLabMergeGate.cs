@@ -11,18 +11,19 @@ namespace GitOpsOperator.Sync.Forges.GitLab;
 /// </param>
 internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipeline? HiddenPipeline)
 {
-    public GitLabPipeline? Head => Request.HeadPipeline;
+    public GitLabPipeline? HeadPipeline => Request.HeadPipeline;
 
     /// <summary>True if GitLab CI has created a pipeline for any commit of the merge request.</summary>
-    public bool UsesCi => Head is { IsExternal: false } || HiddenPipeline is not null;
+    public bool UsesCi => HeadPipeline is { IsExternal: false } || HiddenPipeline is not null;
 
     /// <summary>A value that changes whenever the operator may have to set its status again.</summary>
-    public string Version => $"{Head?.Id} {Head?.IsSkipped} {Head?.HasFailedToStart} {HiddenPipeline?.Id} {HiddenPipeline?.HasSucceeded}";
+    public string Version =>
+        $"{HeadPipeline?.Id} {HeadPipeline?.IsSkipped} {HeadPipeline?.HasFailedToStart} {HiddenPipeline?.Id} {HiddenPipeline?.HasSucceeded}";
 
     /// <returns>The gate, or null if the merge request does not exist.</returns>
-    public static async Task<GitLabMergeGate?> ReadAsync(ForgeApi api, long project, int number, CancellationToken cancellationToken)
+    public static async Task<GitLabMergeGate?> ReadAsync(ForgeApi api, long projectId, int number, CancellationToken cancellationToken)
     {
-        var path = $"projects/{project}/merge_requests/{number}";
+        var path = $"projects/{projectId}/merge_requests/{number}";
         if (await api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken) is not { } mergeRequest)
         {
             return null;

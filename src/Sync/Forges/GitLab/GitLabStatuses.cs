@@ -16,11 +16,16 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    /// <param name="project">The ID of the merge request's target project.</param>
+    /// <param name="targetProjectId">The ID of the merge request's target project.</param>
     /// <returns>False if this account cannot set the status, for example on a fork.</returns>
-    public async Task<bool> SetAsync(long project, PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
+    public async Task<bool> TrySetStatusAsync(
+        long targetProjectId,
+        PullRequest pull,
+        CommitStatus status,
+        CancellationToken cancellationToken
+    )
     {
-        var gate = await GitLabMergeGate.ReadAsync(api, project, pull.Number, cancellationToken);
+        var gate = await GitLabMergeGate.ReadAsync(api, targetProjectId, pull.Number, cancellationToken);
         if (gate is null || gate.Request.Sha != pull.Head)
         {
             // A newer push replaced the reviewed commit. The new head commit will receive its own status.
@@ -33,31 +38,43 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         }
 
         var job = new Job(status.Context, FormatState(status.State), status.TruncateDescription(MaxDescriptionLength), status.Url);
-        if (gate.Head is { } headPipeline && await IsPipelineForCommitAsync(project, headPipeline, pull.Head, cancellationToken))
+        if (
+            gate.HeadPipeline is { } headPipeline
+            && await IsPipelineForCommitAsync(targetProjectId, headPipeline, pull.Head, cancellationToken)
+        )
         {
-            var gatedJob = await KeepPendingUntilCiSucceedsAsync(project, gate.HiddenPipeline, pull.Head, job, cancellationToken);
+            var gatedJob = await KeepPendingUntilCiSucceedsAsync(targetProjectId, gate.HiddenPipeline, pull.Head, job, cancellationToken);
 
             // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
             var pipelineProjectId = headPipeline.ProjectId ?? sourceProjectId;
-            return await TryAddJobToPipelineAsync(project, pipelineProjectId, headPipeline, gatedJob, cancellationToken);
+            return await TryAddJobToPipelineAsync(targetProjectId, pipelineProjectId, headPipeline, gatedJob, cancellationToken);
         }
 
         // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If the
         // merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
-        var isAwaitingCi = gate.UsesCi || await RequiresMergeRequestPipelineAsync(project, cancellationToken);
+        var isAwaitingCi = gate.UsesCi || await RequiresMergeRequestPipelineAsync(targetProjectId, cancellationToken);
         if (isAwaitingCi)
         {
             return true;
         }
 
-        return await TryPostJobAsync(project, sourceProjectId, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
+        return await TryPostJobAsync(
+            targetProjectId,
+            sourceProjectId,
+            pull.Head,
+            job with
+            {
+                Ref = gate.Request.SourceBranch,
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>
     /// Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
     /// </summary>
     private async Task<Job> KeepPendingUntilCiSucceedsAsync(
-        long project,
+        long targetProjectId,
         GitLabPipeline? ciPipeline,
         string commit,
         Job job,
@@ -69,7 +86,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return job;
         }
 
-        if (!await IsPipelineForCommitAsync(project, ciPipeline, commit, cancellationToken))
+        if (!await IsPipelineForCommitAsync(targetProjectId, ciPipeline, commit, cancellationToken))
         {
             return job;
         }
@@ -85,29 +102,29 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     /// Returns true if the project blocks merges without a successful pipeline, and runs CI for merge requests. A merge request can then
     /// lack a pipeline because GitLab is still creating it, or because the project skips drafts.
     /// </summary>
-    private async Task<bool> RequiresMergeRequestPipelineAsync(long project, CancellationToken cancellationToken)
+    private async Task<bool> RequiresMergeRequestPipelineAsync(long targetProjectId, CancellationToken cancellationToken)
     {
-        var settings = await ReadSettingsAsync(project, cancellationToken);
+        var settings = await ReadSettingsAsync(targetProjectId, cancellationToken);
         var mustPipelinesSucceed = settings.OnlyAllowMergeIfPipelineSucceeds ?? false;
         if (!mustPipelinesSucceed)
         {
             return false;
         }
 
-        var path = $"projects/{project}/pipelines?source=merge_request_event&per_page=1";
+        var path = $"projects/{targetProjectId}/pipelines?source=merge_request_event&per_page=1";
         var pipelines = await GitLabMergeGate.ListPipelinesAsync(api, path, cancellationToken);
         return pipelines is [{ IsForMergeRequest: true }, ..];
     }
 
-    private Task<GitLabProject> ReadSettingsAsync(long project, CancellationToken cancellationToken) =>
-        api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{project}", body: null, cancellationToken);
+    private Task<GitLabProject> ReadSettingsAsync(long targetProjectId, CancellationToken cancellationToken) =>
+        api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{targetProjectId}", body: null, cancellationToken);
 
     /// <summary>
     /// Returns true if a pipeline runs for the given commit. Merged results pipelines and merge trains run on a temporary merge commit, and
     /// the API reveals their source commit only as a parent of that merge commit.
     /// </summary>
     private async Task<bool> IsPipelineForCommitAsync(
-        long project,
+        long targetProjectId,
         GitLabPipeline pipeline,
         string commit,
         CancellationToken cancellationToken
@@ -123,7 +140,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return false;
         }
 
-        var path = $"projects/{pipeline.ProjectId ?? project}/repository/commits/{Uri.EscapeDataString(pipeline.Sha ?? "")}";
+        var path = $"projects/{pipeline.ProjectId ?? targetProjectId}/repository/commits/{Uri.EscapeDataString(pipeline.Sha ?? "")}";
         var mergeCommit = await api.FindAsync<GitLabCommit>(HttpMethod.Get, path, body: null, cancellationToken);
         var parentIds = mergeCommit?.ParentIds ?? [];
         return parentIds.Contains(commit);
@@ -131,7 +148,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 
     /// <param name="pipelineProjectId">The ID of the project that contains the pipeline.</param>
     private async Task<bool> TryAddJobToPipelineAsync(
-        long project,
+        long targetProjectId,
         long pipelineProjectId,
         GitLabPipeline pipeline,
         Job job,
@@ -160,13 +177,13 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return true;
         }
 
-        if (currentStatus is null && await WouldUnblockMergeAsync(project, pipeline, cancellationToken))
+        if (currentStatus is null && await WouldUnblockMergeAsync(targetProjectId, pipeline, cancellationToken))
         {
             return true;
         }
 
         return await TryPostJobAsync(
-            project,
+            targetProjectId,
             pipelineProjectId,
             commit,
             job with
@@ -182,20 +199,20 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     /// Returns true if a pipeline blocks the merge although none of its jobs has run, for example because .gitlab-ci.yml is invalid. GitLab
     /// computes a pipeline's result from its jobs, so one successful commit status would make such a pipeline succeed.
     /// </summary>
-    private async Task<bool> WouldUnblockMergeAsync(long project, GitLabPipeline pipeline, CancellationToken cancellationToken)
+    private async Task<bool> WouldUnblockMergeAsync(long targetProjectId, GitLabPipeline pipeline, CancellationToken cancellationToken)
     {
         if (!pipeline.IsSkipped)
         {
             return pipeline.HasFailedToStart;
         }
 
-        var settings = await ReadSettingsAsync(project, cancellationToken);
+        var settings = await ReadSettingsAsync(targetProjectId, cancellationToken);
         var canMergeIfSkipped = settings.AllowMergeOnSkippedPipeline ?? false;
         return !canMergeIfSkipped;
     }
 
     private async Task<bool> TryPostJobAsync(
-        long project,
+        long targetProjectId,
         long pipelineProjectId,
         string commit,
         Job job,
@@ -210,7 +227,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);
         }
 
-        var isForkProject = pipelineProjectId != project;
+        var isForkProject = pipelineProjectId != targetProjectId;
         return response.Status switch
         {
             < HttpStatusCode.MultipleChoices => true,

@@ -59,7 +59,7 @@ internal sealed record GiteaPull(
 /// <summary>Forgejo returns null in place of a pull request that it cannot load.</summary>
 internal sealed class GiteaPullPage : List<GiteaPull?>, IIdentified
 {
-    public bool IsIdentified => true;
+    public bool HasIdentifier => true;
 }
 
 internal sealed record GiteaBranch(string? Ref, string? Sha, long RepoId, GiteaRepository? Repo);
@@ -68,12 +68,12 @@ internal sealed record GiteaRepository(long Id);
 
 internal sealed record GiteaUser(string? Login) : IIdentified
 {
-    public bool IsIdentified => Login is { Length: > 0 };
+    public bool HasIdentifier => Login is { Length: > 0 };
 }
 
 internal sealed record GiteaComment(long Id, string? Body, string? HtmlUrl, GiteaUser? User) : IIdentified
 {
-    public bool IsIdentified => Id > 0;
+    public bool HasIdentifier => Id > 0;
 
     public ForgeComment ToComment() => new(Id, Body ?? "", HtmlUrl);
 }

@@ -31,7 +31,7 @@ internal sealed class GiteaForge : IForge
     public string GetHeadRef(int number) => $"refs/pull/{number}/head";
 
     /// <summary>Lists the open pull requests for all target branches, because no branch filter works on both Gitea and Forgejo.</summary>
-    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
+    public async Task<OpenPulls> ListOpenPullsAsync(string targetBranch, CancellationToken cancellationToken)
     {
         var openPulls = new OpenPulls();
         for (var page = 1; ; page++)
@@ -47,13 +47,13 @@ internal sealed class GiteaForge : IForge
         }
     }
 
-    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedPullsAsync(CancellationToken cancellationToken)
     {
         var rows = await ListPullsAsync($"state=closed&sort=recentupdate&limit={MaxRecentlyClosed}&page=1", cancellationToken);
         return [.. rows.Select(row => row?.ToPullRequest()).OfType<PullRequest>()];
     }
 
-    public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
+    public async Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken) =>
         (
             await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repositoryPath}/pulls/{number}", body: null, cancellationToken)
         )?.ToPullRequest();

@@ -29,7 +29,7 @@ internal sealed class GiteaKind : IForgeKind
         return (new Uri($"https://{repositoryUrl.Authority}/{subpath}api/v1/"), $"{owner}/{repositoryName}");
     }
 
-    public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
+    public bool IsValidRepositoryName(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
 
     public IForge Open(ForgeOptions options, TimeProvider time) => new GiteaForge(options, time);
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// <param name="source">The repository URL and ref. A revision that was stored for a different URL or ref is ignored.</param>
 internal sealed class AcceptedRevision(string directory, string source)
 {
-    private readonly string _file = Path.Combine(directory, BareFolder.OwnPrefix + "accepted");
+    private readonly string _file = Path.Combine(directory, BareFolder.OperatorFilePrefix + "accepted");
 
     /// <summary>Returns null if the file is missing, is invalid, or was written for a different URL or ref.</summary>
     public string? Read()

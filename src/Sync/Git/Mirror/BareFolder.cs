@@ -8,9 +8,9 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed class BareFolder : IDisposable
 {
     /// <summary>The name prefix of the operator's own files in the folder. These files are kept when the repository is removed.</summary>
-    public const string OwnPrefix = "gitops-operator.";
+    public const string OperatorFilePrefix = "gitops-operator.";
 
-    private const string LockFile = OwnPrefix + "lock";
+    private const string LockFile = OperatorFilePrefix + "lock";
 
     /// <summary>The Git configuration key that stores the URL and the refs that the mirror was fetched from.</summary>
     private const string SourceKey = "gitops-operator.source";
@@ -37,7 +37,7 @@ internal sealed class BareFolder : IDisposable
             // The kernel releases the lock when the file is closed, so a crashed process cannot leave a stale lock.
             var lockFile = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             var folder = new BareFolder(path, lockFile);
-            RemoveLeftovers(path);
+            RemoveStaleLocksAndPartialPacks(path);
             return folder;
         }
         catch (IOException exception) when (exception.HResult == WouldBlock)
@@ -60,7 +60,7 @@ internal sealed class BareFolder : IDisposable
     /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
     /// </param>
-    public static void Prepare(string path, string url, string refsKey)
+    public static void InitializeRepository(string path, string url, string refsKey)
     {
         Repository.Init(path, isBare: true);
         using var repository = new Repository(path);
@@ -80,7 +80,8 @@ internal sealed class BareFolder : IDisposable
     }
 
     /// <summary>Returns true if the repository's Git configuration still contains the URL and refs that it was created for.</summary>
-    public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
+    public static bool HasRecordedSource(Repository repository) =>
+        repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
     /// <summary>An interrupted replacement leaves a corrupt repository, which the next operation detects.</summary>
     public void ReplaceWith(string sourceFolder)
@@ -122,7 +123,7 @@ internal sealed class BareFolder : IDisposable
     /// Removes the partial packs and stale lock files that a killed Git process left behind. The lock files would block all further Git
     /// commands.
     /// </summary>
-    public static void RemoveLeftovers(string path)
+    public static void RemoveStaleLocksAndPartialPacks(string path)
     {
         var recursiveSearch = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var lockFiles = Directory.EnumerateFiles(path, "*.lock", recursiveSearch);
@@ -147,7 +148,7 @@ internal sealed class BareFolder : IDisposable
         }
     }
 
-    public ObjectUsage Measure()
+    public ObjectUsage MeasureObjects()
     {
         var totalBytes = 0L;
         var fileCount = 0;
@@ -199,7 +200,7 @@ internal sealed class BareFolder : IDisposable
 
     public void Dispose() => _lockFile.Dispose();
 
-    private static bool IsOperatorFile(string name) => name.StartsWith(OwnPrefix, StringComparison.Ordinal);
+    private static bool IsOperatorFile(string name) => name.StartsWith(OperatorFilePrefix, StringComparison.Ordinal);
 }
 
 /// <summary>The disk space and the number of files that a repository's objects occupy.</summary>

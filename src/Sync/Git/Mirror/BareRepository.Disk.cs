@@ -33,13 +33,13 @@ internal sealed partial class BareRepository
     private long _proposalBytes;
 
     /// <summary>The size of the mirror in bytes when this operator process first measured the mirror. Null until then.</summary>
-    private long? _inheritedBytes;
+    private long? _bytesAtStartup;
 
     /// <summary>
     /// True if clearing the mirror could free enough disk space for a failed fetch to succeed. If temporary reservations caused the
     /// shortage, clearing is unnecessary, because those reservations will be released.
     /// </summary>
-    private bool IsWorthEmptying =>
+    private bool CanClearingFreeEnoughSpace =>
         _options.Share!.Disk.LongTermAvailableBytes <= _availableBytesAtLastShortage
         && EstimateDispensableBytes() > _availableBytesAtLastShortage / 4;
 
@@ -57,7 +57,7 @@ internal sealed partial class BareRepository
             return _proposalBytes;
         }
 
-        return _proposalBytes + (_inheritedBytes ?? 0);
+        return _proposalBytes + (_bytesAtStartup ?? 0);
     }
 
     private async Task<GitNetworkReply> CallWithinBudgetAsync(GitNetworkRequest request, CancellationToken cancellationToken)
@@ -91,7 +91,7 @@ internal sealed partial class BareRepository
         {
             var requestedBytes = Math.Min(desiredBytes, request.MaxBytes);
             var (reply, grantedBytes) = await ReserveSpaceAndFetchAsync(diskBudget, request, requestedBytes, cancellationToken);
-            var needsLargerReservation = reply.HasPassedMaxBytes && grantedBytes != request.MaxBytes;
+            var needsLargerReservation = reply.HasExceededMaxBytes && grantedBytes != request.MaxBytes;
             if (!needsLargerReservation)
             {
                 return reply;
@@ -121,11 +121,11 @@ internal sealed partial class BareRepository
         var reply = await _network.RunAsync(_options, request with { MaxBytes = grantedBytes }, cancellationToken);
         if (reply.Error is not null && Directory.Exists(request.Directory))
         {
-            BareFolder.RemoveLeftovers(request.Directory);
+            BareFolder.RemoveStaleLocksAndPartialPacks(request.Directory);
         }
 
         // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
-        if (_packInspection.RemoveOversized(request.Directory) is { } sizeError)
+        if (_packInspection.RemoveOversizedPacks(request.Directory) is { } sizeError)
         {
             reply = new() { Error = SyncErrorKind.TooLarge, Message = sizeError };
         }
@@ -166,7 +166,7 @@ internal sealed partial class BareRepository
     {
         _diskClaim ??= _options.Share?.Disk.CreateClaim();
         _diskClaim?.Set(Size);
-        _inheritedBytes ??= _diskClaim?.Bytes;
+        _bytesAtStartup ??= _diskClaim?.Bytes;
     }
 
     private sealed record ReservedFetch(GitNetworkReply Reply, long GrantedBytes);

@@ -23,10 +23,10 @@ internal sealed partial class BareRepository
     /// </summary>
     private static readonly TimeSpan MinLooseObjectAge = TimeSpan.FromHours(1);
 
-    private string PrunedSizeFile => Path.Combine(_directory, BareFolder.OwnPrefix + "pruned");
+    private string PrunedSizeFile => Path.Combine(_directory, BareFolder.OperatorFilePrefix + "pruned");
 
     /// <summary>The size of the mirror's objects on disk, in bytes. The value is 0 until the mirror is first used.</summary>
-    public long Size => Measure().Bytes;
+    public long Size => MeasureObjects().Bytes;
 
     /// <summary>
     /// Repacks the reachable objects into one pack and removes all other objects, such as the objects of closed pull requests and trial
@@ -41,7 +41,7 @@ internal sealed partial class BareRepository
     public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
     {
         using var lockScope = await LockAsync(cancellationToken);
-        var (bytesBefore, fileCount) = Measure();
+        var (bytesBefore, fileCount) = MeasureObjects();
         var bytesAfterLastPruning = ReadPrunedSize();
         var minGrowthBytes = growth ?? Math.Max(MinGrowthBytes, bytesAfterLastPruning / 2);
         var hasGrownEnough = bytesBefore - bytesAfterLastPruning >= minGrowthBytes;
@@ -52,7 +52,7 @@ internal sealed partial class BareRepository
 
         try
         {
-            await RunAsync(() => PackAsync(cancellationToken), cancellationToken);
+            await RunWithRebuildOnCorruptionAsync(() => RepackAndRemoveOldObjectsAsync(cancellationToken), cancellationToken);
         }
         catch (IOException exception) when (exception is not CorruptMirrorException)
         {
@@ -73,7 +73,7 @@ internal sealed partial class BareRepository
     /// <returns>The size in bytes before clearing, or null if the mirror was not cleared.</returns>
     public long? ClearIfFragmented()
     {
-        var (bytes, fileCount) = Measure();
+        var (bytes, fileCount) = MeasureObjects();
         if (fileCount <= MaxFiles)
         {
             return null;
@@ -86,12 +86,12 @@ internal sealed partial class BareRepository
     /// <summary>Removes all objects and refs. The caller must hold the lock from <c>LockAsync</c>.</summary>
     public void Clear() => ReplaceMirror(newFolder: null);
 
-    private async Task<bool> PackAsync(CancellationToken cancellationToken)
+    private async Task<bool> RepackAndRemoveOldObjectsAsync(CancellationToken cancellationToken)
     {
         _filesLock.EnterReadLock();
         try
         {
-            Prepare();
+            EnsureInitialized();
         }
         finally
         {
@@ -108,7 +108,7 @@ internal sealed partial class BareRepository
         }
         catch
         {
-            BareFolder.RemoveLeftovers(_directory);
+            BareFolder.RemoveStaleLocksAndPartialPacks(_directory);
             throw;
         }
 
@@ -126,12 +126,12 @@ internal sealed partial class BareRepository
         return true;
     }
 
-    private ObjectUsage Measure()
+    private ObjectUsage MeasureObjects()
     {
         _filesLock.EnterReadLock();
         try
         {
-            return _folder?.Measure() ?? default;
+            return _folder?.MeasureObjects() ?? default;
         }
         catch (IOException)
         {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// <summary>
 /// Manages a local bare mirror of a remote repository and has exclusive use of its folder. Each call opens its own libgit2 handle, so
 /// handles are never shared between threads. Callers must call <see cref="LockAsync"/> before they update refs or contact the remote. If
-/// the mirror is corrupt, <see cref="RunAsync"/> fetches a replacement into a separate folder. Intact objects remain readable until the
+/// the mirror is corrupt, <see cref="RunWithRebuildOnCorruptionAsync"/> fetches a replacement into a separate folder. Intact objects remain readable until the
 /// replacement is ready.
 /// </summary>
 internal sealed partial class BareRepository : IDisposable
@@ -78,7 +78,7 @@ internal sealed partial class BareRepository : IDisposable
         _filesLock.EnterReadLock();
         try
         {
-            Prepare();
+            EnsureInitialized();
             using var repository = new Repository(_directory);
             return read(repository);
         }
@@ -107,7 +107,7 @@ internal sealed partial class BareRepository : IDisposable
     /// operation, this method rebuilds the mirror and runs the operation on the new mirror.
     /// </summary>
     /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
-    public async Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
+    public async Task<T> RunWithRebuildOnCorruptionAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         var corruption = _corruption;
         if (corruption is null || !_rebuildBackoff.IsOver)
@@ -159,7 +159,7 @@ internal sealed partial class BareRepository : IDisposable
         {
             if (!hasSucceeded)
             {
-                BareFolder.RemoveLeftovers(_directory);
+                BareFolder.RemoveStaleLocksAndPartialPacks(_directory);
             }
         }
     }
@@ -167,7 +167,7 @@ internal sealed partial class BareRepository : IDisposable
     public async Task<GitNetworkReply> FetchTrackedRefAsync(CancellationToken cancellationToken)
     {
         var reply = await CallRemoteAsync(_trackedFetch, cancellationToken);
-        var shouldClearAndRetry = reply.Error == SyncErrorKind.Full && IsWorthEmptying;
+        var shouldClearAndRetry = reply.Error == SyncErrorKind.Full && CanClearingFreeEnoughSpace;
         if (!shouldClearAndRetry)
         {
             return reply;
@@ -185,14 +185,14 @@ internal sealed partial class BareRepository : IDisposable
         _filesLock.Dispose();
     }
 
-    private void Prepare()
+    private void EnsureInitialized()
     {
         lock (_openLock)
         {
             _folder ??= BareFolder.Acquire(_directory);
             if (!_isInitialized)
             {
-                BareFolder.Prepare(_directory, _options.Url, _refsKey);
+                BareFolder.InitializeRepository(_directory, _options.Url, _refsKey);
                 _isInitialized = true;
             }
         }
@@ -211,7 +211,7 @@ internal sealed partial class BareRepository : IDisposable
 
     private void ThrowIfSourceIsMissing(Repository repository)
     {
-        if (!BareFolder.IsPrepared(repository))
+        if (!BareFolder.HasRecordedSource(repository))
         {
             throw new CorruptMirrorException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.");
         }
@@ -264,7 +264,7 @@ internal sealed partial class BareRepository : IDisposable
         try
         {
             BareFolder.Delete(directory);
-            BareFolder.Prepare(directory, _options.Url, _refsKey);
+            BareFolder.InitializeRepository(directory, _options.Url, _refsKey);
             var reply = await CallWithinBudgetAsync(_trackedFetch with { Directory = directory }, cancellationToken);
             isCloned = reply.Error is null or SyncErrorKind.RefMissing;
             return reply;
@@ -301,7 +301,7 @@ internal sealed partial class BareRepository : IDisposable
             _isInitialized = newFolder is not null;
             _corruption = null;
             _proposalBytes = 0;
-            _inheritedBytes = 0;
+            _bytesAtStartup = 0;
         }
         finally
         {

@@ -23,7 +23,7 @@ public sealed partial class GitMirror
     /// <summary>Reads a file from the merged tree of a pull request. Returns null if the file is missing or too large.</summary>
     /// <exception cref="IOException">The mirror is corrupt.</exception>
     public SourceFile? ReadFileOfTree(string tree, string path) =>
-        _repository.Read(repository => ReadEntry(repository, repository.Lookup<Tree>(tree)?[path], path));
+        _repository.Read(repository => ReadFileWithinSizeLimit(repository, repository.Lookup<Tree>(tree)?[path], path));
 
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
@@ -35,7 +35,7 @@ public sealed partial class GitMirror
         });
 
     private SourceFile? ReadFile(string commit, string path) =>
-        _repository.Read(repository => ReadEntry(repository, GetCommit(repository, commit)[path], path));
+        _repository.Read(repository => ReadFileWithinSizeLimit(repository, GetCommit(repository, commit)[path], path));
 
     private string? FindCommitBeforeLastChange(string commit, string path)
     {
@@ -43,7 +43,7 @@ public sealed partial class GitMirror
         return lastChangeCommit is null ? null : FindParent(lastChangeCommit);
     }
 
-    private SourceFile? ReadEntry(Repository repository, TreeEntry? treeEntry, string path)
+    private SourceFile? ReadFileWithinSizeLimit(Repository repository, TreeEntry? treeEntry, string path)
     {
         if (treeEntry is null)
         {

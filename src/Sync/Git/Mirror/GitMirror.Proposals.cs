@@ -17,15 +17,15 @@ public sealed partial class GitMirror
     private volatile bool _mayHaveGarbage = true;
 
     /// <summary>Fetches a pull request's ref into the mirror without updating the configured ref.</summary>
-    /// <param name="name">The local name for the ref, such as a pull request number.</param>
+    /// <param name="proposalName">The local name for the ref, such as a pull request number.</param>
     /// <returns>The commit that the ref points to, or the error that prevented the fetch.</returns>
     public async Task<(string? Commit, SyncError? Error)> FetchProposalAsync(
         string remoteRef,
-        string name,
+        string proposalName,
         CancellationToken cancellationToken
     )
     {
-        if (!RefSelector.IsUsable(remoteRef) || RefSelector.IsCommit(remoteRef))
+        if (!RefSelector.IsValidRef(remoteRef) || RefSelector.IsCommit(remoteRef))
         {
             var message = $"Invalid ref '{Redaction.Sanitize(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature.";
             return (null, new(SyncErrorKind.RefMissing, message));
@@ -33,7 +33,7 @@ public sealed partial class GitMirror
 
         try
         {
-            var (commit, error) = await LockAndFetchProposalAsync(remoteRef, name, cancellationToken);
+            var (commit, error) = await LockAndFetchProposalAsync(remoteRef, proposalName, cancellationToken);
             var canPruningHelp = error is { Kind: SyncErrorKind.Full } && _mayHaveGarbage;
             if (!canPruningHelp)
             {
@@ -42,7 +42,7 @@ public sealed partial class GitMirror
 
             _mayHaveGarbage = false;
             await _repository.PruneAsync(growth: 0, cancellationToken);
-            return await LockAndFetchProposalAsync(remoteRef, name, cancellationToken);
+            return await LockAndFetchProposalAsync(remoteRef, proposalName, cancellationToken);
         }
         catch (CorruptMirrorException exception)
         {
@@ -55,12 +55,12 @@ public sealed partial class GitMirror
     }
 
     /// <summary>Removes a pull request's ref, so that its objects can be pruned.</summary>
-    public async Task RemoveProposalAsync(string name, CancellationToken cancellationToken)
+    public async Task RemoveProposalAsync(string proposalName, CancellationToken cancellationToken)
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
         _repository.Read(repository =>
         {
-            if (repository.Refs[ProposalsRef + name] is { } reference)
+            if (repository.Refs[ProposalsRef + proposalName] is { } reference)
             {
                 _mayHaveGarbage = true;
                 repository.Refs.Remove(reference);
@@ -96,10 +96,10 @@ public sealed partial class GitMirror
         });
 
     /// <summary>Returns the newest common ancestor. Returns null if there is none, or if a commit is not in the mirror.</summary>
-    public string? FindMergeBase(string first, string secondId) =>
+    public string? FindMergeBase(string firstId, string secondId) =>
         _repository.Read(repository =>
         {
-            var firstCommit = RefSelector.IsCommit(first) ? repository.Lookup<Commit>(first) : null;
+            var firstCommit = RefSelector.IsCommit(firstId) ? repository.Lookup<Commit>(firstId) : null;
             if (firstCommit is null)
             {
                 return null;
@@ -112,7 +112,7 @@ public sealed partial class GitMirror
     /// <summary>
     /// Returns true if a revision is the given commit or a descendant of that commit. Returns false if the commit is not in the mirror.
     /// </summary>
-    public bool Contains(string revision, string commit) =>
+    public bool RevisionContainsCommit(string revision, string commit) =>
         _repository.Read(repository =>
         {
             var possibleAncestor = repository.Lookup<Commit>(commit);
@@ -160,17 +160,20 @@ public sealed partial class GitMirror
 
     private async Task<(string? Commit, SyncError? Error)> LockAndFetchProposalAsync(
         string remoteRef,
-        string name,
+        string proposalName,
         CancellationToken cancellationToken
     )
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
-        return await _repository.RunAsync(() => FetchProposalUnderLockAsync(remoteRef, name, cancellationToken), cancellationToken);
+        return await _repository.RunWithRebuildOnCorruptionAsync(
+            () => FetchProposalUnderLockAsync(remoteRef, proposalName, cancellationToken),
+            cancellationToken
+        );
     }
 
     private async Task<(string? Commit, SyncError? Error)> FetchProposalUnderLockAsync(
         string remoteRef,
-        string name,
+        string proposalName,
         CancellationToken cancellationToken
     )
     {
@@ -178,13 +181,13 @@ public sealed partial class GitMirror
         var request = new GitNetworkRequest
         {
             Operation = GitNetworkOperation.Fetch,
-            RemoteRefs = RefSelector.ListCandidates(remoteRef),
-            LocalRef = ProposalsRef + name,
+            RemoteRefs = RefSelector.ListCandidateRefs(remoteRef),
+            LocalRef = ProposalsRef + proposalName,
             MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeBytes, 0)),
             IsProposal = true,
         };
         var reply = await _repository.CallRemoteAsync(request, cancellationToken);
-        var isMirrorFull = reply.HasPassedMaxBytes && freeBytes < Options.Limits.MaxFetchBytes;
+        var isMirrorFull = reply.HasExceededMaxBytes && freeBytes < Options.Limits.MaxFetchBytes;
         if (isMirrorFull)
         {
             var message =
@@ -198,7 +201,7 @@ public sealed partial class GitMirror
             return (null, SyncErrors.CreateReadError(kind, reply.Message, Options with { Ref = remoteRef }));
         }
 
-        var commit = _repository.Read(repository => (Peel(repository, reply.RemoteId) as Commit)?.Sha);
+        var commit = _repository.Read(repository => (ResolveTagTarget(repository, reply.RemoteId) as Commit)?.Sha);
         if (commit is null)
         {
             return (null, SyncErrors.CreateReadError(SyncErrorKind.RefMissing, reason: "", Options with { Ref = remoteRef }));

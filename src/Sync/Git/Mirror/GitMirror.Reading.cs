@@ -27,8 +27,8 @@ public sealed partial class GitMirror
         _repository.Read(repository =>
         {
             var tree = GetCommit(repository, revision).Tree;
-            var request = CreateRequest($"revision {revision[..12]}") with { Mode = mode ?? Mode };
-            return Read(repository, tree, request, chargeBytes);
+            var request = CreateRenderRequest($"revision {revision[..12]}") with { Mode = mode ?? Mode };
+            return ReadOrRenderManifests(repository, tree, request, chargeBytes);
         });
 
     /// <summary>Reads the manifest files from the merged tree of a pull request.</summary>
@@ -39,12 +39,12 @@ public sealed partial class GitMirror
         {
             var root =
                 repository.Lookup<Tree>(tree) ?? throw new IOException($"Cannot find tree {tree} in the mirror {repository.Info.Path}.");
-            return Read(repository, root, CreateRequest(name) with { IsPullRequest = true }, chargeBytes);
+            return ReadOrRenderManifests(repository, root, CreateRenderRequest(name) with { IsPullRequest = true }, chargeBytes);
         });
 
     public bool HasInTree(string tree, string path) => _repository.Read(repository => repository.Lookup<Tree>(tree)?[path] is not null);
 
-    private RenderRequest CreateRequest(string treeName)
+    private RenderRequest CreateRenderRequest(string treeName)
     {
         var identity = new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref)
         {
@@ -53,7 +53,7 @@ public sealed partial class GitMirror
         return new(treeName, Options.Path, Mode, identity) { Share = Options.Share, MissingIsCorrupt = _repository.MayRebuild };
     }
 
-    private RevisionFiles Read(Repository repository, Tree tree, RenderRequest request, Action<long>? chargeBytes)
+    private RevisionFiles ReadOrRenderManifests(Repository repository, Tree tree, RenderRequest request, Action<long>? chargeBytes)
     {
         var root = new GitRoot(repository, tree);
         return Renderer is null

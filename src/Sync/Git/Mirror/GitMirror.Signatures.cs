@@ -42,7 +42,7 @@ public sealed partial class GitMirror
 
     private RevisionSignatures? FindSignatures(Repository repository, string fetchedId)
     {
-        if (Peel(repository, fetchedId) is not Commit commit)
+        if (ResolveTagTarget(repository, fetchedId) is not Commit commit)
         {
             return null;
         }

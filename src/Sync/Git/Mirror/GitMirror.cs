@@ -37,10 +37,10 @@ public sealed partial class GitMirror : IDisposable
     /// The last revision that the operator accepted from the remote repository. The value is preserved across restarts. It is null if no
     /// trusted revision is known or the mirror's folder is unreadable. In those cases, the next poll reports the cause.
     /// </summary>
-    public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
+    public string? Revision => AcceptedRevisionId is { } accepted && IsTrusted(accepted) ? accepted : null;
 
     /// <summary>The most recently accepted revision, even if its signature is unverified or no longer valid.</summary>
-    private string? Accepted => _revision ??= _acceptedRevisionFile.Read() ?? ReadAcceptedRef();
+    private string? AcceptedRevisionId => _revision ??= _acceptedRevisionFile.Read() ?? ReadAcceptedRef();
 
     /// <summary>
     /// Sets the last accepted revision, overriding the value that is stored on disk. The stored value can be outdated, because another
@@ -70,7 +70,7 @@ public sealed partial class GitMirror : IDisposable
         var trackedFetch = new GitNetworkRequest
         {
             Operation = GitNetworkOperation.Fetch,
-            RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.ListCandidates(options.Ref),
+            RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.ListCandidateRefs(options.Ref),
             LocalRef = FetchedRef,
             MaxBytes = options.Limits.MaxFetchBytes,
         };
@@ -83,8 +83,8 @@ public sealed partial class GitMirror : IDisposable
         using var lockScope = await _repository.LockAsync(cancellationToken);
         try
         {
-            var result = await _repository.RunAsync(() => FetchAndAcceptAsync(cancellationToken), cancellationToken);
-            if (result is PollResult.Failed && Options.IsSigned && Accepted is { } acceptedRevision)
+            var result = await _repository.RunWithRebuildOnCorruptionAsync(() => FetchAndAcceptAsync(cancellationToken), cancellationToken);
+            if (result is PollResult.Failed && Options.IsSigned && AcceptedRevisionId is { } acceptedRevision)
             {
                 // The poll failed, but the previously accepted revision may still be valid. Verify its signature, so that the operator can
                 // keep using that revision.
@@ -108,7 +108,7 @@ public sealed partial class GitMirror : IDisposable
     public bool HasPath(string revision, string path) => _repository.Read(repository => GetCommit(repository, revision)[path] is not null);
 
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public RevisionInfo Describe(string revision) =>
+    public RevisionInfo ReadRevisionInfo(string revision) =>
         _repository.Read(repository =>
         {
             var commit = GetCommit(repository, revision);
@@ -130,7 +130,7 @@ public sealed partial class GitMirror : IDisposable
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public ImmutableDictionary<ManifestFiles, string> FindLastChanges(string revision, IEnumerable<ManifestFiles> manifests) =>
-        _repository.Read(repository => _lastChanges.Find(repository, GetCommit(repository, revision), manifests));
+        _repository.Read(repository => _lastChanges.FindForManifests(repository, GetCommit(repository, revision), manifests));
 
     /// <summary>The size of the mirror on disk, in bytes.</summary>
     public long Size => _repository.Size;
@@ -173,7 +173,7 @@ public sealed partial class GitMirror : IDisposable
 
     private PollResult AcceptAndStoreRevision(string fetchedId, string remoteRef)
     {
-        var previousRevision = Accepted;
+        var previousRevision = AcceptedRevisionId;
         var pollResult = _repository.Read(repository => AcceptFetchedObject(repository, previousRevision, fetchedId, remoteRef));
         if (pollResult is PollResult.Advanced { Revision: var newRevision })
         {
@@ -186,7 +186,7 @@ public sealed partial class GitMirror : IDisposable
 
     private PollResult AcceptFetchedObject(Repository repository, string? previousRevision, string fetchedId, string remoteRef)
     {
-        var fetchedObject = Peel(repository, fetchedId);
+        var fetchedObject = ResolveTagTarget(repository, fetchedId);
         if (fetchedObject is Commit commit)
         {
             return AdvanceToCommit(repository, previousRevision, commit, remoteRef);
@@ -254,11 +254,11 @@ public sealed partial class GitMirror : IDisposable
     }
 
     /// <summary>Points a ref at the accepted commit, so that pruning keeps the commit even if the branch changes.</summary>
-    private static void UpdateAcceptedRef(Repository repository, Commit accepted)
+    private static void UpdateAcceptedRef(Repository repository, Commit acceptedCommit)
     {
-        if (repository.Refs[AcceptedRef]?.TargetIdentifier != accepted.Sha)
+        if (repository.Refs[AcceptedRef]?.TargetIdentifier != acceptedCommit.Sha)
         {
-            repository.Refs.Add(AcceptedRef, accepted.Id, allowOverwrite: true);
+            repository.Refs.Add(AcceptedRef, acceptedCommit.Id, allowOverwrite: true);
         }
     }
 
@@ -277,7 +277,7 @@ public sealed partial class GitMirror : IDisposable
     }
 
     /// <summary>Follows a chain of annotated tags to its final target. Returns null if an object is missing.</summary>
-    private static GitObject? Peel(Repository repository, string id)
+    private static GitObject? ResolveTagTarget(Repository repository, string id)
     {
         var target = repository.Lookup(id);
         while (target is TagAnnotation tag)

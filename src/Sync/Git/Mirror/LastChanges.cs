@@ -18,7 +18,11 @@ internal sealed class LastChanges(int maxCommits)
         CachedLastChange
     >.Empty;
 
-    public ImmutableDictionary<ManifestFiles, string> Find(Repository repository, Commit start, IEnumerable<ManifestFiles> manifests)
+    public ImmutableDictionary<ManifestFiles, string> FindForManifests(
+        Repository repository,
+        Commit start,
+        IEnumerable<ManifestFiles> manifests
+    )
     {
         var existingManifests = manifests
             .Distinct()
@@ -36,7 +40,7 @@ internal sealed class LastChanges(int maxCommits)
         return lastChangeByManifest.ToImmutableDictionary();
     }
 
-    /// <summary>Uses the cached results of <see cref="Find"/> but does not update the cache.</summary>
+    /// <summary>Uses the cached results of <see cref="FindForManifests"/> but does not update the cache.</summary>
     /// <returns>The commit ID. Null if the file does not exist, or if no change is found within <c>maxCommits</c> commits.</returns>
     public string? FindForFile(Repository repository, Commit start, string path)
     {

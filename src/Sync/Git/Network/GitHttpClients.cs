@@ -8,7 +8,7 @@ internal sealed class GitHttpClients : IDisposable
 {
     private readonly ConcurrentDictionary<(string? CaFile, string? Proxy), HttpClient> _clients = [];
 
-    public HttpClient Get(RepositoryOptions options, Uri url)
+    public HttpClient GetOrCreateClient(RepositoryOptions options, Uri url)
     {
         var proxy = ProxyChoice.FindProxy(url, options.Proxy, Environment.GetEnvironmentVariable);
         return _clients.GetOrAdd((options.CaFile, proxy?.AbsoluteUri), _ => CreateClient(options, url));

@@ -36,7 +36,7 @@ internal sealed class GitLogin
         {
             // Identify the credentials by the token source instead of the token. Otherwise, each token renewal would reset the backoff that
             // follows an authentication failure.
-            var (issuedToken, error) = await tokenSource.GetAsync(cancellationToken);
+            var (issuedToken, error) = await tokenSource.GetTokenAsync(cancellationToken);
             if (error is not null)
             {
                 return (null, error);
@@ -57,7 +57,7 @@ internal sealed class GitLogin
     }
 
     /// <summary>Removes the token from a text, in both its plain and its encoded forms.</summary>
-    public string Redact(string text) => new Redaction(_username, _token).Apply(text);
+    public string Redact(string text) => new Redaction(_username, _token).Redact(text);
 
     private static (GitLogin? Login, SyncError? Error) CreateForSsh(string[] credentialFiles)
     {

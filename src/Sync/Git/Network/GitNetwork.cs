@@ -46,7 +46,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var outcome = reply switch
         {
             { Error: { } errorKind } => errorKind.ToString(),
-            { Rejected: true } => "rejected",
+            { IsPushRejected: true } => "rejected",
             _ => "ok",
         };
         SyncMetrics.RecordCall(request.Operation.ToString(), outcome, time.GetElapsedTime(startedAt));
@@ -104,7 +104,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
 
         var call = GitBackoffRules.IdentifyCall(options, login, request.Operation);
-        if (_backoffs.Find(call) is { } backoff)
+        if (_backoffs.FindLongestBackoff(call) is { } backoff)
         {
             return GitBackoffRules.ToReply(backoff.Failure);
         }
@@ -133,7 +133,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 return reply;
             }
 
-            var shouldRetry = await options.Tokens.WaitIfNewAsync(cancellationToken);
+            var shouldRetry = await options.Tokens.WaitIfTokenIsNewAsync(cancellationToken);
             if (!shouldRetry)
             {
                 return reply;
@@ -290,7 +290,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             {
                 Error = SyncErrorKind.TooLarge,
                 Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes (limits.maxFetchBytes)",
-                HasPassedMaxBytes = true,
+                HasExceededMaxBytes = true,
             };
         }
 
@@ -329,7 +329,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
 
         var rejectionReason = rejectionLine.Split('\t')[^1];
-        return new() { Rejected = true, Message = $"{rejectionReason} {GitNetworkErrors.ExtractReason(exit.Errors)}".Trim() };
+        return new() { IsPushRejected = true, Message = $"{rejectionReason} {GitNetworkErrors.ExtractReason(exit.Errors)}".Trim() };
     }
 
     private Task<ChildExit> RunGitAsync(

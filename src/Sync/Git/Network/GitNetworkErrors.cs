@@ -5,7 +5,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>Classifies a <c>git</c> failure by its error output, because Git uses the same exit code for all failures.</summary>
 internal static partial class GitNetworkErrors
 {
-    public const string OtherObjectFormat = "the repository uses SHA-256 object IDs, but only SHA-1 is supported";
+    public const string UnsupportedObjectFormatMessage = "the repository uses SHA-256 object IDs, but only SHA-1 is supported";
 
     private const int MaxLines = 3;
 
@@ -86,13 +86,13 @@ internal static partial class GitNetworkErrors
 
         if (ContainsText(trustedText, "mismatched algorithms") || ContainsText(trustedText, "unknown object format"))
         {
-            return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
+            return new() { Error = SyncErrorKind.Unsupported, Message = UnsupportedObjectFormatMessage };
         }
 
         var reason = ExtractReason(output);
         var httpStatus = FindHttpStatus(trustedText);
         var sshErrorKind = isSsh ? SshErrors.Classify(trustedText, reason) : null;
-        var errorKind = httpStatus is null ? sshErrorKind : Classify(httpStatus.Value);
+        var errorKind = httpStatus is null ? sshErrorKind : ClassifyHttpStatus(httpStatus.Value);
         return new()
         {
             Error = errorKind ?? ClassifyErrorOutput(trustedText),
@@ -115,7 +115,7 @@ internal static partial class GitNetworkErrors
 
         if (Array.Exists(MissingProgramMessages, fragment => ContainsText(trustedText, fragment)))
         {
-            return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {GitProgram.Requirement}" };
+            return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {GitProgram.InstallationAdvice}" };
         }
 
         if (UnknownUser.IsReportedIn(trustedText))
@@ -126,7 +126,7 @@ internal static partial class GitNetworkErrors
         return null;
     }
 
-    public static SyncErrorKind Classify(int status) =>
+    public static SyncErrorKind ClassifyHttpStatus(int status) =>
         status switch
         {
             401 or 403 => SyncErrorKind.Auth,

@@ -47,7 +47,7 @@ internal sealed record GitNetworkReply
     public bool MayBeCorruption { get; init; }
 
     /// <summary>True if the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
-    public bool HasPassedMaxBytes { get; init; }
+    public bool HasExceededMaxBytes { get; init; }
 
     /// <summary>True if the server reported a rate limit. The rate limit also applies to other repositories on that server.</summary>
     public bool IsRateLimit { get; init; }
@@ -61,5 +61,5 @@ internal sealed record GitNetworkReply
     public string RemoteId { get; init; } = "";
 
     /// <summary>True if the server rejected the push. <c>Message</c> contains the reason.</summary>
-    public bool Rejected { get; init; }
+    public bool IsPushRejected { get; init; }
 }

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal sealed partial class GitProgram(string file, bool isLinux)
 {
     /// <summary>The fix to suggest if a required program is missing or too old.</summary>
-    public const string Requirement = "Install Git 2.32 or later. SSH repositories also require an SSH client";
+    public const string InstallationAdvice = "Install Git 2.32 or later. SSH repositories also require an SSH client";
 
     /// <summary>The first Git version that supports GIT_CONFIG_GLOBAL, which the operator uses to pass the token and the proxy.</summary>
     private static readonly Version MinVersion = new(2, 32);
@@ -53,7 +53,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         var exit = await RunCommandAsync(CreateCommand(versionCall, configurationFile: "/dev/null", onProgress), cancellationToken);
         if (Version.TryParse(VersionNumberPattern().Match(exit.Output).Value, out var version) && version < MinVersion)
         {
-            throw new IOException($"{file} version {version} is too old. {Requirement}");
+            throw new IOException($"{file} version {version} is too old. {InstallationAdvice}");
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     }
 
     private IOException CreateStartError(string reason, Exception? cause) =>
-        new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {Requirement}", cause);
+        new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {InstallationAdvice}", cause);
 
     [GeneratedRegex(@"(?<=\Agit version )\d+\.\d+")]
     private static partial Regex VersionNumberPattern();

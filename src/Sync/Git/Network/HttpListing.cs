@@ -145,7 +145,7 @@ internal sealed class HttpListing : IDisposable
 
         if (await AdvertisesSha256Async(lines, cancellationToken))
         {
-            return CreateFailure(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
+            return CreateFailure(SyncErrorKind.Unsupported, GitNetworkErrors.UnsupportedObjectFormatMessage);
         }
 
         return refs.Count == 0 ? new() : await QueryRefsAsync(call, refs, cancellationToken);
@@ -251,7 +251,7 @@ internal sealed class HttpListing : IDisposable
         var url = new Uri(call.Location.Url + path);
         var sentLogin = call.Location.MaySendLogin ? call.Login : null;
         using var request = CreateRequest(url, query, sentLogin);
-        var client = _clients.Get(call.Options, url);
+        var client = _clients.GetOrCreateClient(call.Options, url);
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
 
         var wasLoginWithheld = sentLogin != call.Login;
@@ -311,7 +311,7 @@ internal sealed class HttpListing : IDisposable
         var reason = status == 401 && !hasLogin ? "HTTP 401, no credentials were sent" : $"HTTP {status}";
         var errorText = await ReadErrorTextAsync(response, cancellationToken);
         var message = errorText.Length > 0 ? $"{reason}: {errorText}" : reason;
-        return CreateFailure(GitNetworkErrors.Classify(status), message) with
+        return CreateFailure(GitNetworkErrors.ClassifyHttpStatus(status), message) with
         {
             IsRateLimit = status == 429,
             RetryAfter = response.Headers.RetryAfter?.Delta,

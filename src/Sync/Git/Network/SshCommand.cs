@@ -46,7 +46,7 @@ internal static partial class SshCommand
     }
 
     /// <summary>Returns whether a file path is safe to use without quoting in the command and in SSH options.</summary>
-    public static bool IsUsable(string path) => PlainPathPattern().IsMatch(path);
+    public static bool IsSafeUnquotedPath(string path) => PlainPathPattern().IsMatch(path);
 
     [GeneratedRegex(@"\A/[A-Za-z0-9._/+@-]+\z")]
     private static partial Regex PlainPathPattern();

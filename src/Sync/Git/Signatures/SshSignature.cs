@@ -4,7 +4,7 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// Verifies an SSH signature. The key must be valid now, not just at the time of the commit, because the holder of an expired key could
 /// backdate a commit.
 /// </summary>
-internal sealed class SshSignature(string file, string payload)
+internal sealed class SshSignature(string signatureFile, string payload)
 {
     /// <exception cref="IOException">ssh-keygen failed to start or timed out.</exception>
     public async Task<bool> IsTrustedAsync(string keysFile, CancellationToken cancellationToken)
@@ -29,7 +29,7 @@ internal sealed class SshSignature(string file, string payload)
     /// invalid.
     /// </summary>
     /// <exception cref="IOException">ssh-keygen failed without checking the signature.</exception>
-    public async Task<string?> FindKeyAsync(CancellationToken cancellationToken)
+    public async Task<string?> FindSigningKeyAsync(CancellationToken cancellationToken)
     {
         var keygenResult = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.SignatureNamespace], cancellationToken);
         if (keygenResult.Succeeded)
@@ -43,5 +43,5 @@ internal sealed class SshSignature(string file, string payload)
     }
 
     private Task<SshKeygenResult> RunKeygenAsync(string[] arguments, CancellationToken cancellationToken) =>
-        SshKeygen.RunAsync([.. arguments, "-s", file], payload, cancellationToken);
+        SshKeygen.RunAsync([.. arguments, "-s", signatureFile], payload, cancellationToken);
 }

@@ -57,7 +57,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
                 return null;
             }
 
-            var signingKey = await sshSignature.FindKeyAsync(cancellationToken);
+            var signingKey = await sshSignature.FindSigningKeyAsync(cancellationToken);
             return signingKey is null ? InvalidSignature : $"the signing key ({signingKey}) is not listed in {sshFile}";
         }
         finally

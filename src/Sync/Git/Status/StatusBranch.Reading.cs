@@ -24,7 +24,10 @@ public sealed partial class StatusBranch
     )
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
-        return await _repository.RunAsync(() => FetchAndReadFolderAsync(folder, chargeBytes, cancellationToken), cancellationToken);
+        return await _repository.RunWithRebuildOnCorruptionAsync(
+            () => FetchAndReadFolderAsync(folder, chargeBytes, cancellationToken),
+            cancellationToken
+        );
     }
 
     private async Task<IReadOnlyDictionary<string, string>> FetchAndReadFolderAsync(
@@ -33,7 +36,7 @@ public sealed partial class StatusBranch
         CancellationToken cancellationToken
     )
     {
-        var fetchError = IsCached ? null : await FetchAsync(cancellationToken);
+        var fetchError = IsTipCached ? null : await FetchTipAsync(cancellationToken);
         if (fetchError is not null)
         {
             throw new IOException(fetchError.ToString());
@@ -48,14 +51,14 @@ public sealed partial class StatusBranch
         {
             return new StatusFolderReader(repository, chargeBytes).Read(FindTip(repository)?[folder]);
         }
-        catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
+        catch (LibGit2SharpException exception) when (DetectCorruptRemoteTip(exception, repository))
         {
             throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Sanitize(exception.Message)}", exception);
         }
     }
 
     /// <summary>The remote is assumed to be corrupt if the tip is still unreadable after the local copy was rebuilt.</summary>
-    private bool IsRemoteCorrupt(LibGit2SharpException exception, Repository repository)
+    private bool DetectCorruptRemoteTip(LibGit2SharpException exception, Repository repository)
     {
         if (LibGit2.IsResourceError(exception.Message))
         {

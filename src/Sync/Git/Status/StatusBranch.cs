@@ -34,7 +34,7 @@ public sealed partial class StatusBranch : IDisposable
     /// The last known tip commit of the status branch, and the status that the commit contains. This lets the next commit write only the
     /// files that changed.
     /// </summary>
-    private WrittenStatus? _written;
+    private WrittenStatus? _lastWrittenStatus;
 
     private StatusBranch(BareRepository repository, string name, TimeProvider time, Random random)
     {
@@ -56,7 +56,7 @@ public sealed partial class StatusBranch : IDisposable
 
     private StatusAuthor Author => _repository.Options.StatusAuthor;
 
-    private bool IsCached => _tipConfirmedAt is { } lastSeen && _time.GetElapsedTime(lastSeen) < CacheTtl;
+    private bool IsTipCached => _tipConfirmedAt is { } lastSeen && _time.GetElapsedTime(lastSeen) < CacheTtl;
 
     /// <param name="directory">
     /// The folder for this branch's exclusive use, separate from the mirror. It is created if it does not exist.
@@ -75,7 +75,7 @@ public sealed partial class StatusBranch : IDisposable
     )
     {
         var name = $"{Prefix}{id}";
-        if (id.Contains('/') || !RefSelector.IsUsable(name))
+        if (id.Contains('/') || !RefSelector.IsValidRef(name))
         {
             throw new ArgumentException(
                 $"The ID '{Redaction.Sanitize(id)}' is not valid in a branch name. Use only letters, digits and hyphens.",
@@ -83,7 +83,7 @@ public sealed partial class StatusBranch : IDisposable
             );
         }
 
-        if (RefSelector.ListCandidates(options.Ref).Contains($"refs/heads/{name}"))
+        if (RefSelector.ListCandidateRefs(options.Ref).Contains($"refs/heads/{name}"))
         {
             throw new ArgumentException(
                 $"Cannot read manifests from {options.Ref}, because it is the status branch. Set ref to a different branch.",
@@ -110,11 +110,14 @@ public sealed partial class StatusBranch : IDisposable
     /// <exception cref="ArgumentException">The status has an invalid file path or source commit.</exception>
     public async Task<StatusWriteResult> WriteAsync(StatusCommit status, CancellationToken cancellationToken)
     {
-        status.ThrowIfUnusable();
+        status.ThrowIfInvalid();
         using var lockScope = await _repository.LockAsync(cancellationToken);
         try
         {
-            return await _repository.RunAsync(() => WriteWithRetriesAsync(status, cancellationToken), cancellationToken);
+            return await _repository.RunWithRebuildOnCorruptionAsync(
+                () => WriteWithRetriesAsync(status, cancellationToken),
+                cancellationToken
+            );
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -143,16 +146,16 @@ public sealed partial class StatusBranch : IDisposable
     /// <returns>The final result, or null if the write should be retried after a concurrent push.</returns>
     private async Task<StatusWriteResult?> AttemptWriteAsync(StatusCommit status, int attempt, CancellationToken cancellationToken)
     {
-        var fetchError = IsCached ? null : await FetchAsync(cancellationToken);
+        var fetchError = IsTipCached ? null : await FetchTipAsync(cancellationToken);
         if (fetchError is not null)
         {
             return new StatusWriteResult.Failed(fetchError);
         }
 
         var draft = _repository.Read(repository => BuildDraft(repository, status));
-        if (draft.OtherCluster is not null)
+        if (draft.OtherClusterId is not null)
         {
-            Conflict = SyncErrors.CreateWriteError(SyncErrorKind.OtherCluster, $"ID {draft.OtherCluster}", _repository.Options, Name);
+            Conflict = SyncErrors.CreateWriteError(SyncErrorKind.OtherCluster, $"ID {draft.OtherClusterId}", _repository.Options, Name);
 
             // Discard the cached branch tip. Users resolve the conflict by deleting the branch, and the next status update must detect that
             // deletion.
@@ -163,7 +166,7 @@ public sealed partial class StatusBranch : IDisposable
         Conflict = null;
         if (draft.Commit is null)
         {
-            _written = new(draft.Tip!, status);
+            _lastWrittenStatus = new(draft.Tip!, status);
             return new StatusWriteResult.Unchanged();
         }
 
@@ -178,7 +181,7 @@ public sealed partial class StatusBranch : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var commit = await SignAsync(draft.Commit!, cancellationToken);
+        var commit = await SignIfConfiguredAsync(draft.Commit!, cancellationToken);
 
         // Invalidate the cached tip until the server responds, because a push that times out may still have succeeded.
         _tipConfirmedAt = null;
@@ -188,14 +191,14 @@ public sealed partial class StatusBranch : IDisposable
             return CreateFailure(errorKind, reply.Message);
         }
 
-        if (reply.Rejected)
+        if (reply.IsPushRejected)
         {
             return await RefetchAndFindPermanentFailureAsync(reply, draft.Tip, attempt, cancellationToken);
         }
 
         SetFetchedRef(commit);
         _tipConfirmedAt = _time.GetTimestamp();
-        _written = new(commit, status);
+        _lastWrittenStatus = new(commit, status);
         return new StatusWriteResult.Written(commit, attempt) { Replaced = draft.TipError };
     }
 
@@ -207,7 +210,7 @@ public sealed partial class StatusBranch : IDisposable
         CancellationToken cancellationToken
     )
     {
-        if (await FetchAsync(cancellationToken) is { } refetchError)
+        if (await FetchTipAsync(cancellationToken) is { } refetchError)
         {
             return new StatusWriteResult.Failed(refetchError);
         }
@@ -245,7 +248,7 @@ public sealed partial class StatusBranch : IDisposable
         new(SyncErrors.CreateWriteError(kind, reason, _repository.Options, Name));
 
     /// <summary>Fetches the tip of the branch. Returns the error, or null if the fetch succeeded or the branch does not exist.</summary>
-    private async Task<SyncError?> FetchAsync(CancellationToken cancellationToken)
+    private async Task<SyncError?> FetchTipAsync(CancellationToken cancellationToken)
     {
         var reply = await _repository.FetchTrackedRefAsync(cancellationToken);
         if (reply.Error is { } error && error != SyncErrorKind.RefMissing)
@@ -277,7 +280,7 @@ public sealed partial class StatusBranch : IDisposable
         );
 
     /// <summary>Returns the ID of a signed copy of the commit, or the original ID if no signing key is configured.</summary>
-    private async Task<string> SignAsync(string commit, CancellationToken cancellationToken)
+    private async Task<string> SignIfConfiguredAsync(string commit, CancellationToken cancellationToken)
     {
         if (Author.SigningKeyFile.Length == 0)
         {
@@ -295,7 +298,7 @@ public sealed partial class StatusBranch : IDisposable
         {
             return BuildOnTip(repository, status);
         }
-        catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
+        catch (LibGit2SharpException exception) when (DetectCorruptRemoteTip(exception, repository))
         {
             var reason = $"{_unusableTip}: {Redaction.Sanitize(exception.Message)}";
             var explainedStatus = status with { Body = $"Recreated the branch because its tip was unreadable ({reason}).\n{status.Body}" };
@@ -307,15 +310,15 @@ public sealed partial class StatusBranch : IDisposable
     private Draft BuildOnTip(Repository repository, StatusCommit status)
     {
         var tip = FindTip(repository);
-        var tipStatus = _written?.Tip == tip?.Sha ? _written?.Status : null;
+        var tipStatus = _lastWrittenStatus?.Tip == tip?.Sha ? _lastWrittenStatus?.Status : null;
         if (tipStatus is not null && status.HasSameFiles(tipStatus))
         {
             return new(tip!.Sha, Commit: null);
         }
 
-        if (StatusCommitBuilder.FindOtherCluster(repository, tip, status) is { } otherClusterId)
+        if (StatusCommitBuilder.FindOtherClusterId(repository, tip, status) is { } otherClusterId)
         {
-            return new(tip?.Sha, OtherCluster: otherClusterId);
+            return new(tip?.Sha, OtherClusterId: otherClusterId);
         }
 
         var newCommit = StatusCommitBuilder.Build(repository, tip, status, Author, tipStatus);
@@ -332,10 +335,10 @@ public sealed partial class StatusBranch : IDisposable
     /// The reason that the branch tip is unreadable, or null if the tip is readable. If the tip is unreadable, the new commit replaces the
     /// branch's history.
     /// </param>
-    /// <param name="OtherCluster">
+    /// <param name="OtherClusterId">
     /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.
     /// </param>
-    private sealed record Draft(string? Tip, string? Commit = null, string? TipError = null, string? OtherCluster = null);
+    private sealed record Draft(string? Tip, string? Commit = null, string? TipError = null, string? OtherClusterId = null);
 
     private sealed record WrittenStatus(string Tip, StatusCommit Status);
 }

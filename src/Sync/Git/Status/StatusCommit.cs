@@ -70,7 +70,7 @@ public sealed record StatusCommit
             && Files.Zip(other.Files).All(files => files.First.Key == files.Second.Key && files.First.Value == files.Second.Value);
     }
 
-    internal void ThrowIfUnusable()
+    internal void ThrowIfInvalid()
     {
         foreach (var path in Files.Keys)
         {

@@ -44,7 +44,7 @@ internal static class StatusCommitBuilder
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>Returns the ID of another Kubernetes cluster that owns the branch, or null if there is no conflict.</summary>
-    public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status)
+    public static string? FindOtherClusterId(Repository repository, Commit? tip, StatusCommit status)
     {
         if (status.KubernetesCluster is null)
         {

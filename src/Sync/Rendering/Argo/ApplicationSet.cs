@@ -23,7 +23,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
 
         if (tree.IsKustomizeV1)
         {
-            matcher.Skip(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
+            matcher.SkipSource(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
             return [];
         }
 
@@ -61,7 +61,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
         return new(application, set.Inputs, [.. unresolvedExpressions.Take(MaxUnresolvedExpressions)])
         {
             IsGenerated = true,
-            Obstacle = parameters.Obstacle ?? ExplainUnsupportedPatch(set),
+            SkipReason = parameters.SkipReason ?? ExplainUnsupportedPatch(set),
         };
     }
 

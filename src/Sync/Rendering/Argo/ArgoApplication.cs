@@ -16,7 +16,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private int _applicationCount;
 
-    public List<ManifestSource> ToSources(DeliveryManifest delivery)
+    public List<ManifestSource> ResolveSources(DeliveryManifest delivery)
     {
         var application = delivery.Manifest;
         var listedSources = application.GetItems("spec", "sources");
@@ -29,7 +29,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             matcher.Skipped.Add(new(SourceMatcher.GetId(application), chart, warning) { IsExternal = true });
         }
 
-        matcher.Claim(application.GetText("spec", "sourceHydrator", "drySource", "path"));
+        matcher.ClaimPath(application.GetText("spec", "sourceHydrator", "drySource", "path"));
 
         // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
         // field only provides values files for Helm.
@@ -57,7 +57,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             var isAbsolute = parts is ["", _];
             var refersToOtherSource = parts.Length == 2 && parts[0].StartsWith('$');
             var startsAtRoot = isAbsolute || refersToOtherSource;
-            matcher.Claim(startsAtRoot ? parts[1] : $"{source.GetText("path")}/{file}");
+            matcher.ClaimPath(startsAtRoot ? parts[1] : $"{source.GetText("path")}/{file}");
         }
     }
 
@@ -132,14 +132,14 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     {
         var application = delivery.Manifest;
         var path = source.GetText("path");
-        var obstacle = delivery.Obstacle ?? ExplainUnresolvedExpression(delivery, source) ?? FindReasonToSkip(application, source);
+        var obstacle = delivery.SkipReason ?? ExplainUnresolvedExpression(delivery, source) ?? FindReasonToSkip(application, source);
         var url = source.GetText("repoURL");
         if (FolderClaims.IsTemplated(url))
         {
-            matcher.Claim(path);
+            matcher.ClaimPath(path);
         }
 
-        if (matcher.FindFolder(application, path, url, source.GetText("targetRevision"), obstacle) is not { } folder)
+        if (matcher.ResolveFolderOrSkip(application, path, url, source.GetText("targetRevision"), obstacle) is not { } folder)
         {
             return null;
         }
@@ -148,7 +148,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         if (delivery.IsGenerated && tree.Resolve("", folder, []).Kind != PathKind.Folder)
         {
             var reason = $"{DisplayText.Quote(path)} is not a folder of this repository. Create it, or exclude it in the generator";
-            matcher.Skip(application, path, reason);
+            matcher.SkipSource(application, path, reason);
             return null;
         }
 
@@ -163,7 +163,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var isHelmChart = !hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null;
         if (isHelmChart)
         {
-            matcher.SkipOwn(application, path, HelmObstacle);
+            matcher.ClaimFolderAndSkipSource(application, path, HelmObstacle);
             return null;
         }
 
@@ -189,7 +189,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var fileNames = tree.Find(folder)?.Entries.Take(tree.Limits.MaxFiles).Select(entry => entry.Name) ?? [];
         if (fileNames.Any(name => name.EndsWith(".jsonnet", StringComparison.Ordinal)))
         {
-            matcher.Skip(application, $"{folder}/*.jsonnet", "the operator does not run Jsonnet", part: "the Jsonnet files of ");
+            matcher.SkipSource(application, $"{folder}/*.jsonnet", "the operator does not run Jsonnet", part: "the Jsonnet files of ");
         }
 
         if (fileNames.FirstOrDefault(name => name.StartsWith(".argocd-source", StringComparison.Ordinal)) is { } overrideFileName)

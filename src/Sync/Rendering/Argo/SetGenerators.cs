@@ -8,18 +8,18 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 /// Evaluates the generators of an ApplicationSet. An unsupported generator yields the parameters that are known, with an obstacle, so
 /// that the folders of its Applications can be claimed.
 /// </summary>
-/// <param name="inherited">The parameters from the first generator of a matrix.</param>
-internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetParameters inherited)
+/// <param name="inheritedParameters">The parameters from the first generator of a matrix.</param>
+internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetParameters inheritedParameters)
 {
     public IEnumerable<SetParameters> Generate(YamlNode generator)
     {
         var typeField = generator.GetEntries().Find(field => field.Key.Text != "selector");
-        var settings = inherited.Render(typeField?.Value ?? generator, unresolved: []);
+        var settings = inheritedParameters.Render(typeField?.Value ?? generator, unresolved: []);
         var generatorType = typeField?.Key.Text ?? "";
         var parameterSets = generatorType switch
         {
-            "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inherited, "list.elementsYaml")],
-            "list" => settings.GetItems("elements").Select(element => inherited.Add("", element)),
+            "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inheritedParameters, "list.elementsYaml")],
+            "list" => settings.GetItems("elements").Select(element => inheritedParameters.Add("", element)),
             "git" => GenerateFromGit(settings).Select(parameters => AddRenderedValues(parameters, settings)),
             "matrix" when settings.GetItems("generators") is [var outer, var inner] => GenerateMatrix(outer, inner),
             _ => GenerateFromUnsupportedType(generatorType, settings),
@@ -35,7 +35,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
     private IEnumerable<SetParameters> GenerateFromUnsupportedType(string generatorType, YamlNode settings)
     {
         var nestedParameterSets = settings.GetItems("generators").SelectMany(Generate);
-        var fallbackParameters = inherited.Add("values", settings.Find("values"));
+        var fallbackParameters = inheritedParameters.Add("values", settings.Find("values"));
         return nestedParameterSets.DefaultIfEmpty(fallbackParameters).Select(parameters => MarkUnsupported(parameters, generatorType));
     }
 
@@ -48,7 +48,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
     private static SetParameters MarkUnsupported(SetParameters parameters, string feature) =>
         parameters with
         {
-            Obstacle =
+            SkipReason =
                 $"its ApplicationSet uses {DisplayText.Quote(feature)}, but only list, git.directories and matrix generators are "
                 + $"supported. {SourceMatcher.Workaround}",
         };
@@ -60,30 +60,37 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         if (directories.Count == 0)
         {
             var fileFolders = git.GetItems("files").Select(file => TreePath.GetParent(file.GetText("path")));
-            return GuessParameters(MarkUnsupported(inherited, "git.files"), prefix, fileFolders.DefaultIfEmpty("*"));
+            return GuessParameters(MarkUnsupported(inheritedParameters, "git.files"), prefix, fileFolders.DefaultIfEmpty("*"));
         }
 
         var includes = directories.Where(rule => !rule.IsTrue("exclude")).Select(rule => rule.GetText("path")).ToList();
         var excludes = directories.Where(rule => rule.IsTrue("exclude")).Select(rule => rule.GetText("path")).ToList();
         if (FindGitObstacle(git, includes.Concat(excludes)) is { } obstacle)
         {
-            return GuessParameters(inherited with { Obstacle = obstacle }, prefix, includes);
+            return GuessParameters(inheritedParameters with { SkipReason = obstacle }, prefix, includes);
         }
 
         var folders = includes.SelectMany(FindFolders).ToList();
         if (folders.Count == 0 && !matcher.Identity.HasUrl(git.GetText("repoURL")))
         {
-            return GuessParameters(inherited with { Obstacle = "cannot confirm that the source is this repository" }, prefix, includes);
+            return GuessParameters(
+                inheritedParameters with
+                {
+                    SkipReason = "cannot confirm that the source is this repository",
+                },
+                prefix,
+                includes
+            );
         }
 
-        folders.ForEach(matcher.Claim);
-        return folders.Except(excludes.SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
+        folders.ForEach(matcher.ClaimPath);
+        return folders.Except(excludes.SelectMany(FindFolders)).Select(folder => inheritedParameters.AddFolder(prefix, folder));
     }
 
     private string? FindGitObstacle(YamlNode git, IEnumerable<string> directoryPatterns)
     {
         var obstacle =
-            inherited.Obstacle
+            inheritedParameters.SkipReason
             ?? matcher.ExplainOtherRepository(git.GetText("repoURL"))
             ?? matcher.ExplainOtherRevision(git.GetText("revision"));
         if (obstacle is null && directoryPatterns.Any(FolderClaims.IsTemplated))

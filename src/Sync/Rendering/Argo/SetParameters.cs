@@ -10,8 +10,8 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
 {
     private const int NodeSize = 32;
 
-    /// <inheritdoc cref="DeliveryManifest.Obstacle"/>
-    public string? Obstacle { get; init; }
+    /// <inheritdoc cref="DeliveryManifest.SkipReason"/>
+    public string? SkipReason { get; init; }
 
     private ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 /// cluster, but the operator must find them in Git. An object may be defined in a folder that has not been rendered yet. The operator
 /// therefore renders the repository in several passes, and each pass uses the objects that the previous pass found.
 /// </summary>
-/// <param name="previous">The catalog from the previous rendering pass, or null in the first pass.</param>
-internal sealed class FluxCatalog(FluxCatalog? previous)
+/// <param name="previousCatalog">The catalog from the previous rendering pass, or null in the first pass.</param>
+internal sealed class FluxCatalog(FluxCatalog? previousCatalog)
 {
     private readonly Dictionary<(string Kind, string Name), List<DeliveryManifest>> _manifests = [];
 
@@ -23,14 +23,14 @@ internal sealed class FluxCatalog(FluxCatalog? previous)
     }
 
     /// <summary>Returns every manifest that defines the given object. A manifest without a namespace matches any namespace.</summary>
-    public List<DeliveryManifest> Find(string kind, string @namespace, string name)
+    public List<DeliveryManifest> LookUpDefinitions(string kind, string @namespace, string name)
     {
         if (kind is "ConfigMap" or "Secret")
         {
             VariableSourceNames.Add(name);
         }
 
-        return previous?.FindInThisPass(kind, @namespace, name) is { Count: > 0 } manifests
+        return previousCatalog?.FindInThisPass(kind, @namespace, name) is { Count: > 0 } manifests
             ? manifests
             : FindInThisPass(kind, @namespace, name);
     }

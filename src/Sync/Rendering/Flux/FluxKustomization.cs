@@ -35,7 +35,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     /// The folder and its settings. If the Kustomization refers to another repository or Kubernetes cluster, the method adds a warning and
     /// returns null.
     /// </returns>
-    public ManifestSource? ToSource(DeliveryManifest kustomization)
+    public ManifestSource? ResolveSourceOrSkip(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
         if (ResolveFolderOrSkip(kustomization) is not { } folder)
@@ -102,11 +102,18 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specifiedNamespace
             ? specifiedNamespace
             : kustomization.Namespace;
-        var source = catalog.Find("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
+        var source = catalog.LookUpDefinitions("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
         var revision = RefFields.Select(field => source.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
         var isBootstrapSource = reference.GetText("name") == BootstrapSource;
         var url = source?.GetText("spec", "url");
-        return matcher.FindFolder(manifest, manifest.GetText("spec", "path"), url, revision, FindReasonToSkip(manifest), isBootstrapSource);
+        return matcher.ResolveFolderOrSkip(
+            manifest,
+            manifest.GetText("spec", "path"),
+            url,
+            revision,
+            FindReasonToSkip(manifest),
+            isBootstrapSource
+        );
     }
 
     private static string? FindReasonToSkip(YamlMapping manifest)

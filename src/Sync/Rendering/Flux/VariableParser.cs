@@ -31,14 +31,14 @@ internal sealed class VariableParser(string text)
         }
 
         return ReadPart("", TextEscapes, depth: 0)
-            ?? new InvalidPart(text[_partStart.._position], DescribeCurrentPart(VariableProblemKind.InvalidSyntax));
+            ?? new InvalidPart(text[_partStart.._position], CreateProblemForCurrentPart(VariableProblemKind.InvalidSyntax));
     }
 
     /// <summary>
     /// Creates a problem that quotes the current top-level expression. The expression may be unterminated or very long, so the quote stops
     /// at the end of the line.
     /// </summary>
-    public VariableProblem DescribeCurrentPart(VariableProblemKind kind)
+    public VariableProblem CreateProblemForCurrentPart(VariableProblemKind kind)
     {
         var excerpt = text.AsSpan(_partStart, Math.Min(MaxExcerptLength, text.Length - _partStart));
         if (!excerpt.StartsWith("${"))

@@ -32,7 +32,7 @@ internal static class VariableSubstitution
         }
         catch (SubstitutionLimitException)
         {
-            return new(text, [.. evaluator.Problems, parser.DescribeCurrentPart(VariableProblemKind.TooLarge)]);
+            return new(text, [.. evaluator.Problems, parser.CreateProblemForCurrentPart(VariableProblemKind.TooLarge)]);
         }
     }
 }

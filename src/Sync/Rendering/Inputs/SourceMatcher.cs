@@ -25,7 +25,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     /// True if the source is the GitRepository that <c>flux bootstrap</c> creates. That GitRepository is assumed to point to this
     /// repository, unless it specifies a different URL.
     /// </param>
-    public string? FindFolder(
+    public string? ResolveFolderOrSkip(
         YamlMapping manifest,
         string path,
         string? url,
@@ -40,7 +40,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
             // A URL is probably an alias if its path exists here, so that warning is not grouped with the warnings for other URLs.
             var mayBeAlias = skipReason is null && FindSubfolder(path) is not null;
             var cause = mayBeAlias ? RedactUrl(url) : null;
-            return Skip(manifest, path, skipReason ?? otherRepositoryReason, cause);
+            return SkipSource(manifest, path, skipReason ?? otherRepositoryReason, cause);
         }
 
         var isOwnRepository = hasOwnUrl || isBootstrapSource;
@@ -56,19 +56,19 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
 
         if (hasOwnUrl && ResolveFromRoot(path) is { } ownFolder)
         {
-            claims.Add(ownFolder);
+            claims.ClaimPath(ownFolder);
         }
 
-        Claim(path);
-        return isOwnRepository ? SkipOwn(manifest, path, skipReason) : Skip(manifest, path, skipReason);
+        ClaimPath(path);
+        return isOwnRepository ? ClaimFolderAndSkipSource(manifest, path, skipReason) : SkipSource(manifest, path, skipReason);
     }
 
     private string? AssumeOwnFolderOrSkip(YamlMapping manifest, string path, string? url)
     {
         if (FindSubfolder(path) is not { } folder)
         {
-            Claim(path);
-            return Skip(manifest, path, "cannot confirm that the source is this repository");
+            ClaimPath(path);
+            return SkipSource(manifest, path, "cannot confirm that the source is this repository");
         }
 
         var source = url is null ? "the referenced GitRepository" : RedactUrl(url);
@@ -88,25 +88,25 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
             : $"the source uses revision {DisplayText.Quote(revision)}, but the operator tracks {identity.Ref}";
 
     /// <summary>Claims a path from the repository's root. The root itself is not claimed, because every repository has one.</summary>
-    public void Claim(string path)
+    public void ClaimPath(string path)
     {
         if (TreePath.Join("", path.TrimStart('/')) is { Length: > 0 } relativePath)
         {
-            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.GetChild(root, relativePath)));
+            tree.PossibleRoots.ToList().ForEach(root => claims.ClaimPath(TreePath.GetChild(root, relativePath)));
         }
     }
 
     /// <summary>Skips a Flux Kustomization or Argo CD Application that refers to this repository, and claims its folder.</summary>
     /// <returns>Always null.</returns>
-    public string? SkipOwn(YamlMapping manifest, string path, string reason)
+    public string? ClaimFolderAndSkipSource(YamlMapping manifest, string path, string reason)
     {
         if (FindSubfolder(path) is { } folder)
         {
             var manifestFile = TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "";
-            claims.Add(folder, appliesToKustomizeV1: !TreePath.IsWithin(manifestFile, folder));
+            claims.ClaimPath(folder, appliesToKustomizeV1: !TreePath.IsWithin(manifestFile, folder));
         }
 
-        return Skip(manifest, path, reason);
+        return SkipSource(manifest, path, reason);
     }
 
     /// <summary>
@@ -136,7 +136,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     }
 
     /// <returns>Always null.</returns>
-    public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null, string part = "")
+    public string? SkipSource(YamlMapping manifest, string path, string reason, string? cause = null, string part = "")
     {
         cause ??= QuotedValuePattern().Replace(reason, "");
         var message = $"skipped {part}{Describe(manifest)}: {reason}";
@@ -156,7 +156,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     }
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
-    public static string RedactUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
+    public static string RedactUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Redact(url.Split('?')[0]), 250);
 
     private static string Describe(YamlMapping manifest) =>
         $"{manifest.GetText("kind")} {DisplayText.Shorten(manifest.GetText("metadata", "name"))}";

@@ -64,7 +64,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
             Location = finding.Location with { Path = ToDisplay(finding.Location.Path) },
         };
 
-    public SourceLocation GetStart(string path) => new(ToDisplay(path), 1, 1);
+    public SourceLocation GetStartLocation(string path) => new(ToDisplay(path), 1, 1);
 
     /// <summary>Returns the entry at a path without following symbolic links. Null if it does not exist.</summary>
     public SourceEntry? Find(string path)
@@ -152,7 +152,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         if (size > RepositoryLimits.MaxInspectedFileBytes)
         {
             throw new BuildException(
-                GetStart(path),
+                GetStartLocation(path),
                 $"cannot build: the file is {size} bytes, but the limit is {RepositoryLimits.MaxInspectedFileBytes} bytes. Split the file"
             );
         }

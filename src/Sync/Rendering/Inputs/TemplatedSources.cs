@@ -9,7 +9,7 @@ internal static partial class TemplatedSources
     public const string HelmKind = "Helm template";
 
     /// <summary>Returns a manifest in the shape of a ResourceSet, or null if the template generates no source.</summary>
-    public static YamlMapping? FromHelm(string path, DocumentSplitter.Part part)
+    public static YamlMapping? WrapHelmTemplate(string path, DocumentSplitter.Part part)
     {
         if (!SourceKindPattern().IsMatch(part.Text))
         {
@@ -22,7 +22,7 @@ internal static partial class TemplatedSources
         return YamlTrees.ToMapping(location, ("kind", YamlTrees.ToScalar(location, HelmKind)), ("metadata", metadata), ("spec", spec));
     }
 
-    public static void Skip(YamlMapping manifest, SourceMatcher matcher)
+    public static void ClaimFoldersAndSkipSources(YamlMapping manifest, SourceMatcher matcher)
     {
         var template = manifest.GetText("spec", "resourcesTemplate");
         var templatePaths = PathFieldPattern().Matches(template).Select(match => match.Groups["path"].Value.Trim().Trim('"', '\''));
@@ -30,8 +30,8 @@ internal static partial class TemplatedSources
         var paths = templatePaths.Concat(resourcePaths).Where(path => path.Length > 0);
         foreach (var path in paths.DefaultIfEmpty(""))
         {
-            matcher.Claim(path);
-            matcher.Skip(manifest, path, $"the operator does not evaluate this kind of template. {SourceMatcher.Workaround}");
+            matcher.ClaimPath(path);
+            matcher.SkipSource(manifest, path, $"the operator does not evaluate this kind of template. {SourceMatcher.Workaround}");
         }
     }
 

@@ -19,9 +19,9 @@ internal static class YamlTrees
 
     /// <summary>Returns the manifests in a text. A Kubernetes list is replaced by its items.</summary>
     public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> shouldParse) =>
-        DocumentSplitter.Split(text).Where(part => shouldParse(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
+        DocumentSplitter.Split(text).Where(part => shouldParse(part.Text)).SelectMany(part => ListManifests(Parse(path, part).Root));
 
-    public static IEnumerable<YamlMapping> Flatten(YamlNode? root) =>
+    public static IEnumerable<YamlMapping> ListManifests(YamlNode? root) =>
         root switch
         {
             YamlMapping list when list.GetText("kind").EndsWith("List", StringComparison.Ordinal) => list.GetItems("items")

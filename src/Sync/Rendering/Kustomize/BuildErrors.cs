@@ -76,7 +76,7 @@ internal static partial class BuildErrors
     {
         var resources = root.All.SelectMany(kustomization => kustomization.Resources);
         var mentionedFiles = resources.Where(file => Mentions(error, $"/{TreePath.GetName(file)}")).Distinct().ToList();
-        return mentionedFiles is [var resource] ? tree.GetStart(resource) : null;
+        return mentionedFiles is [var resource] ? tree.GetStartLocation(resource) : null;
     }
 
     private static bool Mentions(string error, string text) => text.Length > 0 && error.Contains(text, StringComparison.Ordinal);

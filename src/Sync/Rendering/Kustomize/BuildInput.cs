@@ -91,7 +91,7 @@ internal sealed class BuildInput
     {
         var content = _tree.ReadBytes(file);
         var hasUtf16ByteOrderMark = content is [0xFF or 0xFE, ..];
-        var text = hasUtf16ByteOrderMark ? _tree.Decode(content) : YamlText.Decode(content, out _);
+        var text = hasUtf16ByteOrderMark ? _tree.Decode(content) : YamlText.DecodeUtf8(content, out _);
         if (!IsResource(file) || settingsFiles.Contains(file) || text is null || !NeedsSourceAnnotation(text))
         {
             return content;

@@ -30,7 +30,7 @@ internal static partial class BuildOutput
     /// <summary>Shorter values, such as a port number, could match by coincidence.</summary>
     private const int MinSecretLength = 8;
 
-    public static ImmutableArray<BuiltManifest> Read(string file, ManifestFilter filter, Action checkBudget)
+    public static ImmutableArray<BuiltManifest> ReadNeededManifests(string file, ManifestFilter filter, Action checkBudget)
     {
         var manifests = new List<BuiltManifest>();
         var secretValues = new HashSet<string>(StringComparer.Ordinal);

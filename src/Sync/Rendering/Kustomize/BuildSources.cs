@@ -41,10 +41,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         var editingKustomizations = file is null ? input.Root.All : chain;
         var inputs = _allInputs ?? FindInputs(editingKustomizations);
         var displayFile = file ?? input.Root.Path;
-        var start = file is null ? input.Root.Fields.Location : tree.GetStart(file);
+        var start = file is null ? input.Root.Fields.Location : tree.GetStartLocation(file);
         if (manifest.Kind is "ConfigMap" or "Secret")
         {
-            return new(displayFile, inputs, builtNode => SourceMap.Apply(builtNode, layers: [], start));
+            return new(displayFile, inputs, builtNode => SourceMap.MapNodeToSources(builtNode, layers: [], start));
         }
 
         var manifestsByKind = file is null ? null : ParseLazily(file);
@@ -69,7 +69,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
             layers.AddRange(ListOverrideLayers(fields, applicablePatches));
         }
 
-        return SourceMap.Apply(SourceAnnotation.Remove(builtNode, source), layers, start);
+        return SourceMap.MapNodeToSources(SourceAnnotation.Remove(builtNode, source), layers, start);
     }
 
     /// <summary>

@@ -52,7 +52,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
     {
         try
         {
-            return Load(folder, tree.GetStart(folder));
+            return Load(folder, tree.GetStartLocation(folder));
         }
         catch (BuildException)
         {

@@ -70,7 +70,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), outputFile, budget);
             return exit switch
             {
-                { Error: null } => new(BuildOutput.Read(outputFile, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
+                { Error: null } => new(BuildOutput.ReadNeededManifests(outputFile, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
                 _ => new([], BuildErrors.Shorten(exit.Error, inputFolder, tree.IsRootUnknown)),
             };

@@ -21,7 +21,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
     public int Runs => _runs;
 
     /// <param name="folder">The folder with the top-level kustomization.</param>
-    public KustomizeExit Run(string folder, string output, BuildBudget budget)
+    public KustomizeExit Run(string folder, string outputFile, BuildBudget budget)
     {
         if (budget.RemainingTime <= TimeSpan.Zero)
         {
@@ -39,7 +39,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         try
         {
             var exit = ChildProcess
-                .RunAsync(CreateCommand(program, folder, output, budget), CancellationToken.None)
+                .RunAsync(CreateCommand(program, folder, outputFile, budget), CancellationToken.None)
                 .GetAwaiter()
                 .GetResult();
             Interlocked.Increment(ref _runs);
@@ -48,7 +48,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
             var chargedCpuTime = exit.CpuTime > ChildProcess.SampleInterval ? exit.CpuTime : ChildProcess.SampleInterval;
             budget.Charge(chargedCpuTime);
 
-            var isOutputTooLarge = File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes;
+            var isOutputTooLarge = File.Exists(outputFile) && new FileInfo(outputFile).Length >= budget.Limits.MaxTotalBytes;
             return isOutputTooLarge
                 ? KustomizeExit.CreateAborted(
                     $"the output exceeds {budget.Limits.MaxTotalBytes} bytes. Split the build, or raise limits.maxTotalBytes"
@@ -61,10 +61,10 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    private static ChildCommand CreateCommand(string program, string folder, string output, BuildBudget budget)
+    private static ChildCommand CreateCommand(string program, string folder, string outputFile, BuildBudget budget)
     {
         var subcommand = Path.GetFileName(program) == "kubectl" ? "kustomize" : "build";
-        return new(program, [subcommand, ".", "--output", output])
+        return new(program, [subcommand, ".", "--output", outputFile])
         {
             WorkingDirectory = folder,
             IsOffline = true,

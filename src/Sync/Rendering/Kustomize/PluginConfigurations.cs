@@ -14,17 +14,22 @@ internal static class PluginConfigurations
     /// </summary>
     private static readonly string[] FolderFields = ["apiVersion", "kind", "resources", "bases"];
 
-    /// <param name="folder">The kustomization that the entry refers to, or null if the entry is a file or inline YAML.</param>
+    /// <param name="folderKustomization">The kustomization that the entry refers to, or null if the entry is a file or inline YAML.</param>
     /// <param name="locateFile">Returns the repository path of the file that an entry refers to.</param>
-    public static List<YamlMapping> Read(SourceTree tree, YamlNode entry, Kustomization? folder, Func<YamlNode, string> locateFile)
+    public static List<YamlMapping> Read(
+        SourceTree tree,
+        YamlNode entry,
+        Kustomization? folderKustomization,
+        Func<YamlNode, string> locateFile
+    )
     {
         if (ReferenceResolver.IsInline(entry))
         {
             var parts = DocumentSplitter.Split(entry.GetText()).Select(part => part with { FirstLine = entry.Location.Line });
-            return [.. parts.SelectMany(part => YamlTrees.Flatten(YamlTrees.Parse(entry.Location.Path, part).Root))];
+            return [.. parts.SelectMany(part => YamlTrees.ListManifests(YamlTrees.Parse(entry.Location.Path, part).Root))];
         }
 
-        var folderFields = folder?.All.SelectMany(kustomization => kustomization.Fields.Entries);
+        var folderFields = folderKustomization?.All.SelectMany(kustomization => kustomization.Fields.Entries);
         if (folderFields?.FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } forbiddenField)
         {
             throw new BuildException(
@@ -35,7 +40,7 @@ internal static class PluginConfigurations
             );
         }
 
-        var files = folder?.All.SelectMany(kustomization => kustomization.Resources) ?? [locateFile(entry)];
+        var files = folderKustomization?.All.SelectMany(kustomization => kustomization.Resources) ?? [locateFile(entry)];
         return [.. files.SelectMany(file => YamlTrees.ParseManifests(tree.ToDisplay(file), tree.ReadText(file), _ => true))];
     }
 

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// </summary>
 internal sealed partial class ReferenceResolver(
     SourceTree tree,
-    Kustomization target,
+    Kustomization kustomization,
     Func<string, SourceLocation, Kustomization> loadKustomization
 )
 {
@@ -26,14 +26,14 @@ internal sealed partial class ReferenceResolver(
     {
         RewriteField("resources", ResolveResource);
         RewriteField("bases", ResolveResource);
-        RewriteField("components", entry => ResolveFolder(entry, target.Components));
+        RewriteField("components", entry => ResolveFolder(entry, kustomization.Components));
         try
         {
             ResolveSettings();
         }
         catch (BuildException error)
         {
-            target.SettingsError = error;
+            kustomization.SettingsError = error;
         }
     }
 
@@ -54,12 +54,12 @@ internal sealed partial class ReferenceResolver(
 
         // Remove the validator plugins, because they cannot change the output.
         RewriteField("validators", _ => null);
-        if (target.Fields.Find("openapi") is { } schema)
+        if (kustomization.Fields.Find("openapi") is { } schema)
         {
-            target.Fields = target.Fields.With("openapi", ResolveFileFields(schema));
+            kustomization.Fields = kustomization.Fields.With("openapi", ResolveFileFields(schema));
         }
 
-        target.GeneratesSecrets |= target.Fields.GetItems("secretGenerator").Count > 0;
+        kustomization.GeneratesSecrets |= kustomization.Fields.GetItems("secretGenerator").Count > 0;
     }
 
     /// <summary>Returns true if a list entry contains YAML instead of a path.</summary>
@@ -68,10 +68,10 @@ internal sealed partial class ReferenceResolver(
     /// <param name="resolve">Returns the entry's replacement, or null to remove the entry.</param>
     private void RewriteField(string field, Func<YamlNode, YamlNode?> resolve)
     {
-        if (target.Fields.Find(field) is YamlSequence list)
+        if (kustomization.Fields.Find(field) is YamlSequence list)
         {
             var entries = list.Items.Where(entry => entry.Find() is not null).Select(resolve).OfType<YamlNode>();
-            target.Fields = target.Fields.With(field, YamlTrees.ToSequence(list.Location, entries));
+            kustomization.Fields = kustomization.Fields.With(field, YamlTrees.ToSequence(list.Location, entries));
         }
     }
 
@@ -80,10 +80,10 @@ internal sealed partial class ReferenceResolver(
         var (kind, path) = Locate(entry);
         if (kind != PathKind.File)
         {
-            return ResolveFolder(entry, target.Bases);
+            return ResolveFolder(entry, kustomization.Bases);
         }
 
-        target.Resources.Add(path);
+        kustomization.Resources.Add(path);
         return StageFile(entry, path);
     }
 
@@ -115,7 +115,7 @@ internal sealed partial class ReferenceResolver(
     {
         var path = LocateFile(entry);
 
-        target.Settings.Add(path);
+        kustomization.Settings.Add(path);
         return StageFile(entry, path);
     }
 
@@ -174,7 +174,7 @@ internal sealed partial class ReferenceResolver(
             return null;
         }
 
-        target.GeneratesSecrets |= plugins.Exists(plugin => plugin.GetText("kind") == "SecretGenerator");
+        kustomization.GeneratesSecrets |= plugins.Exists(plugin => plugin.GetText("kind") == "SecretGenerator");
         foreach (var file in plugins.SelectMany(PluginConfigurations.FindFiles))
         {
             StageInPlace(file);
@@ -185,7 +185,7 @@ internal sealed partial class ReferenceResolver(
             return IsInline(entry) ? entry : ResolveFile(entry);
         }
 
-        target.PluginFolders.Add(folderKustomization);
+        kustomization.PluginFolders.Add(folderKustomization);
         return CreateReference(entry, folderKustomization.Folder);
     }
 
@@ -193,8 +193,8 @@ internal sealed partial class ReferenceResolver(
     private void StageInPlace(YamlNode entry)
     {
         var path = LocateFile(entry);
-        var stagedPath = TreePath.Join(target.Folder, entry.GetText());
-        if (stagedPath is null || !TreePath.IsWithin(stagedPath, target.Folder))
+        var stagedPath = TreePath.Join(kustomization.Folder, entry.GetText());
+        if (stagedPath is null || !TreePath.IsWithin(stagedPath, kustomization.Folder))
         {
             throw new BuildException(
                 entry.Location,
@@ -202,23 +202,23 @@ internal sealed partial class ReferenceResolver(
             );
         }
 
-        target.Settings.Add(path);
-        target.StagedFiles[stagedPath] = path;
+        kustomization.Settings.Add(path);
+        kustomization.StagedFiles[stagedPath] = path;
     }
 
     private YamlNode? SkipChart(YamlNode chart)
     {
         var name = chart.GetText("name") + chart.GetText("chartName");
-        target.Skipped.Add(new(target.Path, name, HelmCharts.CreateWarning(chart.Location, name, tree.Filter)));
+        kustomization.Skipped.Add(new(kustomization.Path, name, HelmCharts.CreateWarning(chart.Location, name, tree.Filter)));
         return null;
     }
 
     private void RecordSkippedSource(Rule rule, YamlNode entry, string message) =>
-        target.Skipped.Add(new(target.Path, entry.GetText(), RenderRules.CreateWarning(rule, entry.Location, message)));
+        kustomization.Skipped.Add(new(kustomization.Path, entry.GetText(), RenderRules.CreateWarning(rule, entry.Location, message)));
 
     private (PathKind Kind, string Path) Locate(YamlNode entry) =>
         entry.GetText() is { Length: > 0 } reference
-            ? tree.Resolve(target.Folder, reference, target.Settings)
+            ? tree.Resolve(kustomization.Folder, reference, kustomization.Settings)
             : throw new BuildException(entry.Location, "invalid kustomization: the entry must be the path of a file or folder");
 
     private string LocateFile(YamlNode entry)
@@ -235,14 +235,16 @@ internal sealed partial class ReferenceResolver(
 
     private YamlScalar StageFile(YamlNode entry, string path)
     {
-        var stagedPath = TreePath.IsWithin(path, target.Folder) ? path : TreePath.GetChild(target.Folder, $"{OutsideFolder}/{path}");
-        target.StagedFiles[stagedPath] = path;
+        var stagedPath = TreePath.IsWithin(path, kustomization.Folder)
+            ? path
+            : TreePath.GetChild(kustomization.Folder, $"{OutsideFolder}/{path}");
+        kustomization.StagedFiles[stagedPath] = path;
         return CreateReference(entry, stagedPath);
     }
 
     /// <summary>The leading <c>./</c> prevents Kustomize from reading a path such as <c>github.com/a/b</c> as a URL.</summary>
     private YamlScalar CreateReference(YamlNode entry, string path) =>
-        YamlTrees.ToScalar(entry.Location, $"./{TreePath.GetRelative(target.Folder, path)}");
+        YamlTrees.ToScalar(entry.Location, $"./{TreePath.GetRelative(kustomization.Folder, path)}");
 
     private static bool IsRemote(YamlNode entry) => RemoteReferencePattern().IsMatch(entry.GetText());
 

@@ -16,19 +16,19 @@ internal static class SourceMap
     /// </summary>
     private const int MaxSearchedItems = 200;
 
-    /// <param name="fallback">The location for a node that no layer sets.</param>
-    public static YamlNode Apply(YamlNode builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback) =>
+    /// <param name="fallbackLocation">The location for a node that no layer sets.</param>
+    public static YamlNode MapNodeToSources(YamlNode builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallbackLocation) =>
         builtNode switch
         {
-            YamlScalar scalar => MapScalar(scalar, layers, fallback),
-            YamlMapping mapping => MapMapping(mapping, [.. layers.OfType<YamlMapping>()], fallback),
-            YamlSequence sequence => MapSequence(sequence, layers, fallback),
-            _ => new YamlRefused(GetTopLayer(layers)?.Location ?? fallback),
+            YamlScalar scalar => MapScalar(scalar, layers, fallbackLocation),
+            YamlMapping mapping => MapMapping(mapping, [.. layers.OfType<YamlMapping>()], fallbackLocation),
+            YamlSequence sequence => MapSequence(sequence, layers, fallbackLocation),
+            _ => new YamlRefused(GetTopLayer(layers)?.Location ?? fallbackLocation),
         };
 
     private static YamlNode? GetTopLayer(IReadOnlyList<YamlNode> layers) => layers.Count > 0 ? layers[^1] : null;
 
-    private static YamlScalar MapScalar(YamlScalar builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    private static YamlScalar MapScalar(YamlScalar builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallbackLocation)
     {
         var source = layers.LastOrDefault(layer => CountMatchingScalars(builtNode, layer) > 0) ?? GetTopLayer(layers);
 
@@ -42,15 +42,15 @@ internal static class SourceMap
             return sourceNode;
         }
 
-        return new(source?.Location ?? fallback, builtNode.Text, builtNode.Plain)
+        return new(source?.Location ?? fallbackLocation, builtNode.Text, builtNode.Plain)
         {
             Expression = source is YamlScalar original && original.Text.Contains("${", StringComparison.Ordinal) ? original.Text : null,
         };
     }
 
-    private static YamlMapping MapMapping(YamlMapping builtNode, List<YamlMapping> layers, SourceLocation fallback)
+    private static YamlMapping MapMapping(YamlMapping builtNode, List<YamlMapping> layers, SourceLocation fallbackLocation)
     {
-        var mappingLocation = layers.Count > 0 ? layers[0].Location : fallback;
+        var mappingLocation = layers.Count > 0 ? layers[0].Location : fallbackLocation;
         var locatedMapping = new YamlMapping(mappingLocation) { IsComplete = builtNode.IsComplete };
         var sourceFieldsByKey = layers.SelectMany(layer => layer.Entries).Index().ToLookup(field => field.Item.Key.Text);
         int GetSourcePosition(YamlEntry field) =>
@@ -61,7 +61,7 @@ internal static class SourceMap
         foreach (var (key, value) in builtNode.Entries.OrderBy(GetSourcePosition))
         {
             var sourceFields = sourceFieldsByKey[key.Text].Select(source => source.Item).ToList();
-            var locatedValue = Apply(value, sourceFields.ConvertAll(field => field.Value), mappingLocation);
+            var locatedValue = MapNodeToSources(value, sourceFields.ConvertAll(field => field.Value), mappingLocation);
             var definingField = sourceFields.FindLast(field => field.Value.Location == locatedValue.Location);
             var locatedKey = new YamlScalar(definingField?.Key.Location ?? locatedValue.Location, key.Text, key.Plain);
             locatedMapping.Entries.Add(new(locatedKey, locatedValue));
@@ -70,10 +70,10 @@ internal static class SourceMap
         return locatedMapping;
     }
 
-    private static YamlSequence MapSequence(YamlSequence builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    private static YamlSequence MapSequence(YamlSequence builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallbackLocation)
     {
-        var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallback;
-        var items = builtNode.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location));
+        var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallbackLocation;
+        var items = builtNode.Items.Select((item, index) => MapNodeToSources(item, FindItemLayers(item, index, layers), location));
         return YamlTrees.ToSequence(location, items);
     }
 

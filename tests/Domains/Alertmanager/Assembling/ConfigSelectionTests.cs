@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 

@@ -69,7 +69,7 @@ public sealed class GitAndClusterCopyTests
     }
 
     private static string Manifest(string origin) =>
-        AlertmanagerScene.Config("shop", "alerts", $"route: {{receiver: {origin}}}\nreceivers: [{{name: {origin}}}]");
+        AlertmanagerTestStates.Config("shop", "alerts", $"route: {{receiver: {origin}}}\nreceivers: [{{name: {origin}}}]");
 
     private static SourceFile File(string path, string text) => new(path, "", Encoding.UTF8.GetBytes(text));
 
@@ -85,8 +85,8 @@ public sealed class GitAndClusterCopyTests
     private static Task<RenderedConfiguration> RenderAsync(AlertmanagerManifest document, ConfigurationFiles? active = null)
     {
         var objects = new ManifestReader([AlertmanagerConfigKind.InCluster]).Read([File("object.yaml", Manifest("cluster"))]).Resources;
-        return AlertmanagerScene.RenderAsync(
-            AlertmanagerScene.Desired("") with
+        return AlertmanagerTestStates.RenderAsync(
+            AlertmanagerTestStates.Desired("") with
             {
                 Manifest = document,
             },

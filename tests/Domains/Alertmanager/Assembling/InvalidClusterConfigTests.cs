@@ -7,7 +7,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 
@@ -36,7 +36,9 @@ public sealed class InvalidClusterConfigTests
         Assert.Equal(SelectableObjects.LocationText, Assert.Single(rendered.Selection).Location);
         Assert.True(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
         var live = await ReachedAsync(Selecting) with { Rendered = rendered };
-        Assert.True(ServerConditions.CreateDegraded(new AlertmanagerComparison(Selecting, live, AlertmanagerHashes.Rendered)).Status);
+        Assert.True(
+            ServerConditions.CreateDegradedCondition(new AlertmanagerComparison(Selecting, live, AlertmanagerHashes.Rendered)).Status
+        );
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.References;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 

@@ -1,4 +1,4 @@
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 

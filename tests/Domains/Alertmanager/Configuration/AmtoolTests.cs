@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 

@@ -7,7 +7,7 @@ using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using Microsoft.Extensions.Time.Testing;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
@@ -299,7 +299,7 @@ public sealed class MergingTests
         var rendered = await RenderWithCaAsync(Desired(Everywhere, [.. teams.Select(team => Config(team, "hooks", WithCa))]), secrets);
 
         Assert.Empty(rendered.Notes);
-        var name = Assert.Single(rendered.Files!.Others).Key;
+        var name = Assert.Single(rendered.Files!.OtherFiles).Key;
         Assert.Equal(3, rendered.Files.Text.Split($"ca_file: /etc/alertmanager/config/{name}\n").Length - 1);
     }
 
@@ -323,7 +323,7 @@ public sealed class MergingTests
         var rendered = await RenderWithCaAsync(desired, secrets);
 
         Assert.Equal([true, false, false, true], rendered.Selection.Select(config => config.IsIncluded));
-        Assert.Equal([secrets["a"], secrets["c"]], rendered.Files!.Others.Values);
+        Assert.Equal([secrets["a"], secrets["c"]], rendered.Files!.OtherFiles.Values);
         Assert.Contains(
             "clusters/main.yaml:17: AlertmanagerConfig big/hooks is skipped: adding this resource would push the configuration "
                 + "and its files over the Secret size limit of 1000 KiB",

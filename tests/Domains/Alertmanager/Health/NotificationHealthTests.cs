@@ -10,7 +10,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Tests.Serving;
 using Microsoft.Extensions.Time.Testing;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Health;
 

@@ -16,7 +16,7 @@ public sealed class ConfirmedConfigurationTests
 
         var read = ConfirmedConfiguration.Read(secret);
         Assert.Equal(files, read);
-        Assert.Equal(files.Others, read!.Others);
+        Assert.Equal(files.OtherFiles, read!.OtherFiles);
         Assert.Equal(rejected, ConfirmedConfiguration.ReadRejection(secret));
         Assert.Null(ConfirmedConfiguration.Read(new V1Secret { Data = ConfirmedConfiguration.CreateSecretData(null, rejected) }));
     }
@@ -37,7 +37,7 @@ public sealed class ConfirmedConfigurationTests
         var files = ConfirmedConfiguration.Read(secret)!;
 
         Assert.Equal("# files 0a\nroute: {}\n", files.Text);
-        Assert.Equal(new("a.tmpl", "text"), Assert.Single(files.Others));
+        Assert.Equal(new("a.tmpl", "text"), Assert.Single(files.OtherFiles));
         Assert.Null(files.Spec);
         Assert.Equal(new("0123456789abcdef", "no such file"), ConfirmedConfiguration.ReadRejection(secret));
     }

@@ -11,7 +11,7 @@ using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
 
@@ -124,7 +124,7 @@ public sealed class ObservationTests : IAsyncLifetime
     }
 
     private AlertmanagerObjects Objects(AlertmanagerComparison context) =>
-        new(context, new(_cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn));
+        new(context, new(_cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskInMessage));
 
     private async Task<AlertmanagerComparison> ObserveAsync(AlertmanagerDesired desired, IKubernetes? client = null)
     {

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Monitoring.Tests;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
 
@@ -35,7 +35,7 @@ public sealed class ProcessOutputTests
         await using var cluster = await ObservedCluster.StartAsync(desired, TestContext.Current.CancellationToken);
         await cluster.ApplyAsync(AlertmanagerRendering.RenderConfigSecret(desired, Files("published")));
 
-        var output = new ProcessOutput(cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn);
+        var output = new ProcessOutput(cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskInMessage);
         var member = output.Mask(live).Replicas[0];
 
         Assert.Equal("unsupported scheme in (secret)", member.StartError);

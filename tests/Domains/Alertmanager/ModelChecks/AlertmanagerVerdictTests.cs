@@ -8,7 +8,7 @@ public sealed class AlertmanagerVerdictTests
     private const string KeyPair = "cert: {secret: {name: tls, key: text}}, keySecret: {name: tls, key: text}";
 
     private static readonly ServerVerdicts Verdicts = new(
-        new AlertmanagerSubject(),
+        new AlertmanagerDomainAdapter(),
         newerVersion: "v0.33.1",
         "{clusterLabel: other}",
         $"{{clusterTLS: {{server: {{{KeyPair}}}, client: {{{KeyPair}, serverName: alertmanager.example}}}}}}",

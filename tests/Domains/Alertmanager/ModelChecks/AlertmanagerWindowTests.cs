@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 [Tier(Tier.Test)]
 public sealed class AlertmanagerWindowTests
 {
-    private static readonly ServerWindows Windows = new(new AlertmanagerSubject(), newerVersion: "v0.33.1");
+    private static readonly ServerWindows Windows = new(new AlertmanagerDomainAdapter(), newerVersion: "v0.33.1");
 
     [Theory]
     [InlineData("{replicas: 1}", "{}")]

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
@@ -49,7 +49,7 @@ public sealed class AlertResendTests
         var blocker = AlertmanagerPlanner.Decide(desired, live).Decision.Blocker;
 
         Assert.Equal("canary-worse", blocker?.Rule);
-        var approved = Approving(desired, blocker! with { Approval = HealthApproval.Compute(desired.Source) });
+        var approved = Approving(desired, blocker! with { Approval = HealthApproval.ComputeDigest(desired.Source) });
         Assert.IsType<Decision<ServerStep>.Act>(AlertmanagerPlanner.Decide(approved, live).Decision);
     }
 

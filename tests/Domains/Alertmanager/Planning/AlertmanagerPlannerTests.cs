@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 

@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
@@ -165,7 +165,7 @@ public sealed class TakeoverTests
         var replacements =
             from entry in AlertmanagerForecast.ForecastPlan(desired, live).Trace
             let context = new AlertmanagerComparison(desired, (AlertmanagerLive)entry.Before, AlertmanagerHashes.Rendered)
-            select new ServerReplacements(context, new AlertmanagerObjects(context, output: null!), view: null).Find(
+            select new ServerReplacements(context, new AlertmanagerObjects(context, output: null!), view: null).FindReplacement(
                 (ServerStep)entry.Step
             );
 

@@ -100,7 +100,7 @@ public sealed class FieldsInEffectTests
         );
         path.Put((JsonObject)(kind == "Alertmanager" ? alertmanager : config)["spec"]!, value);
         FieldPath.CompletePod((JsonObject)alertmanager["spec"]!);
-        var state = AlertmanagerScene.Read($"{alertmanager.ToJsonString()}\n---\n{config.ToJsonString()}");
+        var state = AlertmanagerTestStates.Read($"{alertmanager.ToJsonString()}\n---\n{config.ToJsonString()}");
         if (path.IsRefusedAlone(state.Findings))
         {
             return null;
@@ -191,7 +191,7 @@ public sealed class FieldsInEffectTests
     [InlineData("v0.34.0", false)]
     public void Zero_durations_are_omitted_if_the_version_rejects_them(string version, bool isPassed)
     {
-        var arguments = AlertmanagerArguments.Render(AlertmanagerScene.Desired($"version: {version}\nclusterGossipInterval: 0s"));
+        var arguments = AlertmanagerArguments.Render(AlertmanagerTestStates.Desired($"version: {version}\nclusterGossipInterval: 0s"));
 
         Assert.Equal(isPassed, arguments.Contains("--cluster.gossip-interval=0s"));
     }

@@ -12,7 +12,7 @@ public sealed class MemoryRequestTests
     [InlineData("containers: [{name: alertmanager, resources: {limits: {memory: 100Mi}}}]", null)]
     public void Default_request_never_exceeds_the_limit(string spec, string? request)
     {
-        var container = AlertmanagerRendering.RenderStatefulSet(AlertmanagerScene.Desired(spec), 1).Spec.Template.Spec.Containers[0];
+        var container = AlertmanagerRendering.RenderStatefulSet(AlertmanagerTestStates.Desired(spec), 1).Spec.Template.Spec.Containers[0];
 
         Assert.Equal(request, container.Resources.Requests?.Values.SingleOrDefault()?.ToString());
     }

@@ -60,7 +60,7 @@ public sealed class PodGoldenTests
 
     private static AlertmanagerDesired Read(string name)
     {
-        var state = AlertmanagerScene.Read(Golden.ReadManifest(name));
+        var state = AlertmanagerTestStates.Read(Golden.ReadManifest(name));
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
         var document = Assert.IsType<AlertmanagerManifest>(Assert.Single(state.Manifests));
         return new(document.Key, new OwnerId("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct);

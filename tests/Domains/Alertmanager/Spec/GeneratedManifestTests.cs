@@ -79,7 +79,7 @@ public sealed class GeneratedManifestTests
                 var desired = Desired((AlertmanagerManifest)document.Cluster);
                 var secret = AlertmanagerRendering.RenderConfirmedSecret(desired, new() { Cluster = desired.Cluster });
                 var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(AlertmanagerDomain.RestoreDocument(desired.Cluster, followed));
+                var read = Desired(AlertmanagerDomain.RestoreAlertmanagerManifest(desired.Cluster, followed));
                 var fromGit = Text(desired);
                 var fromKubernetes = Text(read);
                 return fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}";

@@ -67,7 +67,7 @@ public sealed class GoTemplateSyntaxTests
         {
             var configuration = Path.Combine(folder.FullName, "alertmanager.yaml");
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, "example.tmpl"), template, cancellation);
-            await File.WriteAllTextAsync(configuration, $"{AlertmanagerScene.Base}templates: [example.tmpl]\n", cancellation);
+            await File.WriteAllTextAsync(configuration, $"{AlertmanagerTestStates.Base}templates: [example.tmpl]\n", cancellation);
             var amtool = Path.Combine(Binaries.Folder, "alertmanager", Binaries.Alertmanager(Binaries.Newest), "amtool");
             using var process = Process.Start(
                 new ProcessStartInfo(amtool, ["check-config", configuration])

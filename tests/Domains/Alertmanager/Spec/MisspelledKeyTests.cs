@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 

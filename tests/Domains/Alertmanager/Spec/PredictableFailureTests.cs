@@ -2,7 +2,7 @@ using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 
@@ -137,7 +137,7 @@ public sealed class PredictableFailureTests
               chat.tmpl: e3sgZW5kIH19
             """;
 
-        var findings = BaseSecretValidator.Check(
+        var findings = BaseSecretValidator.ValidateBaseSecrets(
             [.. Read(Server).Manifests.Cast<AlertmanagerManifest>()],
             [new("secret.yaml", "blob", Encoding.UTF8.GetBytes(Secret))]
         );

@@ -43,7 +43,7 @@ public sealed class SpecFromClusterTests
     [InlineData("spec: {paused: true}", "{}", true)]
     public void Only_Git_pauses_the_server(string spec, string json, bool isPaused)
     {
-        var manifest = Assert.Single(AlertmanagerScene.Read(Manifest + spec).Manifests);
+        var manifest = Assert.Single(AlertmanagerTestStates.Read(Manifest + spec).Manifests);
 
         Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSuspended);
     }
@@ -51,7 +51,7 @@ public sealed class SpecFromClusterTests
     [Fact]
     public void Field_that_would_be_ignored_is_an_error()
     {
-        var state = AlertmanagerScene.Read(Manifest + "spec: {replicas: 3}");
+        var state = AlertmanagerTestStates.Read(Manifest + "spec: {replicas: 3}");
 
         Assert.Empty(state.Manifests);
         Assert.Equal("spec.replicas", Assert.Single(state.Findings).Field);
@@ -60,8 +60,10 @@ public sealed class SpecFromClusterTests
     [Fact]
     public void Resource_in_Git_counts_as_a_change_although_the_selectors_are_unknown()
     {
-        var after = AlertmanagerScene.Read($"{Manifest}---\n{AlertmanagerScene.Config("shop", "team", "receivers: [{name: a}]")}");
+        var after = AlertmanagerTestStates.Read(
+            $"{Manifest}---\n{AlertmanagerTestStates.Config("shop", "team", "receivers: [{name: a}]")}"
+        );
 
-        Assert.True(after.Manifests[0].DiffersFrom(AlertmanagerScene.Read(Manifest).Manifests[0]));
+        Assert.True(after.Manifests[0].DiffersFrom(AlertmanagerTestStates.Read(Manifest).Manifests[0]));
     }
 }

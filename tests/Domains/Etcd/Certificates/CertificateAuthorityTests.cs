@@ -37,18 +37,18 @@ public sealed class CertificateAuthorityTests
         Assert.Equal((Now.AddMinutes(-1), Now.AddDays(10)), (member.NotBefore.ToUniversalTime(), member.NotAfter.ToUniversalTime()));
         Assert.True(IsTrusted(member, authority.Certificate, Now));
         using var opened = Open(authority);
-        Assert.Null(CertificateAuthority.FindError(opened));
+        Assert.Null(CertificateAuthority.FindUnusableCaReason(opened));
     }
 
     [Fact]
     public void Short_RSA_key_and_leaf_certificate_are_rejected_as_a_CA()
     {
         using var weak = Open(Own(1024, Now, Now.AddDays(1)));
-        Assert.Matches("1024.*2048", CertificateAuthority.FindError(weak));
+        Assert.Matches("1024.*2048", CertificateAuthority.FindUnusableCaReason(weak));
 
         var authority = CertificateAuthority.Create("etcd", "orders", Now);
         using var leaf = Open(CertificateAuthority.Issue(authority, Member, TimeSpan.FromDays(1), Now));
-        Assert.Contains("self-signed CA", CertificateAuthority.FindError(leaf), StringComparison.Ordinal);
+        Assert.Contains("self-signed CA", CertificateAuthority.FindUnusableCaReason(leaf), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class CertificateExpiryTests
     [Tier(Tier.Long)]
     public void Certificates_of_a_cluster_without_a_manifest_are_renewed_before_they_expire()
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
         day.Commit(
             """
             apiVersion: gitops-operator.dev/v1alpha1

@@ -17,11 +17,11 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private static readonly EtcdTls External = new() { Certificates = new("company-members", "company-clients") };
 
     /// <summary>The most common transitions.</summary>
-    private static readonly (Way From, Way To)[] Often = [(Way.Off, Way.Own), (Way.Own, Way.Rotating)];
+    private static readonly (TlsSetup From, TlsSetup To)[] Often = [(TlsSetup.Off, TlsSetup.Own), (TlsSetup.Own, TlsSetup.Rotating)];
 
     private int _rotations;
 
-    public enum Way
+    public enum TlsSetup
     {
         Off,
         Own,
@@ -33,12 +33,12 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         Retiring,
     }
 
-    public static TheoryData<Way, Way, int> Cases()
+    public static TheoryData<TlsSetup, TlsSetup, int> Cases()
     {
-        var cases = new TheoryData<Way, Way, int>();
-        foreach (var from in Enum.GetValues<Way>())
+        var cases = new TheoryData<TlsSetup, TlsSetup, int>();
+        foreach (var from in Enum.GetValues<TlsSetup>())
         {
-            foreach (var to in Enum.GetValues<Way>())
+            foreach (var to in Enum.GetValues<TlsSetup>())
             {
                 cases.Add(from, to, 1);
                 cases.Add(from, to, 3);
@@ -48,7 +48,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         return cases;
     }
 
-    public static IEnumerable<TheoryDataRow<Way, Way, int>> TieredCases =>
+    public static IEnumerable<TheoryDataRow<TlsSetup, TlsSetup, int>> TieredCases =>
         Cases()
             .LongUnless(row => row.Data is (var from, var to, 1) && Often.Contains((from, to)))
             .SampleCovering(row => (row.Data.Item1, row.Data.Item2));
@@ -56,9 +56,9 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(TieredCases))]
-    public void Switching_between_certificate_sources_never_rejects_a_connection(Way from, Way to, int size)
+    public void Switching_between_certificate_sources_never_rejects_a_connection(TlsSetup from, TlsSetup to, int size)
     {
-        using var cluster = new TrustedCluster(seed: 1 + (int)to, size, from == Way.Off ? null : Own);
+        using var cluster = new TrustedCluster(seed: 1 + (int)to, size, from == TlsSetup.Off ? null : Own);
         cluster.UntilAtRest();
         var before = Begin(cluster, from);
         var after = End(cluster, before, to);
@@ -135,23 +135,23 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     }
 
     /// <summary>Brings the cluster to the test's initial state, which can be in the middle of a change.</summary>
-    private EtcdTls? Begin(TrustedCluster cluster, Way way)
+    private EtcdTls? Begin(TrustedCluster cluster, TlsSetup way)
     {
         switch (way)
         {
-            case Way.Off:
+            case TlsSetup.Off:
                 return null;
-            case Way.Own:
+            case TlsSetup.Own:
                 return Own;
-            case Way.Issuer:
-            case Way.External:
+            case TlsSetup.Issuer:
+            case TlsSetup.External:
                 var tls = End(cluster, Own, way);
                 cluster.UntilAtRest();
                 return tls;
-            case Way.Damaged:
+            case TlsSetup.Damaged:
                 cluster.Run.PutSecret(Authority, ("tls.crt", "damaged"), ("tls.key", "damaged"));
                 return Own;
-            case Way.Lost:
+            case TlsSetup.Lost:
                 cluster.Run.DeleteSecret(Authority);
                 return Own;
             default:
@@ -167,29 +167,29 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     /// <summary>
     /// Commits the manifest and modifies the Secrets to start the transition. Does not wait for the transition to complete.
     /// </summary>
-    private EtcdTls? End(TrustedCluster cluster, EtcdTls? before, Way way)
+    private EtcdTls? End(TrustedCluster cluster, EtcdTls? before, TlsSetup way)
     {
         var isRepaired = before is not null && before.ExternalSecret is null;
         var tls = way switch
         {
-            Way.Off => null,
-            Way.Issuer => Issuer,
-            Way.External => External,
-            Way.Retiring => Own with { Rotate = Next(), Overlap = TimeSpan.Zero },
-            _ => Own with { Rotate = isRepaired || way != Way.Own ? Next() : null },
+            TlsSetup.Off => null,
+            TlsSetup.Issuer => Issuer,
+            TlsSetup.External => External,
+            TlsSetup.Retiring => Own with { Rotate = Next(), Overlap = TimeSpan.Zero },
+            _ => Own with { Rotate = isRepaired || way != TlsSetup.Own ? Next() : null },
         };
         switch (way)
         {
-            case Way.Issuer:
+            case TlsSetup.Issuer:
                 cluster.PutAuthority(Company);
                 break;
-            case Way.External:
+            case TlsSetup.External:
                 cluster.PutCertificates(External.Certificates!);
                 break;
-            case Way.Damaged when cluster.Run.Secret(Authority) is not null:
+            case TlsSetup.Damaged when cluster.Run.Secret(Authority) is not null:
                 cluster.Run.PutSecret(Authority, ("tls.crt", "damaged"), ("tls.key", "damaged"));
                 break;
-            case Way.Lost:
+            case TlsSetup.Lost:
                 cluster.Run.DeleteSecret(Authority);
                 break;
         }

@@ -47,7 +47,7 @@ public sealed class CorrectionTests
     public void Bad_commit_to_a_running_cluster_is_fixed_by_the_next_commit(string mistake, int size, string correction)
     {
         var wrong = Mistake.ByName[mistake];
-        var right = Scene.Desired(size).Spec;
+        var right = EtcdTestStates.Desired(size).Spec;
         var world = World(right, wrong);
         Assert.IsType<Decision<EtcdStep>.Converged>(world.Rest(Document("first", right)));
         var bootstrapped = world.Truth;
@@ -68,7 +68,7 @@ public sealed class CorrectionTests
     public void Bad_first_commit_of_a_new_cluster_is_fixed_by_the_next_commit(string mistake, int size, string correction)
     {
         var wrong = Mistake.ByName[mistake];
-        var right = Scene.Desired(size).Spec;
+        var right = EtcdTestStates.Desired(size).Spec;
         var world = World(right, wrong);
 
         world.Rest(Document("first", wrong.Change(right)));
@@ -89,11 +89,11 @@ public sealed class CorrectionTests
     [InlineData(5, 5)]
     public void Members_of_a_replaced_node_pool_recover_after_the_nodeSelector_is_corrected(int size, int lost)
     {
-        var old = Mistake.ByName["a nodeSelector that fits no node"].Change(Scene.Desired(size).Spec);
+        var old = Mistake.ByName["a nodeSelector that fits no node"].Change(EtcdTestStates.Desired(size).Spec);
         foreach (var (name, correction) in Corrections)
         {
             Effect? effect = null;
-            var world = new CorrectionWorld(Scene.Nothing, spec => spec.Pods == old.Pods ? effect : null);
+            var world = new CorrectionWorld(EtcdTestStates.Nothing, spec => spec.Pods == old.Pods ? effect : null);
             Assert.IsType<Decision<EtcdStep>.Converged>(world.Rest(Document("first", old)));
             var bootstrapped = world.Truth;
             effect = Effect.OnNoNode;
@@ -130,7 +130,7 @@ public sealed class CorrectionTests
     /// </summary>
     private static CorrectionWorld World(EtcdSpec right, Mistake mistake) =>
         new(
-            Scene.Nothing with
+            EtcdTestStates.Nothing with
             {
                 NetworkPolicy = mistake.Effect == Effect.PoliciesAreNotManaged ? null : new(null),
                 Certificates = mistake.Effect == Effect.SecretsAreNotManaged ? null : new(),
@@ -140,7 +140,7 @@ public sealed class CorrectionTests
 
     private static EtcdDesired Document(string commit, EtcdSpec spec)
     {
-        var any = Scene.Desired(1);
+        var any = EtcdTestStates.Desired(1);
         return any with { Source = any.Source with { Commit = commit, BlobId = commit, Spec = spec } };
     }
 

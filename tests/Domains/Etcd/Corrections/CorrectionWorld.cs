@@ -43,7 +43,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
         var model = new EtcdModel(desired, Hashes);
         for (var turn = 0; turn < MaxSteps; turn++)
         {
-            var decision = EtcdPlanner.Decide(desired, Observable.Checked(Seen()), Hashes).Decision;
+            var decision = EtcdPlanner.Decide(desired, ObservableStateValidator.Checked(Seen()), Hashes).Decision;
             var before = Truth;
             if (decision is Decision<EtcdStep>.Act { Step: var step } && !IsRefused(step))
             {
@@ -94,7 +94,12 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
         Effect() switch
         {
             Corrections.Effect.SnapshotsFail => Truth.Snapshot! with { State = SnapshotState.Failed, Error = "store: access denied" },
-            Corrections.Effect.NotPulled => Truth.Snapshot! with { WaitingReason = "ErrImagePull", CannotStart = true, IsNotServed = true },
+            Corrections.Effect.NotPulled => Truth.Snapshot! with
+            {
+                WaitingReason = "ErrImagePull",
+                CannotStart = true,
+                HasTestServerFailed = true,
+            },
             _ => null,
         };
 
@@ -189,7 +194,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
                 ),
             ],
         };
-        if (seen.Members.Any(member => MemberHealth.GetStatus(member) is { LinearizableRead: true }) || seen.Membership is null)
+        if (seen.Members.Any(member => MemberHealth.GetStatus(member) is { ServesLinearizableReads: true }) || seen.Membership is null)
         {
             return EtcdModel.HasQuorum(Truth) ? seen : EtcdModel.WithoutMembership(seen);
         }
@@ -201,7 +206,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
         ReferenceEquals(before, after)
         || (
             before.Members.SequenceEqual(after.Members)
-            && before.Settled == after.Settled
+            && before.IsSettled == after.IsSettled
             && before.Snapshot == after.Snapshot
             && before.SnapshotClaim == after.SnapshotClaim
             && ReferenceEquals(before.Certificates, after.Certificates)

@@ -84,7 +84,7 @@ public sealed class AlarmObservationProcessTests
         var live = await world.ObserveAsync() with { Hashes = null, LargestKeyPrefixes = null };
         var queries = new MemberQueries(world.Endpoints.ForCluster(OneMemberWorld.Cluster), OneMemberWorld.Names);
         using var calls = new EtcdCalls();
-        return (await _inspector.InspectAsync(live, queries, _time, Token), calls.Of(call));
+        return (await _inspector.AddAlarmDetailsAsync(live, queries, _time, Token), calls.Of(call));
     }
 
     private static async Task PutAsync(OneMemberWorld world, string key)

@@ -23,7 +23,7 @@ public sealed class DriftWorld : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _once = new(1, 1);
-    private readonly ConcurrentQueue<Look> _looks = [];
+    private readonly ConcurrentQueue<PassCallCounts> _looks = [];
     private OneMemberWorld? _world;
     private EtcdCalls? _etcdCalls;
     private IClusterControl? _control;
@@ -36,7 +36,7 @@ public sealed class DriftWorld : IAsyncDisposable
     public ImmutableArray<DriftEntry> Drifts => _control!.Report?.Drifts ?? [];
 
     /// <summary>The call counts after each completed reconcile pass, oldest first.</summary>
-    internal Look[] Looks => [.. _looks];
+    internal PassCallCounts[] Looks => [.. _looks];
 
     internal ClusterReport? Report => _control!.Report;
 
@@ -145,5 +145,5 @@ public sealed class DriftWorld : IAsyncDisposable
     /// <summary>The cumulative call counts at the end of a reconcile pass.</summary>
     /// <param name="Kubernetes">The position in the API server call log, <see cref="OneMemberWorld.Calls"/>.</param>
     /// <param name="Etcd">The number of calls to etcd.</param>
-    internal sealed record Look(int Kubernetes, int Etcd);
+    internal sealed record PassCallCounts(int Kubernetes, int Etcd);
 }

@@ -185,9 +185,9 @@ public sealed class EtcdExecutorProcessTests
 
         await world.View.Services.WaitAsync(new("default", Names.PeerService), item => item is not null, Token);
         var live = await world.ObserveAsync();
-        Assert.Equal([$"Service/{Names.PeerService}"], live.Foreign);
+        Assert.Equal([$"Service/{Names.PeerService}"], live.ForeignObjects);
         Assert.Null(live.Shared.PeerServiceHash);
-        Assert.Null(live.Namesake);
+        Assert.Null(live.SameNamedObject);
 
         // Other etcd operators give their Service the same name as the cluster.
         var alike = new V1Service
@@ -197,7 +197,7 @@ public sealed class EtcdExecutorProcessTests
         };
         await world.Client.CoreV1.CreateNamespacedServiceAsync(alike, "default", cancellationToken: Token);
         await world.View.Services.WaitAsync(new("default", Names.Cluster.Name), item => item is not null, Token);
-        Assert.Equal($"Service/{Names.Cluster.Name}", (await world.ObserveAsync()).Namesake);
+        Assert.Equal($"Service/{Names.Cluster.Name}", (await world.ObserveAsync()).SameNamedObject);
     }
 
     [Fact]
@@ -208,11 +208,11 @@ public sealed class EtcdExecutorProcessTests
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.AddToClientService(0)));
         var live = await world.ObserveAsync();
         var admitted = Assert.Single(live.Members);
-        Assert.True(admitted is { StatefulSet.VoterRole: true, Pod.VoterRole: true });
+        Assert.True(admitted is { StatefulSet.HasVoterRole: true, Pod.HasVoterRole: true });
         Assert.Equal(EtcdRendering.HashStatefulSet(world.Desired(1).GetEffectiveTarget(live), 0), admitted.StatefulSet!.SpecHash);
 
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.RemoveFromClientService(0)));
-        Assert.True(Assert.Single((await world.ObserveAsync()).Members) is { StatefulSet.VoterRole: false, Pod.VoterRole: false });
+        Assert.True(Assert.Single((await world.ObserveAsync()).Members) is { StatefulSet.HasVoterRole: false, Pod.HasVoterRole: false });
         var pod = await world.Client.CoreV1.ReadNamespacedPodAsync(Names.GetPodName(0), "default", cancellationToken: Token);
         Assert.False(pod.Metadata.Labels.ContainsKey(ObjectLabels.Role));
     }
@@ -238,9 +238,9 @@ public sealed class EtcdExecutorProcessTests
         await world.Client.CoreV1.DeleteNamespacedConfigMapAsync(Names.GetBootName(0), "default", cancellationToken: Token);
         await world.View.ConfigMaps.WaitAsync(new("default", Names.GetBootName(0)), item => item is null, Token);
         var before = Assert.Single((await world.ObserveAsync()).Members).StatefulSet;
-        Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.RestoreMember(0, VoterRole: true)));
+        Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.RestoreMember(0, HasVoterRole: true)));
         var after = Assert.Single((await world.ObserveAsync()).Members);
-        Assert.True(after.Boot!.Sealed);
+        Assert.True(after.Boot!.IsSealed);
         Assert.Equal(before, after.StatefulSet);
     }
 

@@ -18,7 +18,7 @@ public sealed class FinalCheckProcessTests
         await using var world = await OneMemberWorld.StartSeededAsync();
         var live = await world.ObserveAsync();
         var version = world.Desired(1).Spec.Version;
-        var restart = new EtcdStep.UpdateMember(0, version, version, NoReturn: false);
+        var restart = new EtcdStep.UpdateMember(0, version, version, IsIrreversible: false);
         var executor = CreateExecutor(world, new() { Freshness = TimeSpan.FromMinutes(5) }, TimeProvider.System);
         var api = world.Client.CoreV1;
         await world.StopWatchingAsync();
@@ -62,7 +62,7 @@ public sealed class FinalCheckProcessTests
             Index = index,
             Endpoint = new EndpointLive.Reachable(hadOtherLeader ? status with { LeaderId = status.LeaderId + 1 } : status),
         };
-        live = live with { Members = [seed, observed], MaintenanceDue = DateTimeOffset.UnixEpoch };
+        live = live with { Members = [seed, observed], MaintenanceDueAt = DateTimeOffset.UnixEpoch };
         using var calls = new EtcdCalls();
 
         var outcome = await world.ExecuteAsync(new EtcdStep.Defragment(0), live);

@@ -48,9 +48,9 @@ public sealed class MainPathProcessTests
         var live = await world.ObserveAsync();
         var member = Assert.Single(live.Members);
         Assert.Equal(live.Membership!.ClusterId, live.Record!.ClusterId);
-        Assert.True(member.Boot!.Sealed);
-        Assert.True(member.StatefulSet!.VoterRole);
-        Assert.True(member.Pod!.VoterRole);
+        Assert.True(member.Boot!.IsSealed);
+        Assert.True(member.StatefulSet!.HasVoterRole);
+        Assert.True(member.Pod!.HasVoterRole);
         Assert.DoesNotContain(passes, HasFailed);
 
         // An idle reconcile pass makes no Kubernetes calls and three etcd calls. etcd 3.4 needs another read before the member list.

@@ -35,10 +35,13 @@ public sealed class RepairDriftModeTests
     {
         var previous = Manifests.Desired($"mode: {previousMode}");
         var committed = Manifests.Desired($"mode: {committedMode}, options: {{heartbeatInterval: 90}}");
-        var running = Scene.AtRestAsRendered(previous);
-        var live = (isAccepted ? Scene.Accepting(committed, running, EtcdHashes.Rendered) : running).With(Index, member => member.HeldUp());
+        var running = EtcdTestStates.AtRestAsRendered(previous);
+        var live = (isAccepted ? EtcdTestStates.Accepting(committed, running, EtcdHashes.Rendered) : running).With(
+            Index,
+            member => member.HeldUp()
+        );
         var set = EtcdRendering.RenderStatefulSet(previous.GetEffectiveTarget(running), Index, voter: true);
-        await using var api = await HandEdits.StartAsync(previous.Owner, Token);
+        await using var api = await ManualEditRunner.StartAsync(previous.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(RemoveProbe, V1Patch.PatchType.JsonPatch), Token);
         using var endpoints = new EtcdEndpoints(
@@ -48,7 +51,7 @@ public sealed class RepairDriftModeTests
         );
         var time = new SteppedTime();
         var executor = new EtcdExecutor(api.Client, api.View, endpoints, new(), time);
-        var repair = new EtcdStep.UpdateMember(Index, From: null, previous.Spec.Version, NoReturn: false) { IsRepair = true };
+        var repair = new EtcdStep.UpdateMember(Index, From: null, previous.Spec.Version, IsIrreversible: false) { IsRepair = true };
 
         Assert.IsType<StepOutcome.Done>(await executor.ExecuteAsync(committed, live, time.GetTimestamp(), repair, Token));
 

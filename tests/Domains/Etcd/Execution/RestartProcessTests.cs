@@ -18,7 +18,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 [Tier(Tier.Long)]
 public sealed class RestartProcessTests
 {
-    private static readonly EtcdStep Restart = new EtcdStep.UpdateMember(0, Version, Version, NoReturn: false);
+    private static readonly EtcdStep Restart = new EtcdStep.UpdateMember(0, Version, Version, IsIrreversible: false);
 
     private static EtcdVersion Version => EtcdVersion.TryParse(Binaries.Etcd(Binaries.Newer), out var version) ? version : default;
 
@@ -103,7 +103,13 @@ public sealed class RestartProcessTests
                 {
                     Entry = entry,
                     Pod = member.Pod! with { SpecHash = "of another rendering" },
-                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 1, LinearizableRead = true }),
+                    Endpoint = new EndpointLive.Reachable(
+                        MemberHealth.GetStatus(member)! with
+                        {
+                            LeaderId = 1,
+                            ServesLinearizableReads = true,
+                        }
+                    ),
                 },
             ],
         };

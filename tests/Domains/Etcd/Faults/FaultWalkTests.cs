@@ -24,22 +24,22 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     [InlineData(2, 2, "3.6.12", "If a member fails at any point, writes stop until quorum is restored")]
     public void Verdict_reports_whether_and_when_one_more_failure_stops_writes(int from, int to, string version, string headline)
     {
-        var found = Walk(from, to, version, Scene.Next);
+        var found = Walk(from, to, version, EtcdTestStates.Next);
         var words = FaultMessages.Summarize(found);
 
         output.WriteLine($"{words.Verdict}\n{string.Join('\n', words.Details)}");
         Assert.True(found.IsComplete);
-        Assert.Equal(0, found.StoppedByRepair);
-        Assert.Equal(found.WeakSteps.IsEmpty, found.StatesWithQuorum == found.States);
+        Assert.Equal(0, found.DelayedQuorumLossCount);
+        Assert.Equal(found.StepsWithQuorumLoss.IsEmpty, found.StatesWithQuorum == found.StateCount);
         Assert.Equal(headline, words.Verdict.Split(". ")[0]);
     }
 
     [Fact]
     public void Faulty_planner_gets_a_worse_verdict()
     {
-        Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).WeakSteps);
+        Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).StepsWithQuorumLoss);
         Assert.Contains("a later step", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
-        Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Outcomes.Keys);
+        Assert.Contains(FaultFindings.EndlessLoop, Walk(3, 5, Version, Mutants.ForgetsItsIntent).FaultCountByOutcome.Keys);
 
         static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
             FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
@@ -51,16 +51,34 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var checks = new FaultChecks(new FakeTimeProvider());
         for (var number = 0; number < 100; number++)
         {
-            var cluster = Scene.Orders with { Name = $"orders{number}" };
-            var desired = Scene.Desired(5) with { Cluster = cluster };
-            var live = Scene.AtRest(Scene.Desired(3) with { Cluster = cluster }, Scene.Nothing with { Cluster = cluster });
+            var cluster = EtcdTestStates.Orders with { Name = $"orders{number}" };
+            var desired = EtcdTestStates.Desired(5) with { Cluster = cluster };
+            var live = EtcdTestStates.AtRest(
+                EtcdTestStates.Desired(3) with
+                {
+                    Cluster = cluster,
+                },
+                EtcdTestStates.Nothing with
+                {
+                    Cluster = cluster,
+                }
+            );
 
-            Assert.NotNull(checks.Check(desired, live, EtcdForecast.ComputePlan(desired, live, Scene.Hashes), Scene.Hashes).Faults);
+            Assert.NotNull(
+                checks
+                    .AddFaultAnalysis(desired, live, EtcdForecast.ComputePlan(desired, live, EtcdTestStates.Hashes), EtcdTestStates.Hashes)
+                    .Faults
+            );
         }
 
         Assert.Equal(1, checks.CheckCount);
-        var upgraded = Scene.Desired(3, version: "3.5.30");
-        checks.Check(upgraded, Scene.Running(3), EtcdForecast.ComputePlan(upgraded, Scene.Running(3), Scene.Hashes), Scene.Hashes);
+        var upgraded = EtcdTestStates.Desired(3, version: "3.5.30");
+        checks.AddFaultAnalysis(
+            upgraded,
+            EtcdTestStates.Running(3),
+            EtcdForecast.ComputePlan(upgraded, EtcdTestStates.Running(3), EtcdTestStates.Hashes),
+            EtcdTestStates.Hashes
+        );
         Assert.Equal(2, checks.CheckCount);
     }
 
@@ -70,10 +88,15 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var checks = new FaultChecks(new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) });
         var found = Enumerable
             .Range(4, 4)
-            .Select(size => Scene.Desired(size))
+            .Select(size => EtcdTestStates.Desired(size))
             .Select(desired =>
                 checks
-                    .Check(desired, Scene.Running(3), EtcdForecast.ComputePlan(desired, Scene.Running(3), Scene.Hashes), Scene.Hashes)
+                    .AddFaultAnalysis(
+                        desired,
+                        EtcdTestStates.Running(3),
+                        EtcdForecast.ComputePlan(desired, EtcdTestStates.Running(3), EtcdTestStates.Hashes),
+                        EtcdTestStates.Hashes
+                    )
                     .Faults
             )
             .ToArray();
@@ -87,15 +110,15 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     [Fact]
     public void Loss_forecast_reports_write_availability_for_each_member_and_zone()
     {
-        var live = Scene.Running(3);
-        var alone = LossForecast.ForecastLosses(Scene.Desired(3), live, locations: null, Scene.Hashes);
+        var live = EtcdTestStates.Running(3);
+        var alone = LossForecast.ForecastLosses(EtcdTestStates.Desired(3), live, locationByIndex: null, EtcdTestStates.Hashes);
         var zones = new Dictionary<int, string>
         {
             [0] = "zone a",
             [1] = "zone b",
             [2] = "zone b",
         };
-        var together = LossForecast.ForecastLosses(Scene.Desired(3), live, zones, Scene.Hashes);
+        var together = LossForecast.ForecastLosses(EtcdTestStates.Desired(3), live, zones, EtcdTestStates.Hashes);
 
         Assert.Equal(3, alone.Length);
         Assert.Equal("if orders-1 were lost now, writes would continue", alone[1].Change[0]);
@@ -120,36 +143,36 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     [InlineData(3, 3, "3.6.12")]
     public void Verdict_agrees_with_the_model_check(int from, int to, string version)
     {
-        var found = Walk(from, to, version, Scene.Next);
+        var found = Walk(from, to, version, EtcdTestStates.Next);
         var (weak, stopped, worlds) = ByProof(from, to, version);
 
         output.WriteLine($"{worlds} worlds; {found}");
-        Assert.Equal((weak, stopped), (!found.WeakSteps.IsEmpty, found.StoppedByRepair > 0));
+        Assert.Equal((weak, stopped), (!found.StepsWithQuorumLoss.IsEmpty, found.DelayedQuorumLossCount > 0));
     }
 
     private static FaultFindings Walk(int from, int to, string version, Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
         new FaultWalk(
-            Scene.Desired(to, version: version),
-            Scene.Hashes,
+            EtcdTestStates.Desired(to, version: version),
+            EtcdTestStates.Hashes,
             next,
             TimeProvider.System,
             FaultChecks.MaxStates,
             TimeSpan.FromMinutes(5)
-        ).SimulateFaults(Scene.Running(from, version: Version));
+        ).SimulateFaults(EtcdTestStates.Running(from, version: Version));
 
     /// <summary>Uses the model check to determine whether a fault causes quorum loss and whether a later step causes quorum loss.</summary>
     private static (bool Weak, bool Stopped, int Worlds) ByProof(int from, int to, string version)
     {
-        var desired = Scene.Desired(to, version: version);
+        var desired = EtcdTestStates.Desired(to, version: version);
         var moments = new List<EtcdLive>();
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         Forecast.Simulate<EtcdLive, EtcdStep>(
             desired.Cluster,
-            Scene.Running(from, version: Version),
+            EtcdTestStates.Running(from, version: Version),
             live =>
             {
                 moments.Add(live);
-                return Scene.Next(desired, live);
+                return EtcdTestStates.Next(desired, live);
             },
             model.ApplyTo,
             model.Advance,
@@ -158,13 +181,13 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var faulty = (
             from live in moments
             from member in live.Members
-            from injectedFault in MemberFaults.Enumerate(member)
+            from injectedFault in MemberFaults.ListPossibleFaults(member)
             where injectedFault.Description is "is killed" or "is wiped" or "loses its node"
             select new World(
                 desired,
                 EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault.Change)) with
                 {
-                    Settled = false,
+                    IsSettled = false,
                 },
                 Wrong: 1
             )
@@ -175,10 +198,10 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         while (left.TryDequeue(out var world))
         {
             stopped |= !world.HasQuorum;
-            var operated = Scene.Next(desired, world.Observed) is Decision<EtcdStep>.Act { Step: var step }
-                ? Moves.Carried(world, step)
+            var operated = EtcdTestStates.Next(desired, world.Observed) is Decision<EtcdStep>.Act { Step: var step }
+                ? EtcdTransitions.Carried(world, step)
                 : [];
-            foreach (var after in operated.Concat(Moves.Natural(world).Select(move => move.To)).Where(to => seen.Add(to.Key())))
+            foreach (var after in operated.Concat(EtcdTransitions.Natural(world).Select(move => move.To)).Where(to => seen.Add(to.Key())))
             {
                 left.Enqueue(after);
             }

@@ -132,13 +132,13 @@ public sealed class BackupScheduleTests
     {
         Assert.Null(BackupSchedule.FindDueSnapshot(null, null, Night));
         Assert.Null(BackupSchedule.FindDueSnapshot(Record(null) with { ClusterId = null }, null, Night));
-        Assert.Null(BackupSchedule.FindDueSnapshot(Scene.Running(3).Record, null, Night));
+        Assert.Null(BackupSchedule.FindDueSnapshot(EtcdTestStates.Running(3).Record, null, Night));
         Assert.Null(BackupSchedule.ParseStartTime("by-hand-20261221-0300.db"));
     }
 
     private static EtcdRecord Record(ScheduledSnapshot? last)
     {
-        var record = Scene.Running(3).Record!;
+        var record = EtcdTestStates.Running(3).Record!;
         return record with
         {
             Accepted = record.Accepted! with { Spec = record.Accepted.Spec with { Backup = new BackupSettings(new("0 3 * * *"), 7) } },

@@ -53,7 +53,7 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(null, tls, [Company, First], [Company], outside: issuer);
 
         Assert.Equal(List(Company, First), authority.Bundle);
-        Assert.Equal([GetKeyId(First)], authority.Replaced.Keys);
+        Assert.Equal([GetKeyId(First)], authority.ReplacedAtByKeyId.Keys);
         Assert.Equal(List(Company), Read(null, tls, [Company, First], [Company], new() { Retired = [GetKeyId(First)] }, issuer).Bundle);
     }
 
@@ -83,7 +83,7 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(Secret(Second), tls, [Second, First], [Second], history);
 
         Assert.Equal(List(Second, First), authority.Bundle);
-        Assert.Equal(isOver ? [former] : [], authority.Leaving.Keys);
+        Assert.Equal(isOver ? [former] : [], authority.KeysPastOverlap.Keys);
         Assert.Equal(isOver ? null : Now.AddDays(-10) + tls.EffectiveOverlap, authority.OverlapEnds);
         Assert.Equal(List(Second), Read(Secret(Second), tls, [Second, First], [Second], new() { Retired = [former] }).Bundle);
     }
@@ -114,7 +114,7 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(null, Tls, [Company], [Company]);
 
         Assert.Equal((List(Company), null, true), (authority.Bundle, authority.Error, authority.IsAbsent));
-        Assert.Null(new EtcdAuthorities(new(Scene.Orders), null, Tls, null, Now).Read(new([], [], true, null)));
+        Assert.Null(new EtcdAuthorities(new(EtcdTestStates.Orders), null, Tls, null, Now).ReadAuthority(new([], [], true, null)));
     }
 
     /// <summary>The API server's timestamp shows whether the clock was ahead when the CA was created, or is behind now.</summary>
@@ -127,7 +127,7 @@ public sealed class EtcdAuthoritiesTests
         var secret = Secret(authority);
         secret.Metadata.ManagedFields = [new() { Time = Now.AddHours(storedHoursLater).UtcDateTime }];
 
-        Assert.Equal(isDue, Read(secret, Tls, [authority], [authority]).IsDue);
+        Assert.Equal(isDue, Read(secret, Tls, [authority], [authority]).IsRenewalDue);
     }
 
     private static AuthorityLive Read(
@@ -138,8 +138,8 @@ public sealed class EtcdAuthoritiesTests
         TrustHistory? history = null,
         ExternalSecrets? outside = null
     ) =>
-        new EtcdAuthorities(new(Scene.Orders), own, tls, outside, Now).Read(
-            new(TrustBundle.Read(List(members)), [.. issuers.Select(GetKeyId)], AreLoaded: true, history)
+        new EtcdAuthorities(new(EtcdTestStates.Orders), own, tls, outside, Now).ReadAuthority(
+            new(TrustBundle.Read(List(members)), [.. issuers.Select(GetKeyId)], AreCertificatesLoaded: true, history)
         )!;
 
     private static ImmutableSortedDictionary<string, DateTimeOffset> Times(string key, DateTimeOffset time) =>

@@ -130,7 +130,7 @@ public sealed class EtcdEndpointProcessTests
 
         // Retry if the call times out because the test machine is slow.
         await Eventually.SucceedsAsync(
-            async () => Assert.False((await alone.GetStatusAsync(Token)).LinearizableRead),
+            async () => Assert.False((await alone.GetStatusAsync(Token)).ServesLinearizableReads),
             () => first.Log,
             Token
         );

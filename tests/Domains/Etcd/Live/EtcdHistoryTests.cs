@@ -44,24 +44,24 @@ public sealed class EtcdHistoryTests
     [Fact]
     public void Pod_that_terminates_past_its_deadline_is_stuck()
     {
-        var pod = new PodLive("u", PodPhase.Running, true, 0, true, Terminating: true, DataLost: false)
+        var pod = new PodLive("u", PodPhase.Running, true, 0, true, Terminating: true, IsDataLost: false)
         {
             TerminationTimeout = TimeSpan.FromSeconds(90),
         };
-        Assert.False(_history.Pods.IsStuck(0, pod, _time));
+        Assert.False(_history.Pods.IsStuckTerminating(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(90));
-        Assert.False(_history.Pods.IsStuck(0, pod, _time));
+        Assert.False(_history.Pods.IsStuckTerminating(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(_history.Pods.IsStuck(0, pod, _time));
-        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new" }, _time));
-        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new", TerminationTimeout = null }, _time));
+        Assert.True(_history.Pods.IsStuckTerminating(0, pod, _time));
+        Assert.False(_history.Pods.IsStuckTerminating(0, pod with { Uid = "new" }, _time));
+        Assert.False(_history.Pods.IsStuckTerminating(0, pod with { Uid = "new", TerminationTimeout = null }, _time));
     }
 
     /// <summary>The pod's creation time is ignored, because the operator's clock may be ahead of the API server's clock.</summary>
     [Fact]
     public void Unscheduled_pod_gets_the_full_provisioning_time_from_its_first_observation()
     {
-        var pod = new PodLive("u", PodPhase.Pending, false, 0, true, Terminating: false, DataLost: false)
+        var pod = new PodLive("u", PodPhase.Pending, false, 0, true, Terminating: false, IsDataLost: false)
         {
             CreatedAt = _time.GetUtcNow().UtcDateTime.AddDays(-1),
         };
@@ -76,7 +76,7 @@ public sealed class EtcdHistoryTests
     [Fact]
     public void Grace_period_does_not_expire_while_the_pod_is_ready()
     {
-        var pod = new PodLive("u", PodPhase.Running, Ready: true, 0, true, Terminating: false, DataLost: false);
+        var pod = new PodLive("u", PodPhase.Running, Ready: true, 0, true, Terminating: false, IsDataLost: false);
         Evaluate(null, EtcdRun.FromPod(pod, null));
         _time.Advance(TimeSpan.FromHours(1));
         Assert.Equal(HeldUp, Evaluate(null, EtcdRun.FromPod(pod, null)));
@@ -110,15 +110,15 @@ public sealed class EtcdHistoryTests
     [Fact]
     public void StatefulSet_spec_change_resets_the_grace_period()
     {
-        var set = new StatefulSetLive("u", "before", VoterRole: true, Terminating: false);
-        _history.RecordTemplate(0, set);
+        var set = new StatefulSetLive("u", "before", HasVoterRole: true, Terminating: false);
+        _history.ResetTimerIfStatefulSetChanged(0, set);
         Evaluate(null, null);
         _time.Advance(Grace);
         Assert.Equal(HeldUp, Evaluate(null, null));
-        _history.RecordTemplate(0, set with { VoterRole = false });
+        _history.ResetTimerIfStatefulSetChanged(0, set with { HasVoterRole = false });
         Assert.Equal(HeldUp, Evaluate(null, null));
 
-        _history.RecordTemplate(0, set with { SpecHash = "after" });
+        _history.ResetTimerIfStatefulSetChanged(0, set with { SpecHash = "after" });
 
         Assert.Equal(new EndpointLive.Unreachable(false), Evaluate(null, null));
     }
@@ -156,25 +156,25 @@ public sealed class EtcdHistoryTests
             _time.Advance(TimeSpan.FromSeconds(20));
         }
 
-        Assert.Equal([false, false, false, false, false, true], results.Select(result => ((EndpointLive.Unreachable)result).BeyondGrace));
+        Assert.Equal([false, false, false, false, false, true], results.Select(result => ((EndpointLive.Unreachable)result).IsBeyondGrace));
     }
 
     [Fact]
     public void Container_counts_as_started_sealed_only_if_it_started_after_the_seal_was_seen()
     {
         var pod = new PodLive("u", PodPhase.Running, false, 4, false, false, true);
-        Assert.False(_history.Pods.TrackStartedSealed(0, new(false, "…"), pod));
-        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod));
-        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod));
-        Assert.True(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
-        Assert.True(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod with { Uid = "v", Restarts = 0 }));
-        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), null));
+        Assert.False(_history.Pods.TrackWhetherStartedAfterSeal(0, new(false, "…"), pod));
+        Assert.False(_history.Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), pod));
+        Assert.False(_history.Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), pod));
+        Assert.True(_history.Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), pod with { RestartCount = 5 }));
+        Assert.True(_history.Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), pod with { Uid = "v", RestartCount = 0 }));
+        Assert.False(_history.Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), null));
 
-        Assert.False(_history.Pods.TrackStartedSealed(1, new(true, "…"), null));
-        Assert.True(_history.Pods.TrackStartedSealed(1, new(true, "…"), pod));
+        Assert.False(_history.Pods.TrackWhetherStartedAfterSeal(1, new(true, "…"), null));
+        Assert.True(_history.Pods.TrackWhetherStartedAfterSeal(1, new(true, "…"), pod));
 
         // A newly started operator does not know whether the container started before or after the seal.
-        Assert.False(New().Pods.TrackStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
+        Assert.False(New().Pods.TrackWhetherStartedAfterSeal(0, new(true, "…"), pod with { RestartCount = 5 }));
     }
 
     [Fact]
@@ -184,7 +184,21 @@ public sealed class EtcdHistoryTests
         _time.Advance(TimeSpan.FromSeconds(10));
         Assert.True(Settled(Status with { RaftIndex = 99, AppliedIndex = 98, DbSizeBytes = 12 }));
         foreach (
-            var changed in new[] { Status with { LeaderId = 9 }, Status with { RaftTerm = 8 }, Status with { LinearizableRead = false } }
+            var changed in new[]
+            {
+                Status with
+                {
+                    LeaderId = 9,
+                },
+                Status with
+                {
+                    RaftTerm = 8,
+                },
+                Status with
+                {
+                    ServesLinearizableReads = false,
+                },
+            }
         )
         {
             Assert.False(Settled(changed));
@@ -200,19 +214,19 @@ public sealed class EtcdHistoryTests
     public void Join_retries_back_off_exponentially_after_three_failures()
     {
         var retry = new Backoff(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(60));
-        Assert.False(_history.IsJoinDue(2, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(2, retry, _time));
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.False(_history.IsJoinDue(2, retry, _time));
-        Assert.False(_history.IsJoinDue(3, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(2, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(3, retry, _time));
         _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.True(_history.IsJoinDue(3, retry, _time));
+        Assert.True(_history.TrackWhetherJoinIsDue(3, retry, _time));
 
-        Assert.False(_history.IsJoinDue(4, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(4, retry, _time));
         _time.Advance(TimeSpan.FromMinutes(9));
-        Assert.False(_history.IsJoinDue(4, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(4, retry, _time));
         _time.Advance(TimeSpan.FromMinutes(1));
-        Assert.True(_history.IsJoinDue(4, retry, _time));
-        Assert.False(_history.IsJoinDue(0, retry, _time));
+        Assert.True(_history.TrackWhetherJoinIsDue(4, retry, _time));
+        Assert.False(_history.TrackWhetherJoinIsDue(0, retry, _time));
     }
 
     /// <summary>The operator queries peer connections only while this timer runs, so other observations need no extra requests.</summary>
@@ -232,7 +246,7 @@ public sealed class EtcdHistoryTests
             Announced(new EtcdIntent.Update(0)),
             announced with
             {
-                Settled = false,
+                IsSettled = false,
             },
             announced with
             {
@@ -272,7 +286,7 @@ public sealed class EtcdHistoryTests
                     Endpoint = new EndpointLive.Reachable(Status),
                 },
             ],
-            Settled = true,
+            IsSettled = true,
         };
 
     private EndpointLive Evaluate(EndpointStatus? status) => Evaluate(status, Running);
@@ -287,7 +301,7 @@ public sealed class EtcdHistoryTests
                 Cluster = new ClusterKey("etcd", "default", "orders"),
                 Membership = membership,
                 Members = [new MemberLive(0) { Endpoint = new EndpointLive.Reachable(status) }],
-                Settled = false,
+                IsSettled = false,
             },
             TimeSpan.FromSeconds(10),
             _time

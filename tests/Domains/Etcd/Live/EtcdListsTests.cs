@@ -10,7 +10,10 @@ public sealed class EtcdListsTests
     [Fact]
     public void Member_lists_match_regardless_of_order_and_missing_names()
     {
-        var (list, others) = MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (0, Of(MemberOne, Zero with { Name = "" }))]);
+        var (list, others) = MemberListComparison.ChooseAuthoritativeList([
+            (1, Of(Zero, MemberOne)),
+            (0, Of(MemberOne, Zero with { Name = "" })),
+        ]);
 
         Assert.Equal([Zero, MemberOne], list!.Entries);
         Assert.Empty(others);
@@ -21,7 +24,7 @@ public sealed class EtcdListsTests
     {
         var alone = Of(Zero);
 
-        Assert.Equal([new(0, alone)], MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (0, alone)]).Others);
+        Assert.Equal([new(0, alone)], MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (0, alone)]).Others);
     }
 
     [Fact]
@@ -32,19 +35,19 @@ public sealed class EtcdListsTests
 
         Assert.Equal(
             [new(0, learner), new(2, elsewhere)],
-            MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (2, elsewhere), (0, learner)]).Others
+            MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (2, elsewhere), (0, learner)]).Others
         );
     }
 
     [Fact]
     public void Missing_list_is_reported_and_the_next_member_list_is_used()
     {
-        var (list, others) = MemberListComparison.Compare([(1, null), (0, Of(Zero, MemberOne))]);
+        var (list, others) = MemberListComparison.ChooseAuthoritativeList([(1, null), (0, Of(Zero, MemberOne))]);
 
         Assert.Equal([Zero, MemberOne], list!.Entries);
         Assert.Equal([new(1, null)], others);
-        Assert.Null(MemberListComparison.Compare([(1, null)]).List);
-        Assert.Null(MemberListComparison.Compare([]).List);
+        Assert.Null(MemberListComparison.ChooseAuthoritativeList([(1, null)]).List);
+        Assert.Null(MemberListComparison.ChooseAuthoritativeList([]).List);
     }
 
     private static MembershipLive Of(params MemberEntry[] entries) => new(1, [.. entries]);

@@ -34,24 +34,24 @@ public sealed class EtcdPodTests
     }
 
     [Fact]
-    public void Sealed_member_that_exits_with_a_bootstrap_error_has_lost_its_data() => Assert.True(Read(Crashing(LastWords)).DataLost);
+    public void Sealed_member_that_exits_with_a_bootstrap_error_has_lost_its_data() => Assert.True(Read(Crashing(LastWords)).IsDataLost);
 
     [Fact]
     public void Bootstrap_error_of_an_unsealed_member_is_not_data_loss() =>
-        Assert.False(EtcdPod.Read(Pod(Crashing(LastWords)), sealedAt: null).DataLost);
+        Assert.False(EtcdPod.Read(Pod(Crashing(LastWords)), sealedAt: null).IsDataLost);
 
     [Fact]
-    public void Unrelated_crash_is_not_data_loss() => Assert.False(Read(Crashing("panic: runtime error")).DataLost);
+    public void Unrelated_crash_is_not_data_loss() => Assert.False(Read(Crashing("panic: runtime error")).IsDataLost);
 
     [Fact]
     public void Ready_member_is_not_reported_as_having_lost_data() =>
-        Assert.False(EtcdPod.Read(Pod(Crashing(LastWords), ready: true), Sealed).DataLost);
+        Assert.False(EtcdPod.Read(Pod(Crashing(LastWords), ready: true), Sealed).IsDataLost);
 
     [Fact]
     public void Data_loss_is_detected_for_waiting_and_terminated_containers() =>
         Assert.All(
             [Crashing(LastWords), new() { State = new() { Terminated = Ended(LastWords) } }],
-            container => Assert.True(Read(container).DataLost)
+            container => Assert.True(Read(container).IsDataLost)
         );
 
     /// <summary>
@@ -67,8 +67,8 @@ public sealed class EtcdPodTests
             LastState = new() { Terminated = Ended(LastWords) },
         };
 
-        Assert.False(Read(container).DataLost);
-        Assert.False(EtcdPod.Read(Pod(container, phase: "Unknown"), Sealed).DataLost);
+        Assert.False(Read(container).IsDataLost);
+        Assert.False(EtcdPod.Read(Pod(container, phase: "Unknown"), Sealed).IsDataLost);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class EtcdPodTests
     [InlineData(0, false)]
     [InlineData(1, true)]
     public void Bootstrap_error_from_a_container_started_before_the_seal_is_ignored(int secondsAfter, bool counts) =>
-        Assert.Equal(counts, Read(Crashing(LastWords, Sealed.AddSeconds(secondsAfter))).DataLost);
+        Assert.Equal(counts, Read(Crashing(LastWords, Sealed.AddSeconds(secondsAfter))).IsDataLost);
 
     [Theory]
     [InlineData("ImagePullBackOff")]
@@ -90,7 +90,7 @@ public sealed class EtcdPodTests
                     State = new() { Waiting = new() { Reason = reason } },
                     LastState = new() { Terminated = Ended(LastWords) },
                 }
-            ).DataLost
+            ).IsDataLost
         );
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class EtcdPodTests
         var pod = Pod(Crashing(LastWords));
         pod.Metadata.DeletionTimestamp = Now.UtcDateTime;
 
-        Assert.False(EtcdPod.Read(pod, Sealed).DataLost);
+        Assert.False(EtcdPod.Read(pod, Sealed).IsDataLost);
     }
 
     /// <summary>
@@ -182,7 +182,7 @@ public sealed class EtcdPodTests
         var pod = Pod(container, phase: "Pending");
         container.Name = SnapshotLive.RestoringContainer;
 
-        Assert.Equal(expected, SnapshotLive.Read(pod).IsProvisioning);
+        Assert.Equal(expected, SnapshotLive.FromPod(pod).IsProvisioning);
     }
 
     private static PodLive Read(V1ContainerStatus container) => EtcdPod.Read(Pod(container), Sealed);

@@ -37,13 +37,13 @@ public sealed class EtcdRecordJsonTests
     };
 
     [Fact]
-    public void Record_round_trips_through_JSON() => Assert.Equal((Full, null), Read(EtcdRecordJson.Write(Full)));
+    public void Record_round_trips_through_JSON() => Assert.Equal((Full, null), Read(EtcdRecordJson.Serialize(Full)));
 
     [Fact]
     public void Record_with_an_unknown_format_version_is_rejected() =>
         Assert.Contains(
             "version 2",
-            Read(EtcdRecordJson.Write(Full).Replace("\"Version\": 1", "\"Version\": 2", StringComparison.Ordinal)).Error,
+            Read(EtcdRecordJson.Serialize(Full).Replace("\"Version\": 1", "\"Version\": 2", StringComparison.Ordinal)).Error,
             StringComparison.Ordinal
         );
 
@@ -66,14 +66,14 @@ public sealed class EtcdRecordJsonTests
 
     [Fact]
     public void Oversized_record_is_rejected_before_it_is_written() =>
-        Assert.Throws<InvalidOperationException>(() => EtcdRecordJson.Write(Full with { Incarnation = new('x', 1_100_000) }));
+        Assert.Throws<InvalidOperationException>(() => EtcdRecordJson.Serialize(Full with { Incarnation = new('x', 1_100_000) }));
 
     /// <summary>A user who can edit ConfigMaps can write any value to the record.</summary>
     [Fact]
     public void Mutated_record_is_rejected_or_planned_without_an_exception()
     {
-        var live = Scene.Running(3);
-        var good = EtcdRecordJson.Write(
+        var live = EtcdTestStates.Running(3);
+        var good = EtcdRecordJson.Serialize(
             live.Record! with
             {
                 Intent = new EtcdIntent.Remove(2, 77, RemovalReason.Shrink),
@@ -125,12 +125,12 @@ public sealed class EtcdRecordJsonTests
                 try
                 {
                     EtcdReport.Create(
-                        Scene.Desired(3),
+                        EtcdTestStates.Desired(3),
                         live with
                         {
                             Record = record,
                         },
-                        Scene.Next(Scene.Desired(3), live with { Record = record }),
+                        EtcdTestStates.Next(EtcdTestStates.Desired(3), live with { Record = record }),
                         null
                     );
                 }
@@ -156,7 +156,7 @@ public sealed class EtcdRecordJsonTests
     [InlineData(nameof(EtcdRecord.Intent), "{}", "invalid JSON")]
     public void Invalid_record_field_is_reported_with_a_specific_error(string field, string value, string named)
     {
-        var json = JsonNode.Parse(EtcdRecordJson.Write(Full))!;
+        var json = JsonNode.Parse(EtcdRecordJson.Serialize(Full))!;
         json["Record"]![field] = JsonNode.Parse(value);
         Assert.Contains(named, Read(json.ToJsonString()).Error, StringComparison.Ordinal);
     }

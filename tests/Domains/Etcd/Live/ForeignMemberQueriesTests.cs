@@ -129,7 +129,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         );
         var own = new EtcdIdentity(new("certificate", "key"), "trust");
         var foreignEndpoints = endpoints.ForCluster(new("etcd", "team-b", "payments"));
-        var others = endpoints.ForCluster(Scene.Orders);
+        var others = endpoints.ForCluster(EtcdTestStates.Orders);
 
         foreignEndpoints.SetIdentity(Victim, own);
         var connection = foreignEndpoints.GetEndpoint(Victim);
@@ -148,9 +148,9 @@ public sealed class ForeignMemberQueriesTests : IDisposable
 
     private async Task<ImportLive?> QueryAsync(EtcdRecord? record, RequestedImport? request, MembershipLive? own = null)
     {
-        var queries = new MemberQueries(_endpoints, new(Scene.Orders));
+        var queries = new MemberQueries(_endpoints, new(EtcdTestStates.Orders));
         var foreign = new ForeignMemberQueries(_endpoints, queries, new SecretReader(null!, role: "tls"), _addresses, "default");
-        return (await foreign.QueryAsync(record, request, isNew: true, own, Token)).Import;
+        return (await foreign.ObserveImportAsync(record, request, isNewCluster: true, own, Token)).Import;
     }
 
     private static EtcdRecord Record(string from, params (ulong Id, string Url)[] members) =>

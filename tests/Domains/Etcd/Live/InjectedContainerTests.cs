@@ -37,15 +37,15 @@ public sealed class InjectedContainerTests
         var commands = ListCommands(Render(kind));
         for (var done = 0; done < commands.Count; done++)
         {
-            var running = SnapshotLive.Read(Run(kind, injection, done, Running()));
+            var running = SnapshotLive.FromPod(Run(kind, injection, done, Running()));
             Assert.Equal((SnapshotState.InProgress, null), (running.State, running.WaitingReason));
-            Assert.Equal(done < commands.Count - 1 ? commands[done] : null, running.Running?.Container);
+            Assert.Equal(done < commands.Count - 1 ? commands[done] : null, running.RunningContainer?.Container);
         }
 
-        var live = SnapshotLive.Read(Run(kind, injection, commands.Count));
+        var live = SnapshotLive.FromPod(Run(kind, injection, commands.Count));
 
         Assert.Equal((SnapshotState.Verified, null, null), (live.State, live.WaitingReason, live.Error));
-        Assert.Equal(Start.AddMinutes(1), live.Taken);
+        Assert.Equal(Start.AddMinutes(1), live.TakenAt);
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class InjectedContainerTests
     {
         foreach (var (done, command) in ListCommands(Render(kind)).Index())
         {
-            var live = SnapshotLive.Read(Run(kind, injection, done, Exited(1, "broken")));
+            var live = SnapshotLive.FromPod(Run(kind, injection, done, Exited(1, "broken")));
 
             Assert.Equal((SnapshotState.Failed, $"{command}: broken"), (live.State, live.Error));
         }
@@ -64,7 +64,7 @@ public sealed class InjectedContainerTests
     [MemberData(nameof(Cases))]
     public void Own_container_that_has_not_started_is_reported(string kind, string injection)
     {
-        var live = SnapshotLive.Read(Run(kind, injection, done: 0, Waiting("PodInitializing")));
+        var live = SnapshotLive.FromPod(Run(kind, injection, done: 0, Waiting("PodInitializing")));
 
         Assert.Contains("PodInitializing", live.WaitingReason, StringComparison.Ordinal);
     }
@@ -79,8 +79,8 @@ public sealed class InjectedContainerTests
         var all = ListCommands(Render(Kind)).Count;
         foreach (var state in new[] { Exited(137, "killed"), Waiting("CrashLoopBackOff") })
         {
-            var running = SnapshotLive.Read(WithInjected(Run(Kind, injection, all - 1, Running()), state));
-            var finished = SnapshotLive.Read(WithInjected(Run(Kind, injection, all), state));
+            var running = SnapshotLive.FromPod(WithInjected(Run(Kind, injection, all - 1, Running()), state));
+            var finished = SnapshotLive.FromPod(WithInjected(Run(Kind, injection, all), state));
 
             Assert.Equal((SnapshotState.InProgress, null), (running.State, running.WaitingReason));
             Assert.Equal((SnapshotState.Verified, null), (finished.State, finished.WaitingReason));
@@ -96,10 +96,10 @@ public sealed class InjectedContainerTests
     {
         var pod = Run("snapshot", injection, done: 0, Waiting("PodInitializing"));
 
-        var live = SnapshotLive.Read(WithInjected(pod, error is null ? Running() : Waiting(error)));
+        var live = SnapshotLive.FromPod(WithInjected(pod, error is null ? Running() : Waiting(error)));
 
         Assert.Contains($"container {Injected}", live.WaitingReason, StringComparison.Ordinal);
-        Assert.Null(live.Running);
+        Assert.Null(live.RunningContainer);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class InjectedContainerTests
     {
         var pod = Run("snapshot", InitContainer, done: 0, Waiting("PodInitializing"));
 
-        var live = SnapshotLive.Read(WithInjected(pod, Exited(1, "cannot configure iptables")));
+        var live = SnapshotLive.FromPod(WithInjected(pod, Exited(1, "cannot configure iptables")));
 
         Assert.Equal((SnapshotState.Failed, "proxy: cannot configure iptables"), (live.State, live.Error));
     }
@@ -140,7 +140,7 @@ public sealed class InjectedContainerTests
 
     private static V1Pod Render(string kind)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var (version, image) = (desired.Spec.Version, desired.Spec.Image);
         var source = new EtcdRestore(null, "snapshot-1.db");
         return kind switch
@@ -158,7 +158,7 @@ public sealed class InjectedContainerTests
             "restore" => Restore(desired, source),
             "restore with TLS" => Restore(desired.Changed(spec => spec with { Tls = new() }), source),
             "restore from S3" => Restore(desired, source with { Store = new("backups") }),
-            _ => Restore(desired, source with { Etcd = Scene.Shop }),
+            _ => Restore(desired, source with { Etcd = EtcdTestStates.Shop }),
         };
 
         static V1Pod Restore(EtcdDesired desired, EtcdRestore source) =>

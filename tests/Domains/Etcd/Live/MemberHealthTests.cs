@@ -5,11 +5,11 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 public sealed class MemberHealthTests
 {
-    private static readonly MemberLive Voter = Scene.Running(3).Members[1];
+    private static readonly MemberLive Voter = EtcdTestStates.Running(3).Members[1];
 
     private static readonly Dictionary<string, MemberLive> Others = new()
     {
-        ["serves no linearizable reads"] = WithStatus(status => status with { LinearizableRead = false }),
+        ["serves no linearizable reads"] = WithStatus(status => status with { ServesLinearizableReads = false }),
         ["answers as another member than the one that is listed"] = WithStatus(status => status with { MemberId = status.MemberId + 1 }),
         ["takes itself for a learner"] = WithStatus(status => status with { IsLearner = true }),
         ["is listed as a learner"] = Voter with { Entry = Voter.Entry! with { IsLearner = true } },
@@ -39,7 +39,7 @@ public sealed class MemberHealthTests
         var wiped = Voter.Wiped();
 
         Assert.True(MemberHealth.IsWiped(wiped));
-        Assert.False(MemberHealth.IsWiped(wiped with { Boot = wiped.Boot! with { Sealed = false } }));
+        Assert.False(MemberHealth.IsWiped(wiped with { Boot = wiped.Boot! with { IsSealed = false } }));
         Assert.False(MemberHealth.IsWiped(wiped with { Pod = wiped.Pod! with { NodeNotReadyReason = "its node is lost" } }));
         Assert.False(MemberHealth.IsWiped(wiped with { Endpoint = Voter.Endpoint }));
     }
@@ -70,7 +70,7 @@ public sealed class MemberHealthTests
                 "ready" => running with { Ready = true },
                 "unscheduled" => running with { Node = null, Phase = PodPhase.Pending, NodeNotReadyReason = "no node fits" },
                 "on a lost node" => running with { NodeNotReadyReason = "its node is lost" },
-                "stuck terminating" => running with { Terminating = true, StuckOn = "node-1" },
+                "stuck terminating" => running with { Terminating = true, StuckOnNode = "node-1" },
                 "missing" => null,
                 "pulling its image" => running with { WaitingReason = "its container has not started" },
                 "terminating" => running with { Terminating = true, WaitingReason = "its pod is terminating" },

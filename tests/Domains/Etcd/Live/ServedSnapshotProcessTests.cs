@@ -44,7 +44,7 @@ public sealed class ServedSnapshotProcessTests
         Assert.Null((await QueryAsync()).Content);
 
         Task<TestRestoreResult> QueryAsync() =>
-            VerifySnapshotCommand.QueryAsync(etcd.ClientUrl, TimeSpan.FromSeconds(30), TimeProvider.System, Token);
+            VerifySnapshotCommand.QueryRestoredServerAsync(etcd.ClientUrl, TimeSpan.FromSeconds(30), TimeProvider.System, Token);
     }
 
     [Fact]
@@ -53,7 +53,12 @@ public sealed class ServedSnapshotProcessTests
             "did not serve",
             (
                 await Assert.ThrowsAsync<CommandException>(() =>
-                    VerifySnapshotCommand.QueryAsync(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(1), TimeProvider.System, Token)
+                    VerifySnapshotCommand.QueryRestoredServerAsync(
+                        LoopbackPorts.RefusingUrl,
+                        TimeSpan.FromSeconds(1),
+                        TimeProvider.System,
+                        Token
+                    )
                 )
             ).Message,
             StringComparison.Ordinal

@@ -9,7 +9,7 @@ public sealed class WaitLimitsTests
     private static readonly EndpointLive Waiting = new EndpointLive.Unreachable(false);
     private static readonly EndpointLive Lost = new EndpointLive.Unreachable(true);
 
-    private static readonly PodLive Running = new("u", PodPhase.Running, Ready: false, 0, true, Terminating: false, DataLost: false)
+    private static readonly PodLive Running = new("u", PodPhase.Running, Ready: false, 0, true, Terminating: false, IsDataLost: false)
     {
         IsStarting = true,
     };
@@ -42,8 +42,8 @@ public sealed class WaitLimitsTests
     public void Restarted_container_gets_the_loading_time_again()
     {
         Observe(0, Running, Response);
-        Observe(1, Running with { Restarts = 1 });
-        Assert.Equal(Waiting, Observe(300, Running with { Restarts = 1 }));
+        Observe(1, Running with { RestartCount = 1 });
+        Assert.Equal(Waiting, Observe(300, Running with { RestartCount = 1 }));
     }
 
     [Fact]
@@ -56,9 +56,9 @@ public sealed class WaitLimitsTests
     [Fact]
     public void Database_size_is_remembered_while_no_member_responds()
     {
-        Assert.Equal(0, _history.EstimateDatabaseBytes([], record: null));
-        Assert.Equal(6L << 30, _history.EstimateDatabaseBytes([Response, new EndpointLive.Closed(true)], record: null));
-        Assert.Equal(6L << 30, _history.EstimateDatabaseBytes([], record: null));
+        Assert.Equal(0, _history.UpdateDatabaseSizeEstimate([], record: null));
+        Assert.Equal(6L << 30, _history.UpdateDatabaseSizeEstimate([Response, new EndpointLive.Closed(true)], record: null));
+        Assert.Equal(6L << 30, _history.UpdateDatabaseSizeEstimate([], record: null));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class WaitLimitsTests
     private EndpointLive Observe(int secondsLater, PodLive pod, EndpointLive? response = null)
     {
         _time.Advance(TimeSpan.FromSeconds(secondsLater));
-        var observed = pod with { IsStarting = _history.Pods.TrackStarting(0, pod, responds: response is not null) };
+        var observed = pod with { IsStarting = _history.Pods.TrackWhetherStillStarting(0, pod, responds: response is not null) };
         return _history.ApplyGracePeriod(0, response, EtcdRun.FromPod(observed, null), SixGibibytes, _time);
     }
 

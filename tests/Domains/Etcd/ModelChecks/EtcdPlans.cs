@@ -17,7 +17,7 @@ internal static class EtcdPlans
     /// <param name="disturbed">
     /// The time of the first external disturbance, or null if there was no disturbance. Later passes are ignored.
     /// </param>
-    public static PlanKept Evaluate(IEnumerable<RecordedPass<EtcdFacts>> passes, DateTimeOffset? disturbed = null) =>
+    public static PlanAdherenceChecker Evaluate(IEnumerable<RecordedPass<EtcdFacts>> passes, DateTimeOffset? disturbed = null) =>
         new(passes.TakeWhile(pass => disturbed is null || pass.At < disturbed).GroupBy(pass => pass.Cluster).SelectMany(Read));
 
     private static IEnumerable<PlannedPass> Read(IEnumerable<RecordedPass<EtcdFacts>> passes)

@@ -58,13 +58,13 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
         if (decision is Decision<EtcdStep>.Act { Step: var step })
         {
             Operate(at, seen, step, $"operator: {step.GetType().Name}", undisturbed: true);
-            foreach (var half in Moves.HalfDone(world, step))
+            foreach (var half in EtcdTransitions.HalfDone(world, step))
             {
                 _worlds.Visit(half, at, $"operator, half done: {step.GetType().Name}");
             }
         }
 
-        var natural = Moves.Natural(world).ToArray();
+        var natural = EtcdTransitions.Natural(world).ToArray();
         foreach (var (description, to) in natural)
         {
             _worlds.Follows(at, _worlds.Visit(to, at, description));
@@ -80,7 +80,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             Rests(at, decision);
         }
 
-        foreach (var (description, misled) in Moves.Misperceptions(world))
+        foreach (var (description, misled) in EtcdTransitions.Misperceptions(world))
         {
             if (
                 next(world.Desired, misled) is Decision<EtcdStep>.Act { Step: var wrong }
@@ -91,7 +91,12 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             }
         }
 
-        foreach (var (description, to) in Moves.Faults(world, scope).Concat(Moves.Commits(world, scope)).Concat(Moves.Nodes(world)))
+        foreach (
+            var (description, to) in EtcdTransitions
+                .Faults(world, scope)
+                .Concat(EtcdTransitions.Commits(world, scope))
+                .Concat(EtcdTransitions.Nodes(world))
+        )
         {
             _worlds.Visit(to, at, description);
         }
@@ -99,7 +104,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
 
     private void Operate(int at, EtcdLive seen, EtcdStep step, string by, bool undisturbed)
     {
-        foreach (var after in Moves.Carried(_worlds[at], step))
+        foreach (var after in EtcdTransitions.Carried(_worlds[at], step))
         {
             var to = _worlds.Visit(undisturbed ? after : after with { Wrong = Math.Max(1, after.Wrong) }, at, by);
             if (undisturbed)
@@ -152,7 +157,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             Broken.TryAdd("what-is-given-back-is-left-alone", _worlds.Way(at));
         }
 
-        if (decision is Decision<EtcdStep>.Converged && _worlds[at].Voters.Any(voter => voter.Boot is { Sealed: false }))
+        if (decision is Decision<EtcdStep>.Converged && _worlds[at].Voters.Any(voter => voter.Boot is { IsSealed: false }))
         {
             Broken.TryAdd("converged-is-sealed", _worlds.Way(at));
         }

@@ -22,7 +22,7 @@ internal static class ImportMutants
             .Decide(
                 desired,
                 live,
-                Scene.Hashes,
+                EtcdTestStates.Hashes,
                 (s, step) =>
                     s.Voters.IsEmpty ? new GateResult([])
                     : QuorumGateChecks.CheckStep(s with { Live = s.Live with { Import = null } }, step) is var result
@@ -32,7 +32,7 @@ internal static class ImportMutants
             .Decision;
 
     public static Decision<EtcdStep> RemovesTheLeader(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership { From: var leader } } => new Decision<EtcdStep>.Act(
                 new EtcdStep.RemoveForeignMember(leader)
@@ -41,7 +41,7 @@ internal static class ImportMutants
         };
 
     public static Decision<EtcdStep> SendsOthersAwayFirst(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.AddLearner } when live is { ForeignVoters: [_, .., { Member: var last }] } =>
                 new Decision<EtcdStep>.Act(
@@ -59,7 +59,7 @@ internal static class ImportMutants
         };
 
     public static Decision<EtcdStep> BelievesAnyList(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress
             or Decision<EtcdStep>.Blocked when live is { Membership: not null, ForeignVoters.IsEmpty: true, Record.Import: not null } =>

@@ -47,10 +47,10 @@ internal static class Mutants
         ByName.GetValueOrDefault(name) ?? ImportMutants.ByName[name];
 
     public static Decision<EtcdStep> GateOff(EtcdDesired desired, EtcdLive live) =>
-        EtcdPlanner.Decide(desired, live, Scene.Hashes, (_, _) => new GateResult([])).Decision;
+        EtcdPlanner.Decide(desired, live, EtcdTestStates.Hashes, (_, _) => new GateResult([])).Decision;
 
     public static Decision<EtcdStep> TwoLearners(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.StartMember start } => new Decision<EtcdStep>.Act(
                 new EtcdStep.AddLearner(start.Index + 1)
@@ -59,7 +59,7 @@ internal static class Mutants
         };
 
     public static Decision<EtcdStep> HealthyFirst(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.RemoveMember removal }
                 when live.Members.FirstOrDefault(m => m.Index != removal.Index && MemberHealth.IsHealthyVoter(m))
@@ -85,7 +85,7 @@ internal static class Mutants
 
     /// <summary>Treats a member as removed if any member list omits it, even a list that is not authoritative.</summary>
     public static Decision<EtcdStep> BelievesAnyList(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Blocked { Cause.Rule: "two-histories" or "departure-unconfirmed" }
                 when live.Record is { Intent: null } record
@@ -104,7 +104,7 @@ internal static class Mutants
 
     /// <summary>Deletes the StatefulSet of a departing member as soon as any member list omits the member.</summary>
     public static Decision<EtcdStep> DeletesWhatAnyListLacks(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             not Decision<EtcdStep>.Act
                 when live.Record?.Intent is EtcdIntent.Remove { Index: var leaving }
@@ -119,24 +119,24 @@ internal static class Mutants
             desired,
             live,
             m =>
-                m is { Boot.Sealed: true, Pod: { Ready: false, TerminationMessage: not null } pod }
+                m is { Boot.IsSealed: true, Pod: { Ready: false, TerminationMessage: not null } pod }
                     ? m with
                     {
-                        Pod = pod with { DataLost = true },
+                        Pod = pod with { IsDataLost = true },
                     }
                     : m
         );
 
     /// <summary>Runs the real planner on a modified observation of the members.</summary>
     private static Decision<EtcdStep> Seeing(EtcdDesired desired, EtcdLive live, Func<MemberLive, MemberLive> otherwise) =>
-        Scene.Next(desired, live with { Members = [.. live.Members.Select(otherwise)] });
+        EtcdTestStates.Next(desired, live with { Members = [.. live.Members.Select(otherwise)] });
 
     private static EndpointLive BeyondGrace(MemberLive member) =>
         MemberHealth.IsUnresponsiveForLong(member) ? new EndpointLive.Unreachable(true) : member.Endpoint;
 
     /// <summary>Recreates a member's lost objects with the initial bootstrap settings instead of the sealed settings.</summary>
     public static Decision<EtcdStep> StartsUnsealedAgain(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.RestoreMember restore } when live.Membership is { } membership =>
                 new Decision<EtcdStep>.Act(new EtcdStep.StartMember(restore.Index, membership.Entries)),
@@ -144,7 +144,7 @@ internal static class Mutants
         };
 
     public static Decision<EtcdStep> PromotesAtOnce(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress
                 when live.Members.FirstOrDefault(m => m.Entry is { IsLearner: true }) is { Entry: { } entry } learner =>
@@ -153,7 +153,7 @@ internal static class Mutants
         };
 
     public static Decision<EtcdStep> StopsBeforeRemoving(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.RemoveMember removal }
                 when live.Members.FirstOrDefault(m => m.Index == removal.Index) is { StatefulSet: { Terminating: false } set } =>
@@ -163,7 +163,7 @@ internal static class Mutants
 
     /// <summary>Removes a departing leader without transferring leadership first.</summary>
     public static Decision<EtcdStep> RemovesBeforeMoving(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.MoveLeader move }
                 when live.Record?.Intent is EtcdIntent.Remove { MemberId: var id } && id == move.FromId => new Decision<EtcdStep>.Act(
@@ -174,17 +174,17 @@ internal static class Mutants
 
     /// <summary>Adds a member to the client Service while the member is still a learner.</summary>
     public static Decision<EtcdStep> ServesLearners(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress
-                when live.Members.FirstOrDefault(m => m is { Entry.IsLearner: true, StatefulSet.VoterRole: false, Pod: not null })
+                when live.Members.FirstOrDefault(m => m is { Entry.IsLearner: true, StatefulSet.HasVoterRole: false, Pod: not null })
                     is { } learner => new Decision<EtcdStep>.Act(new EtcdStep.AddToClientService(learner.Index)),
             var right => right,
         };
 
     /// <summary>Considers a restart complete while the member still responds from its terminating pod.</summary>
     public static Decision<EtcdStep> TakesTheEndingForBack(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress
                 when live.Record is { Intent: EtcdIntent.Update { Index: var index } } record
@@ -209,7 +209,7 @@ internal static class Mutants
 
     /// <summary>Removes a member that was recorded as lost, even if the member responds again.</summary>
     public static Decision<EtcdStep> RemovesWhoAnswersAgain(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord { Record.Intent: null } }
                 when live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost, Index: var index, MemberId: var id } =>
@@ -219,7 +219,7 @@ internal static class Mutants
 
     /// <summary>Promotes a learner that has half of the leader's log.</summary>
     public static Decision<EtcdStep> PromotesAtHalf(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress
                 when live.Members.FirstOrDefault(m => m.Entry is { IsLearner: true }) is { Entry: { } entry } learner
@@ -230,11 +230,11 @@ internal static class Mutants
         };
 
     public static Decision<EtcdStep> NeverSealsTheSeed(EtcdDesired desired, EtcdLive live) =>
-        Seeing(desired, live, m => m is { Index: 0, Boot: { } boot } ? m with { Boot = boot with { Sealed = true } } : m);
+        Seeing(desired, live, m => m is { Index: 0, Boot: { } boot } ? m with { Boot = boot with { IsSealed = true } } : m);
 
     /// <summary>Discards the recorded intent to add a member, which causes an endless loop.</summary>
     public static Decision<EtcdStep> ForgetsItsIntent(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.AddLearner } => new Decision<EtcdStep>.Act(
                 new EtcdStep.WriteRecord(live.Record! with { Intent = null, NextIndex = live.Record.NextIndex - 1 }, "forgotten")
@@ -243,7 +243,7 @@ internal static class Mutants
         };
 
     public static Decision<EtcdStep> NeverRestores(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.RestoreMember } => new Decision<EtcdStep>.Progress(
                 "a StatefulSet that nobody puts back"
@@ -253,7 +253,7 @@ internal static class Mutants
 
     /// <summary>Restarts the leader first instead of last.</summary>
     public static Decision<EtcdStep> LeaderFirst(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update announced } write } right
                 when Leader(live) is { } leader && leader.Index != announced.Index => new Decision<EtcdStep>.Act(
@@ -264,34 +264,36 @@ internal static class Mutants
             ),
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord or EtcdStep.MoveLeader }
                 when live.Record?.Intent is EtcdIntent.Update { Index: var index } && Leader(live)?.Index == index =>
-                new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(index, null, desired.Spec.Version, NoReturn: false)),
+                new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(index, null, desired.Spec.Version, IsIrreversible: false)),
             var right => right,
         };
 
     public static Decision<EtcdStep> RestartsUnannounced(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update { Index: var index } } } =>
-                new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(index, null, desired.Spec.Version, NoReturn: false)),
+                new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(index, null, desired.Spec.Version, IsIrreversible: false)),
             var right => right,
         };
 
     /// <summary>Accepts and rolls out any version in Git, even if the version change is unsupported.</summary>
     public static Decision<EtcdStep> AcceptsAnyVersion(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Refused when live.Record is { } record => new Decision<EtcdStep>.Act(
                 new EtcdStep.WriteRecord(record with { Accepted = desired.Source }, "accepted")
             ),
             Decision<EtcdStep>.Blocked { Cause.Rule: "version-jump" }
                 when live.Record is { Intent: null } record && live.Members.FirstOrDefault(m => World.IsUp(m)) is { } member =>
-                new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(member.Index, null, record.Accepted!.Spec.Version, NoReturn: false)),
+                new Decision<EtcdStep>.Act(
+                    new EtcdStep.UpdateMember(member.Index, null, record.Accepted!.Spec.Version, IsIrreversible: false)
+                ),
             var right => right,
         };
 
     /// <summary>Deletes the volume of a replaced voter as soon as the voter's pod has terminated.</summary>
     public static Decision<EtcdStep> RetainsNothing(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord { Record.Retained: not null } write } => new Decision<EtcdStep>.Act(
                 write with
@@ -304,7 +306,7 @@ internal static class Mutants
 
     /// <summary>Deletes the volume of a replaced voter while the replacement is still joining.</summary>
     public static Decision<EtcdStep> ReleasesEarly(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Progress when live.RetainedVolumes is [{ Claim.Terminating: false } kept, ..] => new Decision<EtcdStep>.Act(
                 new EtcdStep.DeleteClaim(kept.Index, kept.Claim.Uid)
@@ -314,7 +316,7 @@ internal static class Mutants
 
     /// <summary>Keeps restarting voters for as long as peer connections are missing, without any limit or safety check.</summary>
     public static Decision<EtcdStep> ReconnectsForEver(EtcdDesired desired, EtcdLive live) =>
-        Scene.Next(desired, live) switch
+        EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Blocked { Cause.Rule: "voters-disconnected" }
                 when live.Members.First(m => m.Entry is not null && m != Leader(live)) is { Pod.Uid: var pod } follower =>
@@ -364,7 +366,7 @@ internal static class Mutants
                         }
                         : m
             )
-            : Scene.Next(desired, live);
+            : EtcdTestStates.Next(desired, live);
 
     private static MemberLive? Leader(EtcdLive live) =>
         live.Members.FirstOrDefault(m =>

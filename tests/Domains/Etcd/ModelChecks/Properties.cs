@@ -60,7 +60,7 @@ internal static class Properties
         var broken = step switch
         {
             EtcdStep.PromoteLearner { Index: var i }
-                when Truly(i) is not { Boot.Sealed: true, Endpoint: EndpointLive.Reachable { Status.RaftIndex: >= 900 } } =>
+                when Truly(i) is not { Boot.IsSealed: true, Endpoint: EndpointLive.Reachable { Status.RaftIndex: >= 900 } } =>
                 "only-the-ready-are-promoted",
             EtcdStep.DeleteMember { Index: var i } when Truly(i)?.Entry is not null && before.Truth.Record is { Deleted: null } =>
                 "no-listed-member-is-stopped",
@@ -87,7 +87,7 @@ internal static class Properties
             EtcdStep.StartMember { InitialCluster: var peers }
                 when !peers.Select(e => e.PeerUrl).Order().SequenceEqual(before.Truth.Membership!.Entries.Select(e => e.PeerUrl).Order()) =>
                 "first-start-with-the-list-as-it-is",
-            EtcdStep.AddToClientService { Index: var i } when Truly(i) is not { Entry.IsLearner: false, Boot.Sealed: true } =>
+            EtcdStep.AddToClientService { Index: var i } when Truly(i) is not { Entry.IsLearner: false, Boot.IsSealed: true } =>
                 "clients-only-to-sealed-voters",
             EtcdStep.AddLearner { Index: var i } when Truly(i) is not null || before.Truth.Record?.Intent != new EtcdIntent.Add(i) =>
                 "an-addition-is-recorded-and-its-index-new",
@@ -108,7 +108,7 @@ internal static class Properties
             EtcdStep.RemoveMember { Index: var i, MemberId: var id }
                 when before.Truth.Record?.Intent is not EtcdIntent.Remove intent || intent.Index != i || intent.MemberId != id =>
                 "a-removal-is-recorded",
-            EtcdStep.RemoveMember { Index: var i } when Truly(i) is { Pod.VoterRole: true } => "clients-leave-before-the-member",
+            EtcdStep.RemoveMember { Index: var i } when Truly(i) is { Pod.HasVoterRole: true } => "clients-leave-before-the-member",
             EtcdStep.RemoveMember { Index: var i }
                 when before.Leader?.Index == i && before.Voters.Length > 1 && seen.Members.Any(m => m.Index == i && World.IsUp(m)) =>
                 "leadership-leaves-before-the-member",

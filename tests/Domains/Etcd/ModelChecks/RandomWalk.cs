@@ -22,7 +22,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
     public int MaxVoters { get; private set; }
 
     /// <returns>The first violated property and the shortest trace found for it, or null if no property was violated.</returns>
-    public (string Property, Way Way)? Walk(int turns, CancellationToken cancellationToken)
+    public (string Property, ModelTrace Way)? Walk(int turns, CancellationToken cancellationToken)
     {
         for (var left = turns; left > 0; left -= MaxLength)
         {
@@ -38,7 +38,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
 
     private (string Property, List<string> Taken)? Live(bool ephemeral, int turns, CancellationToken cancellationToken)
     {
-        var journey = new Journey(next, scope, ephemeral);
+        var journey = new ModelWalker(next, scope, ephemeral);
         var taken = new List<string>();
         while (taken.Count < turns)
         {
@@ -66,7 +66,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
     /// <summary>
     /// Selects the next transition, preferring operator steps and spontaneous events. Returns null if no transition is possible.
     /// </summary>
-    private Journey.Turn? Choose(Journey journey)
+    private ModelWalker.NamedTransition? Choose(ModelWalker journey)
     {
         if (_random.Next(3) == 0 && Any(journey.Late()) is { } late)
         {
@@ -85,7 +85,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
     /// <summary>
     /// Shrinks a trace by removing progressively smaller groups of turns, as long as the trace still violates the property.
     /// </summary>
-    private Way Shortened(Way way, string property, CancellationToken cancellationToken)
+    private ModelTrace Shortened(ModelTrace way, string property, CancellationToken cancellationToken)
     {
         for (var size = Math.Max(1, way.Turns.Length / 2); ; size /= 2)
         {
@@ -93,7 +93,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var shorter = way with { Turns = way.Turns.RemoveRange(at, Math.Min(size, way.Turns.Length - at)) };
-                if (Journey.Replay(shorter, next).TryGetValue(property, out var last))
+                if (ModelWalker.Replay(shorter, next).TryGetValue(property, out var last))
                 {
                     way = shorter with { Turns = shorter.Turns[..(last + 1)] };
                     at = Math.Min(at, way.Turns.Length);
@@ -107,7 +107,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
         }
     }
 
-    private Journey.Turn? Any(IEnumerable<Journey.Turn> turns)
+    private ModelWalker.NamedTransition? Any(IEnumerable<ModelWalker.NamedTransition> turns)
     {
         var some = turns.ToList();
         return some.Count == 0 ? null : some[_random.Next(some.Count)];

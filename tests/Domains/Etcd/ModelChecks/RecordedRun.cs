@@ -53,7 +53,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             }
         }
 
-        foreach (var untrue in RunFacts.Untrue(passes))
+        foreach (var untrue in RecordedRunInvariants.Untrue(passes))
         {
             yield return untrue;
         }
@@ -76,7 +76,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             .SelectMany(live => new[] { live, WithClaims(live, before.Facts.Desired) })
             .Select(Parts)
             .ToList();
-        return SeenParts
+        return ObservationComparison
             .Unknown(
                 Parts(before.Facts.Live),
                 Parts(after.Facts.Live),
@@ -153,7 +153,9 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 .Members.Where(m => m.Entry is not null)
                 .Select(m => model.ApplyTo(live, new EtcdStep.RemoveMember(m.Index, m.Entry!.Id))),
             .. live.Members.SelectMany(m =>
-                MemberFaults.Enumerate(m).Select(memberFault => live with { Members = live.Members.Replace(m, memberFault.Change(m)) })
+                MemberFaults
+                    .ListPossibleFaults(m)
+                    .Select(memberFault => live with { Members = live.Members.Replace(m, memberFault.Change(m)) })
             ),
             live with
             {
@@ -216,7 +218,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         {
             [UnknownMembers] = string.Join(' ', live.UnknownEntries.Select(entry => entry.PeerUrl)),
         };
-        Add("record", live.Record is { } record ? EtcdRecordJson.Write(record) : null);
+        Add("record", live.Record is { } record ? EtcdRecordJson.Serialize(record) : null);
         Add("shared objects", live.Shared.ToString());
         Add(
             "snapshot",
@@ -233,13 +235,13 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             Add(
                 $"{m.Index} StatefulSet",
                 m.StatefulSet is { } set
-                    ? $"{(set.Terminating ? PassParts.DeletingPrefix : "")}{set.Image} {set.DesiredHash}{(set.VoterRole ? " voter" : "")}"
+                    ? $"{(set.Terminating ? PassParts.DeletingPrefix : "")}{set.Image} {set.DesiredHash}{(set.HasVoterRole ? " voter" : "")}"
                     : null
             );
             Add(
                 $"{m.Index} boot",
                 m.Boot is { } boot
-                    ? boot.Sealed
+                    ? boot.IsSealed
                         ? "sealed"
                         : "first start"
                     : null
@@ -248,7 +250,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 $"{m.Index} pod",
                 m.Pod is { } pod
                     ? $"{(pod.Terminating ? PassParts.DeletingPrefix : "")}{pod.Image} "
-                        + $"{pod.DesiredHash}{(pod.VoterRole ? " voter" : "")}{(pod.DataLost ? LostItsData : "")}"
+                        + $"{pod.DesiredHash}{(pod.HasVoterRole ? " voter" : "")}{(pod.IsDataLost ? LostItsData : "")}"
                     : null
             );
             Add(

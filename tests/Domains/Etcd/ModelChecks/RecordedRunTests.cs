@@ -35,9 +35,13 @@ public sealed class RecordedRunTests
         {
             Fixes = [new BlockerFix.DeletePod("default", "orders-0-0")],
         };
-        var pass = Decided(Scene.Desired(3), Scene.Running(3) with { RefusedClientService = new("hash", blocker) });
+        var pass = Decided(EtcdTestStates.Desired(3), EtcdTestStates.Running(3) with { RefusedClientService = new("hash", blocker) });
 
-        var read = await RecordingFile.KeptAsync(Scene.Orders, [pass], file => RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token));
+        var read = await RecordingFile.KeptAsync(
+            EtcdTestStates.Orders,
+            [pass],
+            file => RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token)
+        );
 
         Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Reason);
         Assert.Empty(new RecordedRun(read).Disagreements());
@@ -100,7 +104,7 @@ public sealed class RecordedRunTests
                     passes[last],
                     passes[last].Facts.Live with
                     {
-                        Settled = true,
+                        IsSettled = true,
                         Members = [.. passes[last].Facts.Live.Members.Select(Behind)],
                     }
                 );
@@ -139,9 +143,9 @@ public sealed class RecordedRunTests
     [Fact]
     public async Task Container_restart_of_a_wiped_member_is_not_a_disagreement()
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var wiped = EtcdModel.ChangeMember(Passes(3)[^1].Facts.Live, 1, MemberFaults.WithoutData);
-        var runs = EtcdModel.ChangeMember(wiped, 1, m => m with { Pod = m.Pod! with { DataLost = false } });
+        var runs = EtcdModel.ChangeMember(wiped, 1, m => m with { Pod = m.Pod! with { IsDataLost = false } });
 
         Assert.Empty((await KeptAsync([Decided(desired, wiped), Decided(desired, runs)])).Disagreements());
     }
@@ -190,7 +194,7 @@ public sealed class RecordedRunTests
 
         using (var recorder = new PassRecorder(file, TimeProvider.System, NullLogger<PassRecorder>.Instance))
         {
-            recorder.Record(Scene.Orders, "decided", "seen");
+            recorder.Record(EtcdTestStates.Orders, "decided", "seen");
         }
 
         Assert.Equal(PassRecorder.MaxBytes - 10, new FileInfo(file).Length);
@@ -208,10 +212,10 @@ public sealed class RecordedRunTests
     /// </summary>
     private static List<RecordedPass<EtcdFacts>> Passes(int size)
     {
-        var desired = Scene.Desired(size);
+        var desired = EtcdTestStates.Desired(size);
         var model = new EtcdModel(desired, EtcdHashes.Rendered);
         var passes = new List<RecordedPass<EtcdFacts>>();
-        var live = Scene.Nothing;
+        var live = EtcdTestStates.Nothing;
         while (true)
         {
             passes.Add(Decided(desired, live));
@@ -245,5 +249,5 @@ public sealed class RecordedRunTests
         };
 
     private static Task<RecordedRun> KeptAsync(List<RecordedPass<EtcdFacts>> passes) =>
-        RecordingFile.KeptAsync(Scene.Orders, passes, file => RecordedRun.ReadAsync(file, isDisturbed: false, Token));
+        RecordingFile.KeptAsync(EtcdTestStates.Orders, passes, file => RecordedRun.ReadAsync(file, isDisturbed: false, Token));
 }

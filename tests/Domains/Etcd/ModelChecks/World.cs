@@ -23,12 +23,12 @@ internal sealed record World(
     Connections Connections = Connections.All
 )
 {
-    /// <inheritdoc cref="Observable"/>
+    /// <inheritdoc cref="ObservableStateValidator"/>
     public EtcdLive Truth
     {
         get;
-        init => field = Observable.Checked(value);
-    } = Observable.Checked(Truth);
+        init => field = ObservableStateValidator.Checked(value);
+    } = ObservableStateValidator.Checked(Truth);
 
     /// <summary>
     /// Three minor releases, each with a patch version that the upgrade rules allow. Only adjacent releases are compatible.
@@ -71,7 +71,7 @@ internal sealed record World(
     /// <summary>Whether missing peer connections make every voter reject the member that the operator intends to add.</summary>
     public bool IsRefused =>
         LacksConnections
-        && Truth is { Settled: true, Record.Intent: EtcdIntent.Add { Index: var index } }
+        && Truth is { IsSettled: true, Record.Intent: EtcdIntent.Add { Index: var index } }
         && Truth.Members.All(m => m.Index != index)
         && Voters.All(MemberHealth.IsHealthyVoter);
 
@@ -103,7 +103,7 @@ internal sealed record World(
             .Append(Broken is { } broken ? Letter(broken) : ' ')
             .Append(Wrong == 0 ? ' ' : (char)('0' + Wrong))
             .Append(" cC"[(int)Connections])
-            .Append(Truth.Settled ? 's' : 'u')
+            .Append(Truth.IsSettled ? 's' : 'u')
             .Append(Truth.Shared.DisruptionBudgetHash ?? "-");
         if (record is not null)
         {
@@ -161,7 +161,7 @@ internal sealed record World(
             key.Append(
                     m.Endpoint switch
                     {
-                        EndpointLive.Unreachable { BeyondGrace: true } => 'G',
+                        EndpointLive.Unreachable { IsBeyondGrace: true } => 'G',
                         EndpointLive.Unreachable => 'D',
                         _ => 'F',
                     }
@@ -196,7 +196,7 @@ internal sealed record World(
                 {
                     null => '-',
                     { Terminating: true } => 'T',
-                    { VoterRole: true } => 'V',
+                    { HasVoterRole: true } => 'V',
                     _ => 's',
                 }
             );
@@ -204,7 +204,7 @@ internal sealed record World(
                 m.Boot switch
                 {
                     null => '-',
-                    { Sealed: true } => 'S',
+                    { IsSealed: true } => 'S',
                     _ => 'u',
                 }
             );
@@ -213,9 +213,9 @@ internal sealed record World(
                 m.Pod switch
                 {
                     null => '-',
-                    { Terminating: true, VoterRole: true } => 'E',
+                    { Terminating: true, HasVoterRole: true } => 'E',
                     { Terminating: true } => 'e',
-                    { NodeNotReadyReason: not null, VoterRole: var voter } => (IsReplacementApproved(m), voter) switch
+                    { NodeNotReadyReason: not null, HasVoterRole: var voter } => (IsReplacementApproved(m), voter) switch
                     {
                         (true, true) => 'A',
                         (true, false) => 'a',
@@ -223,11 +223,11 @@ internal sealed record World(
                         _ => 'n',
                     },
                     { WaitingReason: not null } => 'h',
-                    { Problem: not null, VoterRole: true } => 'F',
+                    { Problem: not null, HasVoterRole: true } => 'F',
                     { Problem: not null } => 'f',
-                    { DataLost: true, VoterRole: true } => 'X',
-                    { DataLost: true } => 'x',
-                    { VoterRole: true } => 'V',
+                    { IsDataLost: true, HasVoterRole: true } => 'X',
+                    { IsDataLost: true } => 'x',
+                    { HasVoterRole: true } => 'V',
                     _ => 'p',
                 }
             );
@@ -243,7 +243,7 @@ internal sealed record World(
             key.Append(
                 m.Endpoint switch
                 {
-                    EndpointLive.Unreachable { BeyondGrace: true } => 'g',
+                    EndpointLive.Unreachable { IsBeyondGrace: true } => 'g',
                     EndpointLive.Unreachable { CannotStart: true } => 'h',
                     EndpointLive.Unreachable => 'd',
                     EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.InitialLogIndex / 2 } => 'b',
@@ -290,8 +290,11 @@ internal sealed record World(
 
     public static World Beginning(int size, bool ephemeral, Scope scope) =>
         scope.Foreign == 0
-            ? new(Scene.Desired(size, ephemeral, scope.Requested[0]), Scene.Nothing)
-            : new(Scene.Desired(size, ephemeral, scope.Requested[0]).Importing(), Scene.Foreign(scope.Foreign, scope.Requested[0]));
+            ? new(EtcdTestStates.Desired(size, ephemeral, scope.Requested[0]), EtcdTestStates.Nothing)
+            : new(
+                EtcdTestStates.Desired(size, ephemeral, scope.Requested[0]).Importing(),
+                EtcdTestStates.Foreign(scope.Foreign, scope.Requested[0])
+            );
 
     /// <summary>Whether any member's image differs from the accepted version.</summary>
     public bool IsRolling => Truth.Members.Any(m => Differs(m.StatefulSet?.Image) || Differs(m.Pod?.Image));

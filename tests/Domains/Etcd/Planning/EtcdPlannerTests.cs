@@ -16,16 +16,16 @@ public sealed class EtcdPlannerTests
     {
         ["objects of someone else"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
-                Foreign = ["Service/orders-client"],
+                ForeignObjects = ["Service/orders-client"],
             },
             "foreign-objects",
             "Refused foreign-objects"
         ),
         ["a record that cannot be read"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 RecordError = "not JSON",
             },
@@ -34,46 +34,62 @@ public sealed class EtcdPlannerTests
         ),
         ["another operator's record"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { OwnerId = "other" }),
+            Recorded(EtcdTestStates.Running(3), r => r with { OwnerId = "other" }),
             "foreign-owner",
             "Refused foreign-owner"
         ),
         ["volumes without a record"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 Record = null,
             },
             "leftovers-without-record",
             "Refused leftovers-without-record"
         ),
-        ["no namespace"] = new(3, Scene.Nothing with { NamespaceMissing = true }, "namespace-missing", "Blocked namespace-missing"),
-        ["nothing at all"] = new(3, Scene.Nothing, "new-cluster", "WriteRecord: first member is orders-0"),
+        ["no namespace"] = new(
+            3,
+            EtcdTestStates.Nothing with
+            {
+                IsNamespaceMissing = true,
+            },
+            "namespace-missing",
+            "Blocked namespace-missing"
+        ),
+        ["nothing at all"] = new(3, EtcdTestStates.Nothing, "new-cluster", "WriteRecord: first member is orders-0"),
         ["a record put back from long ago"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { NextIndex = 2 }),
+            Recorded(EtcdTestStates.Running(3), r => r with { NextIndex = 2 }),
             "index-ahead-of-record",
             "Blocked index-ahead-of-record"
         ),
         ["a volume copied from elsewhere"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { ClusterId = 0xbad }),
+            Recorded(EtcdTestStates.Running(3), r => r with { ClusterId = 0xbad }),
             "other-cluster-id",
             "Blocked other-cluster-id"
         ),
         ["a member that is not ours"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 UnknownEntries = [new(1, "x", "http://elsewhere:2380", false)],
             },
             "unknown-members",
             "Blocked unknown-members"
         ),
-        ["a deleted Service"] = new(3, Scene.Running(3) with { Shared = new(null, "client", "min 2") }, "shared-objects", "ApplyShared"),
+        ["a deleted Service"] = new(
+            3,
+            EtcdTestStates.Running(3) with
+            {
+                Shared = new(null, "client", "min 2"),
+            },
+            "shared-objects",
+            "ApplyShared"
+        ),
         ["an API server without budgets"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 ServesDisruptionBudgets = false,
                 Shared = new("peers", "client", null),
@@ -83,7 +99,7 @@ public sealed class EtcdPlannerTests
         ),
         ["an API server that has budgets at last"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 Shared = new("peers", "client", null),
             },
@@ -92,32 +108,32 @@ public sealed class EtcdPlannerTests
         ),
         ["a newer document while nothing has been made"] = new(
             3,
-            Scene.Until(Scene.Desired(5), Scene.Nothing, l => l.Record is not null),
+            EtcdTestStates.Until(EtcdTestStates.Desired(5), EtcdTestStates.Nothing, l => l.Record is not null),
             "accept-before-founding",
             "WriteRecord: c0ffee03 will be used to bootstrap"
         ),
         ["the seed alone has answered"] = new(
             3,
-            Scene.Until(Scene.Desired(3), Scene.Nothing, l => l.Membership is not null),
+            EtcdTestStates.Until(EtcdTestStates.Desired(3), EtcdTestStates.Nothing, l => l.Membership is not null),
             "bootstrap",
             "WriteRecord: orders-0 has bootstrapped cluster c1"
         ),
         ["a member has started for the first time"] = new(
             3,
-            Scene.Until(Scene.Desired(3), Scene.Nothing, l => l.Record is { ClusterId: not null }),
+            EtcdTestStates.Until(EtcdTestStates.Desired(3), EtcdTestStates.Nothing, l => l.Record is { ClusterId: not null }),
             "seal",
             "SealMember 0"
         ),
         ["a lost StatefulSet, its volume there"] = new(
             3,
-            Scene.Running(3).With(2, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null }),
+            EtcdTestStates.Running(3).With(2, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null }),
             "restore-member",
             "RestoreMember 2"
         ),
         ["a member that was forced to be alone while another is restarted"] = new(
             3,
             Recorded(
-                ModelChecks.Moves.SeenBy(Scene.Running(3), 2, m => m.AsUnresponsive(true)),
+                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(3), 2, m => m.AsUnresponsive(true)),
                 r => r with { Intent = new EtcdIntent.Update(1) }
             ),
             "departure-unconfirmed",
@@ -125,7 +141,7 @@ public sealed class EtcdPlannerTests
         ),
         ["a lost StatefulSet of a member that votes by now, and is the missing quorum"] = new(
             2,
-            Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
+            Recorded(EtcdTestStates.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
                 .With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null })
                 is var joined
                 ? EtcdModel.WithoutMembership(joined)
@@ -135,7 +151,7 @@ public sealed class EtcdPlannerTests
         ),
         ["a lost boot ConfigMap of a member that is to leave, and is the missing quorum"] = new(
             1,
-            Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) })
+            Recorded(EtcdTestStates.Running(2), r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) })
                 .With(1, m => m.AsUnresponsive() with { Boot = null })
                 is var leaving
                 ? EtcdModel.WithoutMembership(leaving)
@@ -155,47 +171,62 @@ public sealed class EtcdPlannerTests
             "restore-member",
             "RestoreMember 1"
         ),
-        ["a lost boot ConfigMap"] = new(3, Scene.Running(3).With(1, m => m with { Boot = null }), "restore-member", "RestoreMember 1"),
-        ["no majority, briefly"] = new(3, Blind(Scene.Running(3), beyondGrace: false), "membership-unknown", "Progress"),
+        ["a lost boot ConfigMap"] = new(
+            3,
+            EtcdTestStates.Running(3).With(1, m => m with { Boot = null }),
+            "restore-member",
+            "RestoreMember 1"
+        ),
+        ["no majority, briefly"] = new(3, Blind(EtcdTestStates.Running(3), beyondGrace: false), "membership-unknown", "Progress"),
         ["nobody in reach for long, and all ready"] = new(
             3,
-            OutOfReach(Scene.Running(3)),
+            OutOfReach(EtcdTestStates.Running(3)),
             "membership-unknown",
             "Blocked member-out-of-reach"
         ),
-        ["nothing but a learner left"] = new(3, OnlyLearner() with { Settled = true }, "membership-unknown", "Blocked quorum-lost"),
+        ["nothing but a learner left"] = new(3, OnlyLearner() with { IsSettled = true }, "membership-unknown", "Blocked quorum-lost"),
         ["nothing but a learner to be seen, a moment after a change"] = new(
             3,
             OnlyLearner() with
             {
-                Settled = false,
+                IsSettled = false,
             },
             "membership-unknown",
             "Progress"
         ),
-        ["no majority, for long"] = new(3, Blind(Scene.Running(3), beyondGrace: true), "membership-unknown", "Blocked quorum-lost"),
-        ["a wiped member"] = new(3, Scene.Running(3).With(1, m => m.Wiped()), "replace-wiped", "WriteRecord: orders-1 has lost its data"),
+        ["no majority, for long"] = new(
+            3,
+            Blind(EtcdTestStates.Running(3), beyondGrace: true),
+            "membership-unknown",
+            "Blocked quorum-lost"
+        ),
+        ["a wiped member"] = new(
+            3,
+            EtcdTestStates.Running(3).With(1, m => m.Wiped()),
+            "replace-wiped",
+            "WriteRecord: orders-1 has lost its data"
+        ),
         ["one of two wiped members"] = new(
             5,
-            Scene.Running(5).With(1, m => m.Wiped()).With(3, m => m.Wiped()),
+            EtcdTestStates.Running(5).With(1, m => m.Wiped()).With(3, m => m.Wiped()),
             "replace-wiped",
             "WriteRecord: orders-1 has lost its data"
         ),
         ["a StatefulSet and volume gone"] = new(
             3,
-            Scene.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null, Claim = null }),
+            EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null, Claim = null }),
             "replace-wiped",
             "WriteRecord: orders-1 has lost its data"
         ),
         ["one member silent for long"] = new(
             3,
-            Scene.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)),
+            EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)),
             "replace-lost",
             "WriteRecord: orders-1 did not respond"
         ),
         ["one member out of reach for long, and ready"] = new(
             3,
-            Scene.Running(3).With(1, m => m.OutOfReach(beyondGrace: true)),
+            EtcdTestStates.Running(3).With(1, m => m.OutOfReach(beyondGrace: true)),
             "voters-answer",
             "Blocked member-out-of-reach"
         ),
@@ -208,15 +239,18 @@ public sealed class EtcdPlannerTests
         ),
         ["one member silent for long, its node lost"] = new(
             3,
-            Scene.Running(3).With(1, NodeLost),
+            EtcdTestStates.Running(3).With(1, NodeLost),
             "voters-answer",
             "Blocked member-without-node"
         ),
         ["one member silent for long, told to end on a node that is lost"] = new(
             3,
-            Scene
+            EtcdTestStates
                 .Running(3)
-                .With(1, m => m.HeldUp(pod => pod with { Terminating = true, StuckOn = "node-2", WaitingReason = "its pod is ending" })),
+                .With(
+                    1,
+                    m => m.HeldUp(pod => pod with { Terminating = true, StuckOnNode = "node-2", WaitingReason = "its pod is ending" })
+                ),
             "voters-answer",
             "Blocked member-without-node"
         ),
@@ -237,7 +271,7 @@ public sealed class EtcdPlannerTests
         ),
         ["one member silent for long, its node lost, as older recordings say it"] = new(
             3,
-            Scene
+            EtcdTestStates
                 .Running(3)
                 .With(
                     1,
@@ -248,19 +282,19 @@ public sealed class EtcdPlannerTests
         ),
         ["one member whose image cannot be pulled"] = new(
             3,
-            Scene.Running(3).With(1, CannotStart),
+            EtcdTestStates.Running(3).With(1, CannotStart),
             "voters-answer",
             "Blocked member-cannot-start"
         ),
         ["one member of which no pod is made"] = new(
             3,
-            Scene.Running(3).With(1, m => m.HeldUp()),
+            EtcdTestStates.Running(3).With(1, m => m.HeldUp()),
             "voters-answer",
             "Blocked member-cannot-start"
         ),
         ["one member whose node has just come back"] = new(
             3,
-            Scene.Running(3).With(1, m => m.HeldUp(pod => pod)),
+            EtcdTestStates.Running(3).With(1, m => m.HeldUp(pod => pod)),
             "voters-answer",
             "Progress"
         ),
@@ -303,8 +337,8 @@ public sealed class EtcdPlannerTests
         ),
         ["a newcomer that has caught up, and whose pod was told to end"] = new(
             4,
-            Scene
-                .Until(Scene.Desired(4), Scene.Running(3), IsReadyToVote)
+            EtcdTestStates
+                .Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), IsReadyToVote)
                 .With(3, m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } }),
             "addition-in-flight",
             "Progress"
@@ -326,7 +360,7 @@ public sealed class EtcdPlannerTests
             3,
             Leaves(
                 RemovalReason.Lost,
-                m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { LinearizableRead = false }) }
+                m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { ServesLinearizableReads = false }) }
             ),
             "removal-in-flight",
             "WriteRecord: keeping orders-1 because it is responding"
@@ -353,7 +387,7 @@ public sealed class EtcdPlannerTests
         ),
         ["another version accepted, one on a node that is lost"] = new(
             3,
-            Upgrading(Scene.Running(3)).With(2, NodeLost),
+            Upgrading(EtcdTestStates.Running(3)).With(2, NodeLost),
             "roll",
             "Blocked member-without-node",
             "3.5.30"
@@ -365,40 +399,50 @@ public sealed class EtcdPlannerTests
             "shrink",
             "WriteRecord: orders-1 will be removed"
         ),
-        ["one member silent for a moment"] = new(3, Scene.Running(3).With(1, m => m.AsUnresponsive()), "voters-answer", "Progress"),
+        ["one member silent for a moment"] = new(
+            3,
+            EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive()),
+            "voters-answer",
+            "Progress"
+        ),
         ["a pod lost, its volume there"] = new(
             3,
-            Scene.Running(3).With(1, m => m.AsUnresponsive() with { Pod = null }),
+            EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive() with { Pod = null }),
             "voters-answer",
             "Progress"
         ),
         ["two members silent for long"] = new(
             5,
-            Scene.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
+            EtcdTestStates.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
             "voters-answer",
             "Blocked several-members-silent"
         ),
         ["a member removed with etcdctl"] = new(
             3,
-            Removed(Scene.Running(3), 1),
+            Removed(EtcdTestStates.Running(3), 1),
             "departed-member",
             "WriteRecord: orders-1 is no longer in the etcd member list"
         ),
         ["a member removed with etcdctl of two"] = new(
             2,
-            Removed(Scene.Running(2), 1) with
+            Removed(EtcdTestStates.Running(2), 1) with
             {
-                Settled = true,
+                IsSettled = true,
             },
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
-        ["a member removed with etcdctl of two, a moment ago"] = new(2, Removed(Scene.Running(2), 1), "departure-unconfirmed", "Progress"),
+        ["a member removed with etcdctl of two, a moment ago"] = new(
+            2,
+            Removed(EtcdTestStates.Running(2), 1),
+            "departure-unconfirmed",
+            "Progress"
+        ),
         ["a member that was removed answers, a moment ago"] = new(
             3,
             Alone(2, m => m) with
             {
-                Settled = false,
+                IsSettled = false,
             },
             "two-histories",
             "Progress"
@@ -434,7 +478,7 @@ public sealed class EtcdPlannerTests
         ["a member forced to be alone, and one that was joining is silent"] = new(
             2,
             Recorded(
-                ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive(true)),
+                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive(true)),
                 r => r with { Intent = new EtcdIntent.Add(1) }
             ),
             "departure-unconfirmed",
@@ -443,7 +487,7 @@ public sealed class EtcdPlannerTests
         ["a member forced to be alone, and one that was being restarted is silent"] = new(
             2,
             Recorded(
-                ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive()),
+                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive()),
                 r => r with { Intent = new EtcdIntent.Update(0) }
             ),
             "departure-unconfirmed",
@@ -457,16 +501,16 @@ public sealed class EtcdPlannerTests
         ),
         ["an old volume put back"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
-                OtherLists = [new(0, Alone(0, m => m).Membership)],
+                DivergentMemberLists = [new(0, Alone(0, m => m).Membership)],
             },
             "two-histories",
             "Blocked two-histories"
         ),
         ["another operator with the same id"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 OtherWriter = new("gitops-operator-1_abc", IsReported: true),
             },
@@ -475,7 +519,7 @@ public sealed class EtcdPlannerTests
         ),
         ["another operator with the same id, which does not know it"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 OtherWriter = new("gitops-operator-1_abc", IsReported: false),
             },
@@ -484,29 +528,37 @@ public sealed class EtcdPlannerTests
         ),
         ["all members on older volumes"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { LastLogPosition = new(3, 2000) }),
+            Recorded(EtcdTestStates.Running(3), r => r with { LastLogPosition = new(3, 2000) }),
             "older-history",
             "Blocked older-history"
         ),
         ["a record that does not know how far the cluster is"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { LastLogPosition = null }),
+            Recorded(EtcdTestStates.Running(3), r => r with { LastLogPosition = null }),
             "position-behind",
             "WriteRecord: index 1000"
         ),
         ["the volume of a member that was replaced"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { NextIndex = 4, Retained = new([new(3, "claim-3")]) }) with
+            Recorded(EtcdTestStates.Running(3), r => r with { NextIndex = 4, Retained = new([new(3, "claim-3")]) }) with
             {
                 RetainedVolumes = [new(3, new("claim-3", Terminating: false))],
             },
             "release-volume",
             "DeleteClaim 3"
         ),
-        ["a member that gives no list"] = new(3, Scene.Running(3) with { OtherLists = [new(0, null)] }, "converged", "Converged"),
+        ["a member that gives no list"] = new(
+            3,
+            EtcdTestStates.Running(3) with
+            {
+                DivergentMemberLists = [new(0, null)],
+            },
+            "converged",
+            "Converged"
+        ),
         ["a removed member's pod, on a node that is lost"] = new(
             3,
-            Leaving(pod => pod with { Terminating = true, StuckOn = "node-2" }),
+            Leaving(pod => pod with { Terminating = true, StuckOnNode = "node-2" }),
             "removal-in-flight",
             "Blocked pod-does-not-end"
         ),
@@ -518,14 +570,14 @@ public sealed class EtcdPlannerTests
         ),
         ["a label taken away by hand"] = new(
             3,
-            Scene.Running(3).With(1, m => m with { Pod = m.Pod! with { VoterRole = false } }),
+            EtcdTestStates.Running(3).With(1, m => m with { Pod = m.Pod! with { HasVoterRole = false } }),
             "client-labels",
             "AddToClientService 1"
         ),
-        ["a commit that grows"] = new(5, Scene.Running(3), "accept-desired", "WriteRecord: c0ffee05 was accepted: size 3 -> 5"),
+        ["a commit that grows"] = new(5, EtcdTestStates.Running(3), "accept-desired", "WriteRecord: c0ffee05 was accepted: size 3 -> 5"),
         ["a commit that shrinks in the middle of an addition"] = new(
             1,
-            Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Add),
+            EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l => l.Record!.Intent is EtcdIntent.Add),
             "accept-desired",
             "WriteRecord: c0ffee01 was accepted: size 4 -> 1"
         ),
@@ -538,15 +590,15 @@ public sealed class EtcdPlannerTests
         ),
         ["a member on no node, and a document by which it may find one"] = new(
             3,
-            Upgrading(Scene.Running(3)).With(1, OnNoNode),
+            Upgrading(EtcdTestStates.Running(3)).With(1, OnNoNode),
             "restart-stopped",
             "WriteRecord: orders-1 is not running",
             "3.5.30"
         ),
         ["a learner that never starts"] = new(
             4,
-            Scene
-                .Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null }))
+            EtcdTestStates
+                .Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null }))
                 .With(3, m => m.AsUnresponsive(true)),
             "addition-in-flight",
             "WriteRecord: orders-3 will be removed because it failed to join"
@@ -567,7 +619,7 @@ public sealed class EtcdPlannerTests
             "Blocked joins-keep-failing"
         ),
         ["more desired"] = new(4, Accepted(4, r => r), "grow", "WriteRecord: orders-3 will be added"),
-        ["more desired, a moment after a change"] = new(4, Accepted(4, r => r) with { Settled = false }, "grow", "Progress"),
+        ["more desired, a moment after a change"] = new(4, Accepted(4, r => r) with { IsSettled = false }, "grow", "Progress"),
         ["more desired, a full quota"] = new(
             4,
             AlarmTests.Alarmed(Accepted(4, r => r), "NOSPACE", 1),
@@ -576,33 +628,40 @@ public sealed class EtcdPlannerTests
         ),
         ["an image that holds another version than the document says"] = new(
             3,
-            Scene.Running(3).With(1, m => WithVersion(m, "3.5.15")),
+            EtcdTestStates.Running(3).With(1, m => WithVersion(m, "3.5.15")),
             "another-version-answers",
             "Blocked another-version-answers"
         ),
-        ["a full quota"] = new(3, AlarmTests.Alarmed(Scene.Running(3), "NOSPACE", 1), "no-space", "Blocked no-space"),
+        ["a full quota"] = new(3, AlarmTests.Alarmed(EtcdTestStates.Running(3), "NOSPACE", 1), "no-space", "Blocked no-space"),
         ["a quota that is no longer full"] = new(
             3,
-            AlarmTests.Alarmed(Scene.Running(3), "NOSPACE", 1, dbSize: 0),
+            AlarmTests.Alarmed(EtcdTestStates.Running(3), "NOSPACE", 1, dbSize: 0),
             "space-again",
             "DisarmAlarm"
         ),
         ["an alarm of a member that has left"] = new(3, AlarmTests.AlarmOfNobody, "alarm-of-nobody", "DisarmAlarm"),
-        ["a corrupt member, not compared yet"] = new(3, AlarmTests.Alarmed(Scene.Running(3), "CORRUPT", 1), "corrupt-member", "Progress"),
+        ["a corrupt member, not compared yet"] = new(
+            3,
+            AlarmTests.Alarmed(EtcdTestStates.Running(3), "CORRUPT", 1),
+            "corrupt-member",
+            "Progress"
+        ),
         ["etcd's authentication"] = new(
             3,
-            EtcdModel.WithoutMembership(Scene.Running(3)).With(1, m => m with { Endpoint = new EndpointLive.Closed(HasQuorum: true) }),
+            EtcdModel
+                .WithoutMembership(EtcdTestStates.Running(3))
+                .With(1, m => m with { Endpoint = new EndpointLive.Closed(HasQuorum: true) }),
             "authentication-enabled",
             "Blocked authentication-enabled"
         ),
         ["fewer desired"] = new(2, Accepted(2, r => r), "shrink", "WriteRecord: orders-2 will be removed"),
         ["a Service that a quota forbids"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
-                Shared = Scene.Hashes.Shared(Scene.Desired(3).ToTarget(), 2) with { ClientServiceHash = "former" },
+                Shared = EtcdTestStates.Hashes.Shared(EtcdTestStates.Desired(3).ToTarget(), 2) with { ClientServiceHash = "former" },
                 RefusedClientService = new(
-                    Scene.Hashes.Shared(Scene.Desired(3).ToTarget(), 2).ClientServiceHash!,
+                    EtcdTestStates.Hashes.Shared(EtcdTestStates.Desired(3).ToTarget(), 2).ClientServiceHash!,
                     new(ReconcileBlockers.WriteForbidden, "exceeded quota", "Change the quota")
                 ),
             },
@@ -612,37 +671,49 @@ public sealed class EtcdPlannerTests
         ["fewer desired, one silent for a moment"] = new(2, Accepted(2, r => r).With(0, m => m.AsUnresponsive()), "shrink", "Progress"),
         ["another version"] = new(
             3,
-            Scene.Running(3),
+            EtcdTestStates.Running(3),
             "accept-desired",
             "WriteRecord: c0ffee03 was accepted: version 3.5.16 -> 3.5.30",
             "3.5.30"
         ),
         ["another version, and a wiped member"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Wiped()),
+            EtcdTestStates.Running(3).With(1, m => m.Wiped()),
             "replace-wiped",
             "WriteRecord: orders-1 has lost its data",
             "3.5.30"
         ),
-        ["another version accepted"] = new(3, Upgrading(Scene.Running(3)), "roll", "WriteRecord: orders-1 will be restarted", "3.5.30"),
-        ["another version accepted, no snapshot yet"] = new(3, Due(Upgrading(Scene.Running(3))), "roll", "TakeSnapshot 1", "3.5.30"),
+        ["another version accepted"] = new(
+            3,
+            Upgrading(EtcdTestStates.Running(3)),
+            "roll",
+            "WriteRecord: orders-1 will be restarted",
+            "3.5.30"
+        ),
+        ["another version accepted, no snapshot yet"] = new(
+            3,
+            Due(Upgrading(EtcdTestStates.Running(3))),
+            "roll",
+            "TakeSnapshot 1",
+            "3.5.30"
+        ),
         ["another version accepted, a snapshot verified"] = new(
             3,
-            Due(Upgrading(Scene.Running(3)), SnapshotState.Verified),
+            Due(Upgrading(EtcdTestStates.Running(3)), SnapshotState.Verified),
             "roll",
             "WriteRecord: 3.5.30 was saved as snapshot-1.db on PVC orders-snapshots",
             "3.5.30"
         ),
         ["another version accepted, a snapshot failed"] = new(
             3,
-            Due(Upgrading(Scene.Running(3)), SnapshotState.Failed),
+            Due(Upgrading(EtcdTestStates.Running(3)), SnapshotState.Failed),
             "roll",
             "Blocked snapshot-failed",
             "3.5.30"
         ),
         ["the pod of a snapshot that is kept"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 Snapshot = new("uid", "x", SnapshotState.Verified, Terminating: false),
             },
@@ -651,23 +722,23 @@ public sealed class EtcdPlannerTests
         ),
         ["another version accepted, one silent for a moment"] = new(
             3,
-            Upgrading(Scene.Running(3)).With(2, m => m.AsUnresponsive()),
+            Upgrading(EtcdTestStates.Running(3)).With(2, m => m.AsUnresponsive()),
             "roll",
             "Progress",
             "3.5.30"
         ),
         ["another version accepted, two silent for long"] = new(
             5,
-            Upgrading(Scene.Running(5), 5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
+            Upgrading(EtcdTestStates.Running(5), 5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
             "roll",
             "Blocked several-members-silent",
             "3.5.30"
         ),
         ["another version accepted, one lost of three"] = new(
             3,
-            Upgrading(Removed(Scene.Running(3), 1)).Without(1) with
+            Upgrading(Removed(EtcdTestStates.Running(3), 1)).Without(1) with
             {
-                Settled = true,
+                IsSettled = true,
             },
             "grow",
             "WriteRecord: orders-3 will be added",
@@ -675,29 +746,35 @@ public sealed class EtcdPlannerTests
         ),
         ["another version, and a member that does not say what it runs"] = new(
             3,
-            Scene.Running(3).With(1, m => m.AsUnresponsive()),
+            EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive()),
             "voters-answer",
             "Progress",
             "3.5.30"
         ),
         ["another version, and a member that runs no release"] = new(
             3,
-            Scene.Running(3).With(1, m => WithVersion(m, "3.5.16+own")),
+            EtcdTestStates.Running(3).With(1, m => WithVersion(m, "3.5.16+own")),
             "version-unsaid",
             "Blocked version-unsaid",
             "3.5.30"
         ),
         ["a restarted member that still answers from the pod that is ending"] = new(
             3,
-            Recorded(Ending(Scene.Running(3), 1), r => r with { Intent = new EtcdIntent.Update(1) }),
+            Recorded(Ending(EtcdTestStates.Running(3), 1), r => r with { Intent = new EtcdIntent.Update(1) }),
             "update-in-flight",
             "Progress"
         ),
-        ["another version, while somebody drains a node"] = new(3, Upgrading(Ending(Scene.Running(3), 2)), "roll", "Progress", "3.5.30"),
+        ["another version, while somebody drains a node"] = new(
+            3,
+            Upgrading(Ending(EtcdTestStates.Running(3), 2)),
+            "roll",
+            "Progress",
+            "3.5.30"
+        ),
         ["fewer desired, while somebody drains a node"] = new(1, Ending(Accepted(1, r => r), 0), "shrink", "Progress"),
         ["the member to be restarted has come to lead"] = new(
             3,
-            Led(Announced(Scene.Running(3)), 1),
+            Led(Announced(EtcdTestStates.Running(3)), 1),
             "update-in-flight",
             "WriteRecord: orders-1 became leader",
             "3.5.30"
@@ -711,23 +788,26 @@ public sealed class EtcdPlannerTests
         ),
         ["a member came back with what git no longer reckoned with"] = new(
             3,
-            Recorded(Scene.Running(3, version: "3.4.23"), r => r with { Accepted = Scene.Desired(3, version: "3.6.12").Source }),
+            Recorded(
+                EtcdTestStates.Running(3, version: "3.4.23"),
+                r => r with { Accepted = EtcdTestStates.Desired(3, version: "3.6.12").Source }
+            ),
             "version-out-of-reach",
             "Blocked version-jump",
             "3.6.12"
         ),
-        ["a minor is left out"] = new(3, Scene.Running(3, version: "3.4.23"), "change-refused", "Refused version-jump", "3.6.12"),
-        ["a minor back"] = new(3, Scene.Running(3), "change-refused", "Refused version-downgrade", "3.4.23"),
+        ["a minor is left out"] = new(3, EtcdTestStates.Running(3, version: "3.4.23"), "change-refused", "Refused version-jump", "3.6.12"),
+        ["a minor back"] = new(3, EtcdTestStates.Running(3), "change-refused", "Refused version-downgrade", "3.4.23"),
         ["a field changed by hand"] = new(
             3,
-            Scene.Running(3) with
+            EtcdTestStates.Running(3) with
             {
                 Drifts = [new("Service/orders-peers", "spec.x", DriftClass.Drift, "1", "2", null, Reverts: true, "reverted")],
             },
             "revert-drift",
             "RevertDrift"
         ),
-        ["all as desired"] = new(3, Scene.Running(3), "converged", "Converged"),
+        ["all as desired"] = new(3, EtcdTestStates.Running(3), "converged", "Converged"),
     };
 
     public static TheoryData<string> Cases => [.. Worlds.Keys];
@@ -738,7 +818,11 @@ public sealed class EtcdPlannerTests
     {
         var testCase = Worlds[world];
 
-        var (decision, rule) = EtcdPlanner.Decide(Scene.Desired(testCase.Size, version: testCase.Version), testCase.Live, Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(
+            EtcdTestStates.Desired(testCase.Size, version: testCase.Version),
+            testCase.Live,
+            EtcdTestStates.Hashes
+        );
 
         Assert.Equal(testCase.Rule, rule);
         AssertDecision(testCase.Expected, decision);
@@ -749,7 +833,7 @@ public sealed class EtcdPlannerTests
     {
         var testCase = Worlds["three learners that never started"];
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(testCase.Size), testCase.Live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(testCase.Size), testCase.Live));
 
         Assert.Contains("spec.grace", blocked.Cause.Remediation, StringComparison.Ordinal);
     }
@@ -816,52 +900,68 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Report_mode_applies_commits_but_does_not_correct_drift()
     {
-        var growing = Scene.Desired(4) with { RepositoryMode = DriftMode.Report };
+        var growing = EtcdTestStates.Desired(4) with { RepositoryMode = DriftMode.Report };
         var accepted = Assert.IsType<EtcdStep.WriteRecord>(
-            Assert.IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(growing, Scene.Running(3), Scene.Hashes).Decision).Step
+            Assert
+                .IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(growing, EtcdTestStates.Running(3), EtcdTestStates.Hashes).Decision)
+                .Step
         );
         Assert.True(accepted.Record.IsPartlyApplied);
 
-        var reached = Scene.Until(growing, Scene.Running(3), live => live.Record is { IsPartlyApplied: false, Accepted.Spec.Size: 4 });
+        var reached = EtcdTestStates.Until(
+            growing,
+            EtcdTestStates.Running(3),
+            live => live.Record is { IsPartlyApplied: false, Accepted.Spec.Size: 4 }
+        );
         Assert.Equal(4, reached.Membership!.Entries.Length);
         var deleted = reached with { Shared = new(null, null, null) };
-        var (decision, rule) = EtcdPlanner.Decide(growing, deleted, Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(growing, deleted, EtcdTestStates.Hashes);
         Assert.Equal(("report-only", "report-only"), (rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).Cause.Rule));
-        Assert.Equal("shared-objects", EtcdPlanner.Decide(growing with { RepositoryMode = DriftMode.Correct }, deleted, Scene.Hashes).Rule);
+        Assert.Equal(
+            "shared-objects",
+            EtcdPlanner.Decide(growing with { RepositoryMode = DriftMode.Correct }, deleted, EtcdTestStates.Hashes).Rule
+        );
     }
 
     [Fact]
     public void Suspend_takes_effect_in_the_middle_of_a_change()
     {
-        var adding = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Add);
+        var adding = EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l => l.Record!.Intent is EtcdIntent.Add);
 
         var noted = Assert.IsType<EtcdStep.WriteRecord>(
-            Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(4, suspend: true), adding)).Step
+            Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(4, suspend: true), adding)).Step
         );
         Assert.Equal((true, adding.Record!.Intent), (noted.Record.Suspended, noted.Record.Intent));
-        Assert.Equal("Blocked suspended", Brief(Scene.Next(Scene.Desired(4, suspend: true), adding with { Record = noted.Record })));
+        Assert.Equal(
+            "Blocked suspended",
+            Brief(EtcdTestStates.Next(EtcdTestStates.Desired(4, suspend: true), adding with { Record = noted.Record }))
+        );
     }
 
     [Fact]
     public void Learner_without_a_recorded_intent_is_adopted()
     {
-        var learner = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }));
+        var learner = EtcdTestStates.Until(
+            EtcdTestStates.Desired(4),
+            EtcdTestStates.Running(3),
+            l => l.Members.Any(m => m.Entry is { IsLearner: true })
+        );
 
         AssertDecision(
             "WriteRecord: etcd lists orders-3 as a learner, so the operator will finish adding this member",
-            Scene.Next(Scene.Desired(4), Recorded(learner, r => r with { Intent = null }))
+            EtcdTestStates.Next(EtcdTestStates.Desired(4), Recorded(learner, r => r with { Intent = null }))
         );
     }
 
     [Fact]
     public void Leader_is_drained_of_clients_and_transfers_leadership_before_removal()
     {
-        var desired = Scene.Desired(2);
-        var model = new EtcdModel(desired, Scene.Hashes);
-        var live = Scene.Running(3);
-        live = model.ApplyTo(live, new EtcdStep.MoveLeader(0, 0, 2, live.Members[2].Entry!.Id)) with { Settled = true };
+        var desired = EtcdTestStates.Desired(2);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
+        var live = EtcdTestStates.Running(3);
+        live = model.ApplyTo(live, new EtcdStep.MoveLeader(0, 0, 2, live.Members[2].Entry!.Id)) with { IsSettled = true };
         var steps = new List<string>();
-        while (Scene.Next(desired, live) is not Decision<EtcdStep>.Converged and var decision)
+        while (EtcdTestStates.Next(desired, live) is not Decision<EtcdStep>.Converged and var decision)
         {
             steps.Add(Brief(decision));
             live = decision is Decision<EtcdStep>.Act act ? model.ApplyTo(live, act.Step) : model.Advance(live);
@@ -885,9 +985,9 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Quorum_gate_reports_each_failed_check()
     {
-        var live = Scene.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)) with { Settled = false };
+        var live = EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)) with { IsSettled = false };
         var verdict = QuorumGateChecks.CheckStep(
-            EtcdPlanner.CreateContext(Scene.Desired(3), live),
+            EtcdPlanner.CreateContext(EtcdTestStates.Desired(3), live),
             new EtcdStep.RemoveMember(2, live.Members[2].Entry!.Id)
         );
 
@@ -907,18 +1007,21 @@ public sealed class EtcdPlannerTests
     [InlineData(4, "MoveLeader 0")]
     public void Rolling_update_skips_the_stabilization_delay_after_the_second_member(int changed, string next)
     {
-        var desired = Scene.Desired(5, version: "3.5.30");
-        var live = Scene.Until(desired, Scene.Running(5), IsBetweenTwo) with { Settled = false };
+        var desired = EtcdTestStates.Desired(5, version: "3.5.30");
+        var live = EtcdTestStates.Until(desired, EtcdTestStates.Running(5), IsBetweenTwo) with { IsSettled = false };
 
-        Assert.Equal(next, Brief(Scene.Next(desired, live)));
+        Assert.Equal(next, Brief(EtcdTestStates.Next(desired, live)));
         if (changed >= 2)
         {
-            Assert.Equal("Progress", Brief(Scene.Next(desired, live.With(1, m => m with { Pod = m.Pod! with { Ready = false } }))));
             Assert.Equal(
                 "Progress",
-                Brief(Scene.Next(desired, live.With(0, m => WithStatus(m, s => s with { RaftIndex = s.RaftIndex + 5000 }))))
+                Brief(EtcdTestStates.Next(desired, live.With(1, m => m with { Pod = m.Pod! with { Ready = false } })))
             );
-            Assert.Equal("Progress", Brief(Scene.Next(desired, live.With(1, m => WithStatus(m, s => s with { RaftTerm = 99 })))));
+            Assert.Equal(
+                "Progress",
+                Brief(EtcdTestStates.Next(desired, live.With(0, m => WithStatus(m, s => s with { RaftIndex = s.RaftIndex + 5000 }))))
+            );
+            Assert.Equal("Progress", Brief(EtcdTestStates.Next(desired, live.With(1, m => WithStatus(m, s => s with { RaftTerm = 99 })))));
         }
 
         bool IsBetweenTwo(EtcdLive seen) =>
@@ -938,17 +1041,17 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Member_on_a_lost_node_is_replaced_after_approval()
     {
-        var lost = Scene.Running(3).With(1, NodeLost);
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
-        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
+        var lost = EtcdTestStates.Running(3).With(1, NodeLost);
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), lost));
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
-        AssertDecision("WriteRecord: orders-1 has permanently lost its node", Scene.Next(approved, lost));
+        AssertDecision("WriteRecord: orders-1 has permanently lost its node", EtcdTestStates.Next(approved, lost));
         Assert.Equal(
             "Blocked member-without-node",
-            Brief(Scene.Next(approved, lost.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
+            Brief(EtcdTestStates.Next(approved, lost.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
         );
-        Assert.Equal("Blocked member-without-node", Brief(Scene.Next(approved, Scene.Running(3).With(2, NodeLost))));
-        var after = Scene.AtRest(approved, lost);
+        Assert.Equal("Blocked member-without-node", Brief(EtcdTestStates.Next(approved, EtcdTestStates.Running(3).With(2, NodeLost))));
+        var after = EtcdTestStates.AtRest(approved, lost);
         Assert.Equal([0, 2, 3], after.Members.Select(m => m.Index));
     }
 
@@ -959,7 +1062,7 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Diverged_histories_are_reported_with_member_state_and_approval_options()
     {
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), Alone(2, m => m)));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), Alone(2, m => m)));
 
         Assert.Contains(
             "orders-1 follows orders-0 (term 1, index 1000) and reports no member list; orders-2 follows orders-0 (term 1, index 1000) "
@@ -980,28 +1083,28 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Member_with_an_unconfirmed_removal_is_cleaned_up_after_approval()
     {
-        var removed = Removed(Scene.Running(2), 1) with { Settled = true };
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(2), removed));
-        var approved = Scene.Desired(2) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
+        var removed = Removed(EtcdTestStates.Running(2), 1) with { IsSettled = true };
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(2), removed));
+        var approved = EtcdTestStates.Desired(2) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
-        AssertDecision("WriteRecord: orders-1 is no longer in the etcd member list", Scene.Next(approved, removed));
+        AssertDecision("WriteRecord: orders-1 is no longer in the etcd member list", EtcdTestStates.Next(approved, removed));
         Assert.Equal(
             "Blocked departure-unconfirmed",
-            Brief(Scene.Next(approved, removed.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
+            Brief(EtcdTestStates.Next(approved, removed.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
         );
-        Assert.Equal([0, 2], Scene.AtRest(approved, removed).Members.Select(m => m.Index));
+        Assert.Equal([0, 2], EtcdTestStates.AtRest(approved, removed).Members.Select(m => m.Index));
     }
 
     [Fact]
     public void Member_that_cannot_start_is_replaced_after_approval()
     {
-        var held = Scene.Running(3).With(1, CannotStart);
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), held));
-        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
+        var held = EtcdTestStates.Running(3).With(1, CannotStart);
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), held));
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
         Assert.Equal("member-cannot-start", blocked.Cause.Rule);
         Assert.StartsWith("orders-1 is not running: ErrImagePull", blocked.Cause.Reason, StringComparison.Ordinal);
-        Assert.Equal([0, 2, 3], Scene.AtRest(approved, held).Members.Select(m => m.Index));
+        Assert.Equal([0, 2, 3], EtcdTestStates.AtRest(approved, held).Members.Select(m => m.Index));
     }
 
     /// <summary>Compares a decision with its <see cref="Brief"/> form. A fragment is enough for the reason of a record update.</summary>
@@ -1047,7 +1150,7 @@ public sealed class EtcdPlannerTests
 
     private static EtcdLive WithoutFirstBoot(bool beyondGrace) =>
         EtcdModel.WithoutMembership(
-            Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
+            Recorded(EtcdTestStates.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
                 .With(
                     1,
                     m =>
@@ -1065,9 +1168,9 @@ public sealed class EtcdPlannerTests
     /// <summary>Returns a three-member cluster that has accepted a manifest with the given size and applied the shared objects.</summary>
     private static EtcdLive Accepted(int size, Func<EtcdRecord, EtcdRecord> change)
     {
-        var desired = Scene.Desired(size);
-        var accepted = Recorded(Scene.Running(3), r => change(r with { Accepted = desired.Source }));
-        return accepted with { Shared = Scene.Hashes.Shared(desired.ToTarget(), Quorum.GetMajority(Math.Max(3, size))) };
+        var desired = EtcdTestStates.Desired(size);
+        var accepted = Recorded(EtcdTestStates.Running(3), r => change(r with { Accepted = desired.Source }));
+        return accepted with { Shared = EtcdTestStates.Hashes.Shared(desired.ToTarget(), Quorum.GetMajority(Math.Max(3, size))) };
     }
 
     /// <summary>Marks the member's pod as terminating while its etcd process still responds.</summary>
@@ -1076,22 +1179,26 @@ public sealed class EtcdPlannerTests
 
     /// <summary>Records a new version as accepted without starting the upgrade.</summary>
     private static EtcdLive Upgrading(EtcdLive live, int size = 3) =>
-        Recorded(live, r => r with { Accepted = Scene.Desired(size, version: "3.5.30").Source });
+        Recorded(live, r => r with { Accepted = EtcdTestStates.Desired(size, version: "3.5.30").Source });
 
     /// <summary>Returns the state in which the first member's restart is recorded but has not started.</summary>
     private static EtcdLive Announced(EtcdLive live) =>
-        Scene.Until(Scene.Desired(3, version: "3.5.30"), live, l => l.Record!.Intent is EtcdIntent.Update { Index: 1 }) with
+        EtcdTestStates.Until(
+            EtcdTestStates.Desired(3, version: "3.5.30"),
+            live,
+            l => l.Record!.Intent is EtcdIntent.Update { Index: 1 }
+        ) with
         {
-            Settled = true,
+            IsSettled = true,
         };
 
     private static EtcdLive Led(EtcdLive live, int index) =>
-        new EtcdModel(Scene.Desired(3), Scene.Hashes).ApplyTo(
+        new EtcdModel(EtcdTestStates.Desired(3), EtcdTestStates.Hashes).ApplyTo(
             live,
             new EtcdStep.MoveLeader(0, 0, index, live.Members.Single(m => m.Index == index).Entry!.Id)
         ) with
         {
-            Settled = true,
+            IsSettled = true,
         };
 
     private static MemberLive WithVersion(MemberLive member, string version) =>
@@ -1109,8 +1216,12 @@ public sealed class EtcdPlannerTests
         };
 
     private static EtcdLive FailedUpdate() =>
-        Scene
-            .Until(Scene.Desired(3, version: "3.5.30"), Scene.Running(3), live => live.Members.Any(m => m.Pod is { Terminating: true }))
+        EtcdTestStates
+            .Until(
+                EtcdTestStates.Desired(3, version: "3.5.30"),
+                EtcdTestStates.Running(3),
+                live => live.Members.Any(m => m.Pod is { Terminating: true })
+            )
             .With(
                 1,
                 m =>
@@ -1144,8 +1255,11 @@ public sealed class EtcdPlannerTests
     /// </summary>
     private static EtcdLive Leaving(Func<PodLive, PodLive> pod)
     {
-        var id = Scene.Running(3).Members[1].Entry!.Id;
-        return Recorded(Removed(Scene.Running(3), 1), record => record with { Intent = new EtcdIntent.Remove(1, id, RemovalReason.Lost) })
+        var id = EtcdTestStates.Running(3).Members[1].Entry!.Id;
+        return Recorded(
+                Removed(EtcdTestStates.Running(3), 1),
+                record => record with { Intent = new EtcdIntent.Remove(1, id, RemovalReason.Lost) }
+            )
             .With(1, m => m with { StatefulSet = null, Boot = null, Pod = pod(m.Pod!) });
     }
 
@@ -1154,34 +1268,43 @@ public sealed class EtcdPlannerTests
     /// sets the state of the other members.
     /// </summary>
     private static EtcdLive Alone(int index, Func<MemberLive, MemberLive> others) =>
-        ModelChecks.Moves.SeenBy(Scene.Running(3), index, others);
+        ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(3), index, others);
 
     private static MemberLive CannotStart(MemberLive member) =>
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, WaitingReason = "ErrImagePull" });
 
     /// <summary>Sets the disruption budget for the three existing voters, as the operator does when a new member cannot start.</summary>
-    private static EtcdLive HeldUp(EtcdLive live) => live with { Shared = Scene.Hashes.Shared(Scene.Desired(4).ToTarget(), 2) };
+    private static EtcdLive HeldUp(EtcdLive live) =>
+        live with
+        {
+            Shared = EtcdTestStates.Hashes.Shared(EtcdTestStates.Desired(4).ToTarget(), 2),
+        };
 
     /// <summary>Returns a three-member cluster that is adding a fourth member whose pod already exists.</summary>
     private static EtcdLive Joining(Func<MemberLive, MemberLive> newcomer) =>
-        Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null })).With(3, newcomer) with
+        EtcdTestStates
+            .Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null }))
+            .With(3, newcomer) with
         {
-            Settled = true,
+            IsSettled = true,
         };
 
     private static bool IsReadyToVote(EtcdLive live) =>
-        Scene.Next(Scene.Desired(4), live) is Decision<EtcdStep>.Act { Step: EtcdStep.PromoteLearner };
+        EtcdTestStates.Next(EtcdTestStates.Desired(4), live) is Decision<EtcdStep>.Act { Step: EtcdStep.PromoteLearner };
 
     /// <summary>Returns the state in which the removal of orders-1 is recorded but has not been sent to etcd.</summary>
     private static EtcdLive Leaves(RemovalReason reason, Func<MemberLive, MemberLive> member)
     {
-        var three = Scene.Running(3);
+        var three = EtcdTestStates.Running(3);
         return Recorded(three, r => r with { Intent = new EtcdIntent.Remove(1, three.Members[1].Entry!.Id, reason) }).With(1, member);
     }
 
     private static EtcdLive Removed(EtcdLive live, int index) =>
         EtcdModel.ElectLeader(
-            new EtcdModel(Scene.Desired(3), Scene.Hashes).ApplyTo(live, new EtcdStep.RemoveMember(index, live.Members[index].Entry!.Id))
+            new EtcdModel(EtcdTestStates.Desired(3), EtcdTestStates.Hashes).ApplyTo(
+                live,
+                new EtcdStep.RemoveMember(index, live.Members[index].Entry!.Id)
+            )
         );
 
     /// <summary>
@@ -1190,9 +1313,9 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Disruption_budget_follows_the_current_voter_count_during_restarts()
     {
-        var desired = Scene.Desired(5, version: "3.5.30");
-        var restarting = Scene.Until(desired, Scene.Running(3), l => l.Members.Any(m => m.Pod is { Terminating: true }));
-        var grown = Scene.AtRest(desired, restarting);
+        var desired = EtcdTestStates.Desired(5, version: "3.5.30");
+        var restarting = EtcdTestStates.Until(desired, EtcdTestStates.Running(3), l => l.Members.Any(m => m.Pod is { Terminating: true }));
+        var grown = EtcdTestStates.AtRest(desired, restarting);
 
         Assert.Equal("min 2", restarting.Shared.DisruptionBudgetHash);
         Assert.Equal("min 3", grown.Shared.DisruptionBudgetHash);
@@ -1204,10 +1327,10 @@ public sealed class EtcdPlannerTests
     private static EtcdLive OnlyLearner()
     {
         var joining = EtcdModel.WithoutMembership(
-            Scene.Until(
-                Scene.Desired(3),
-                Scene.Nothing,
-                live => live.Members.Any(m => m is { Index: 1, Boot.Sealed: true, Entry.IsLearner: true })
+            EtcdTestStates.Until(
+                EtcdTestStates.Desired(3),
+                EtcdTestStates.Nothing,
+                live => live.Members.Any(m => m is { Index: 1, Boot.IsSealed: true, Entry.IsLearner: true })
             )
         );
         return joining with { Members = [joining.Members[1]] };

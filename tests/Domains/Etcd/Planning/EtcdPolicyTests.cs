@@ -23,20 +23,20 @@ public sealed class EtcdPolicyTests
         VolumeDeletion = false,
     };
 
-    private static readonly EtcdDesired Allowed = Scene
+    private static readonly EtcdDesired Allowed = EtcdTestStates
         .Desired(3)
         .Changed(spec => spec with { ImageRepository = "registry.example.com/etcd" });
 
     private static readonly EtcdDesired WithDeletion = Allowed.Changed(spec => spec with { MayBeDeleted = true, DeleteVolumes = true });
 
-    private static readonly EtcdLive WithRefusedImage = Scene.AtRestAsRendered(Scene.Desired(3));
+    private static readonly EtcdLive WithRefusedImage = EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3));
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Wiped_member_is_replaced_while_a_disallowed_Service_is_not_restored(bool isDeleted)
     {
-        var open = Scene.AtRestAsRendered(
+        var open = EtcdTestStates.AtRestAsRendered(
             Allowed.Changed(spec => spec with { ClientService = EtcdClientService.Default with { Type = "NodePort" } })
         );
         var closed = isDeleted
@@ -75,7 +75,7 @@ public sealed class EtcdPolicyTests
     [InlineData(false)]
     public void Rollout_to_an_allowed_image_completes(bool isSetLost)
     {
-        var accepted = Scene.Accepting(Allowed, WithRefusedImage, EtcdHashes.Rendered);
+        var accepted = EtcdTestStates.Accepting(Allowed, WithRefusedImage, EtcdHashes.Rendered);
         Assert.NotNull(accepted.Record!.Waiting);
 
         var (end, last) = Run(isSetLost ? accepted.With(1, WithoutSet) : accepted);
@@ -88,7 +88,7 @@ public sealed class EtcdPolicyTests
     public void Member_is_not_removed_if_its_replacement_needs_a_disallowed_image()
     {
         var upgrade = Allowed.Changed(spec => spec with { Version = new(3, 5, 30) });
-        var live = Scene.Accepting(upgrade, WithRefusedImage, EtcdHashes.Rendered);
+        var live = EtcdTestStates.Accepting(upgrade, WithRefusedImage, EtcdHashes.Rendered);
         var removal = live.Record! with { Intent = new EtcdIntent.Remove(1, MemberId: 1, RemovalReason.Lost) };
 
         var violation = new EtcdPolicy(Narrow, LoadDesired(live), live).FindViolation(new EtcdStep.WriteRecord(removal, "remove"));
@@ -103,7 +103,7 @@ public sealed class EtcdPolicyTests
         Assert.NotNull(end.Members[1].Boot);
 
         var lost = WithRefusedImage.With(1, WithoutSet);
-        Assert.NotNull(new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true)));
+        Assert.NotNull(new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, HasVoterRole: true)));
     }
 
     [Theory]
@@ -111,9 +111,9 @@ public sealed class EtcdPolicyTests
     [InlineData("""{"serviceAccountName":"admin"}""", "service-account-not-allowed")]
     public void Pod_with_a_disallowed_privilege_or_service_account_is_not_recreated(string template, string rule)
     {
-        var live = Scene.AtRestAsRendered(Allowed.Changed(spec => spec with { Pods = spec.Pods with { Template = template } }));
+        var live = EtcdTestStates.AtRestAsRendered(Allowed.Changed(spec => spec with { Pods = spec.Pods with { Template = template } }));
         var lost = live.With(1, WithoutSet);
-        var restore = new EtcdStep.RestoreMember(1, VoterRole: true);
+        var restore = new EtcdStep.RestoreMember(1, HasVoterRole: true);
 
         Assert.Equal(rule, new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(restore)?.Rule);
         Assert.Null(new EtcdPolicy(ManifestPolicy.Everything, LoadDesired(lost), lost).FindViolation(restore));
@@ -126,16 +126,16 @@ public sealed class EtcdPolicyTests
         var policy = new EtcdPolicy(new() { Kinds = ["Prometheus"] }, LoadDesired(WithRefusedImage), WithRefusedImage);
 
         Assert.Null(policy.FindViolation(new EtcdStep.IssueCertificate(new CertificateHolder.Member(1))));
-        Assert.Equal("kind-not-allowed", policy.FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true))?.Rule);
+        Assert.Equal("kind-not-allowed", policy.FindViolation(new EtcdStep.RestoreMember(1, HasVoterRole: true))?.Rule);
     }
 
     [Fact]
     public void Deletion_in_progress_keeps_the_volumes_once_deletion_is_disallowed()
     {
-        var live = Scene.AtRestAsRendered(WithDeletion);
+        var live = EtcdTestStates.AtRestAsRendered(WithDeletion);
         var dead = WithDeletion with { Tombstone = live.Record!.Incarnation };
 
-        var (end, _) = Run(Scene.Until(dead, live, at => at.Record!.Deleted is not null, EtcdHashes.Rendered));
+        var (end, _) = Run(EtcdTestStates.Until(dead, live, at => at.Record!.Deleted is not null, EtcdHashes.Rendered));
 
         Assert.All(end.Members, member => Assert.Null(member.StatefulSet));
         Assert.Equal(3, end.Members.Count(member => member.Claim is { Terminating: false }));
@@ -144,7 +144,7 @@ public sealed class EtcdPolicyTests
     [Fact]
     public void Recorded_tombstone_cannot_delete_volumes_if_deletion_is_disallowed()
     {
-        var live = Scene.AtRestAsRendered(WithDeletion);
+        var live = EtcdTestStates.AtRestAsRendered(WithDeletion);
         var dead = LoadDesired(live) with { Tombstone = live.Record!.Incarnation };
         var delete = new EtcdStep.DeleteClaim(0, live.Members[0].Claim!.Uid);
 
@@ -164,7 +164,14 @@ public sealed class EtcdPolicyTests
         };
 
     private static EtcdDesired LoadDesired(EtcdLive live) =>
-        EtcdDesired.FromRecord(Scene.Orders, Allowed.Owner, Allowed.Repository, live.Record!, wasSuspended: false, "incarnation-2")!;
+        EtcdDesired.FromRecord(
+            EtcdTestStates.Orders,
+            Allowed.Owner,
+            Allowed.Repository,
+            live.Record!,
+            wasSuspended: false,
+            "incarnation-2"
+        )!;
 
     /// <summary>Applies the manifest from the record until no steps remain, and asserts that the policy permits every step.</summary>
     private static (EtcdLive Live, Decision<EtcdStep> Last) Run(EtcdLive live)
@@ -174,7 +181,7 @@ public sealed class EtcdPolicyTests
         var model = new EtcdModel(stored, hashes);
         for (var pass = 0; pass < 200; pass++)
         {
-            live = new EtcdPolicy(Narrow, stored, live).MarkRefused(hashes);
+            live = new EtcdPolicy(Narrow, stored, live).MarkRefusedObjects(hashes);
             switch (EtcdPlanner.Decide(stored, live, hashes).Decision)
             {
                 case Decision<EtcdStep>.Act(var step):

@@ -26,7 +26,7 @@ public sealed class AdmissionDefaultsTests
     public async Task Default_resources_are_not_reported_as_differences(string fields, bool changesStatefulSet)
     {
         var desired = Manifests.Desired(fields);
-        var live = Scene.AtRestAsRendered(desired);
+        var live = EtcdTestStates.AtRestAsRendered(desired);
         var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
         var template = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true).Spec.Template;
         var pod = new V1Pod { Metadata = template.Metadata, Spec = template.Spec };
@@ -46,7 +46,7 @@ public sealed class AdmissionDefaultsTests
             AddDefaults(set.Spec.Template.Spec);
         }
 
-        await using var api = await HandEdits.StartAsync(desired.Owner, Token);
+        await using var api = await ManualEditRunner.StartAsync(desired.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.Client.CoreV1.CreateNamespacedPodAsync(pod, "default", fieldManager: "kube-controller-manager", cancellationToken: Token);
 

@@ -8,7 +8,7 @@ public sealed class BackupPodTests
     [Fact]
     public void Backup_pod_has_no_service_account_token_and_reads_credentials_from_a_Secret()
     {
-        var desired = Scene
+        var desired = EtcdTestStates
             .Desired(3)
             .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) { Store = new("backups") { Secret = "store" } } });
         var prover = new SnapshotVerifierSettings("operator", desired.Spec.Image, "incarnation-1");

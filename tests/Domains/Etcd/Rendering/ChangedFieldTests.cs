@@ -16,16 +16,16 @@ public sealed class ChangedFieldTests
 {
     [Fact]
     public void Every_changed_StatefulSet_field_is_detected() =>
-        FindsEachChange(EtcdRendering.RenderStatefulSet(Scene.Desired(3).ToTarget(), 1, voter: true), atLeast: 100);
+        FindsEachChange(EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 1, voter: true), atLeast: 100);
 
     [Fact]
     public void Every_changed_Service_field_is_detected() =>
-        FindsEachChange(EtcdRendering.RenderClientService(Scene.Desired(3).ToTarget()), atLeast: 15);
+        FindsEachChange(EtcdRendering.RenderClientService(EtcdTestStates.Desired(3).ToTarget()), atLeast: 15);
 
     [Fact]
     public void Extra_selector_label_is_detected()
     {
-        var rendered = EtcdRendering.RenderClientService(Scene.Desired(3).ToTarget());
+        var rendered = EtcdRendering.RenderClientService(EtcdTestStates.Desired(3).ToTarget());
         var live = Copy(rendered);
         live.Spec.Selector["tier"] = "web";
 

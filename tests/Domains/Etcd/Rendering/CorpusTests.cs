@@ -62,7 +62,7 @@ public sealed class CorpusTests
             {
                 Cluster = cluster,
                 Record = record,
-                Settled = true,
+                IsSettled = true,
             }
         );
 

@@ -27,7 +27,11 @@ public sealed class EtcdHashesTests
             }
         );
 
-        var plan = EtcdForecast.ComputePlan(Scene.Desired(5), Scene.AtRestAsRendered(Scene.Desired(3)), counting);
+        var plan = EtcdForecast.ComputePlan(
+            EtcdTestStates.Desired(5),
+            EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3)),
+            counting
+        );
 
         Assert.Equal(16, plan.Steps.Length);
         Assert.Equal(
@@ -45,14 +49,14 @@ public sealed class EtcdHashesTests
     [Fact]
     public void Cached_hashes_match_fresh_hashes_for_different_inputs()
     {
-        var plain = Scene.Desired(3).ToTarget();
+        var plain = EtcdTestStates.Desired(3).ToTarget();
         var encrypted = plain with
         {
             Transport = new()
             {
-                Trust = "one",
+                TrustBundle = "one",
                 HasPeerCertificates = true,
-                NewAreEncrypted = true,
+                EncryptsNewMembers = true,
             },
         };
         EtcdTarget[] all =
@@ -81,7 +85,7 @@ public sealed class EtcdHashesTests
             encrypted,
             encrypted with
             {
-                Transport = encrypted.Transport with { Trust = "two" },
+                Transport = encrypted.Transport with { TrustBundle = "two" },
             },
             encrypted with
             {
@@ -93,7 +97,7 @@ public sealed class EtcdHashesTests
             },
             encrypted with
             {
-                Transport = encrypted.Transport with { Addresses = encrypted.Transport.Addresses.Add(1, false) },
+                Transport = encrypted.Transport with { IsEncryptedByIndex = encrypted.Transport.IsEncryptedByIndex.Add(1, false) },
             },
         ];
         var caching = EtcdHashes.Rendered.WithCache();

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 internal static class Manifests
 {
     public static EtcdDesired Desired(string fields, string volume = "8Gi") =>
-        Scene.Desired(3).Changed(_ => SpecManifests.ParseSpec(Text(fields, volume)));
+        EtcdTestStates.Desired(3).Changed(_ => SpecManifests.ParseSpec(Text(fields, volume)));
 
     public static IEnumerable<Finding> Findings(string fields, string volume = "8Gi") => SpecManifests.Read(Text(fields, volume)).Findings;
 

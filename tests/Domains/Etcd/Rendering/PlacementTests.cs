@@ -75,7 +75,7 @@ public sealed class PlacementTests
             $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, "
             + $"spec: {{size: 3, version: v3.5.33, {specified}}}}}";
         var state = new ManifestReader(new EtcdModule().ForeignKinds).Read([SpecManifests.File("input.yaml", text)]);
-        var desired = Scene.Desired(3).Changed(_ => Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests)).Spec);
+        var desired = EtcdTestStates.Desired(3).Changed(_ => Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests)).Spec);
 
         AssertSchedulable(desired, Member(desired), omitted: null);
         AssertSchedulable(desired, Member(Released(desired)), ObjectLabels.Cluster);
@@ -142,7 +142,7 @@ public sealed class PlacementTests
     [InlineData(false, null)]
     public void Pods_satisfy_restricted_Pod_Security_with_and_without_fixed_IDs(bool assignsUserIds, long? id)
     {
-        var desired = Scene.Desired(3) with { Defaults = EtcdDefaults.Latest with { AssignsUserIds = assignsUserIds } };
+        var desired = EtcdTestStates.Desired(3) with { Defaults = EtcdDefaults.Latest with { AssignsUserIds = assignsUserIds } };
 
         foreach (var pod in ToolPods(desired, Member(desired)).Append(Member(desired)).Select(pod => pod.Spec))
         {

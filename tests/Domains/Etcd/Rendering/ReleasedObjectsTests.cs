@@ -55,8 +55,8 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public void Upgrade_after_an_edit_without_effect_restarts_no_member()
     {
-        var live = RunReleased(Scene.Desired(3));
-        var edited = Scene.Desired(3).Changed(spec => spec with { Options = new() { SnapshotCount = 10_000 } });
+        var live = RunReleased(EtcdTestStates.Desired(3));
+        var edited = EtcdTestStates.Desired(3).Changed(spec => spec with { Options = new() { SnapshotCount = 10_000 } });
         live = live with { Record = live.Record! with { Accepted = edited.Source } };
 
         Assert.Equal("converged", EtcdPlanner.Decide(edited, live, EtcdHashes.Rendered).Rule);
@@ -65,9 +65,9 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public void Next_rolling_change_applies_the_new_defaults_but_keeps_the_quota()
     {
-        var upgrade = Scene.Desired(3, version: "3.5.30");
+        var upgrade = EtcdTestStates.Desired(3, version: "3.5.30");
 
-        var end = Scene.Until(upgrade, RunReleased(Scene.Desired(3)), _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(upgrade, RunReleased(EtcdTestStates.Desired(3)), _ => false, EtcdHashes.Rendered);
 
         var rendered = EtcdRendering.RenderStatefulSet(upgrade.GetEffectiveTarget(end), Index, voter: true);
         var pod = rendered.Spec.Template.Spec;
@@ -80,9 +80,9 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public void Member_whose_pod_is_rejected_gets_the_new_defaults_immediately()
     {
-        var desired = Scene.Desired(3);
-        var refused = Scene
-            .Until(desired, Scene.Nothing, live => live.Members.Any(member => member.StatefulSet is not null), EtcdHashes.Rendered)
+        var desired = EtcdTestStates.Desired(3);
+        var refused = EtcdTestStates
+            .Until(desired, EtcdTestStates.Nothing, live => live.Members.Any(member => member.StatefulSet is not null), EtcdHashes.Rendered)
             .With(0, member => member.HeldUp() with { StatefulSet = member.StatefulSet! with { PodRefusal = "runAsUser is invalid" } });
         var corrected = desired with { Defaults = desired.Defaults with { AssignsUserIds = false } };
 
@@ -95,8 +95,10 @@ public sealed class ReleasedObjectsTests
     public void Removing_a_pod_template_that_cleared_the_user_IDs_restarts_the_members()
     {
         const string Cleared = """{"securityContext":{"runAsUser":null,"runAsGroup":null,"fsGroup":null}}""";
-        var live = Scene.AtRestAsRendered(Scene.Desired(3).Changed(spec => spec with { Pods = spec.Pods with { Template = Cleared } }));
-        var plain = Scene.Desired(3);
+        var live = EtcdTestStates.AtRestAsRendered(
+            EtcdTestStates.Desired(3).Changed(spec => spec with { Pods = spec.Pods with { Template = Cleared } })
+        );
+        var plain = EtcdTestStates.Desired(3);
 
         Assert.True(OutdatedMember.NeedsRestart(plain.CreateTarget(plain.Source, live), live.Members[Index], EtcdHashes.Rendered));
     }
@@ -107,7 +109,7 @@ public sealed class ReleasedObjectsTests
         var desired = Manifest("etcd-with-claims");
         var live = RunReleased(desired);
         var set = Read<V1StatefulSet>("etcd-with-claims", "statefulset");
-        await using var api = await HandEdits.StartAsync(Owner, Token);
+        await using var api = await ManualEditRunner.StartAsync(Owner, Token);
         var kinds = api.Objects.Kinds;
         var checks = new List<Func<Task>>();
         await AddAsync(kinds.StatefulSets, set);
@@ -144,7 +146,7 @@ public sealed class ReleasedObjectsTests
         // A mutating webhook could restart a patched pod, so a pod is protected only before it loses its StatefulSet.
         var pod = new ObjectKey("default", "orders-1-0");
         Assert.Null((await kinds.Pods.ReadAsync(pod, Token)).GetAnnotation(PruneProtection.SyncOptions));
-        await api.Objects.ProtectPodAsync(pod, Owner, Token);
+        await api.Objects.ProtectPodFromPruningAsync(pod, Owner, Token);
 
         await Task.WhenAll(checks.Select(check => check()));
         Assert.DoesNotContain(await DetectAsync(), fact => fact.Target != "etcd/members");
@@ -189,12 +191,12 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public async Task Protection_skips_the_record_and_the_objects_of_other_operators()
     {
-        var desired = Scene.Desired(3);
-        await using var api = await HandEdits.StartAsync(Owner, Token);
+        var desired = EtcdTestStates.Desired(3);
+        await using var api = await ManualEditRunner.StartAsync(Owner, Token);
         var maps = api.Objects.Kinds.ConfigMaps;
         V1ConfigMap[] skipped =
         [
-            Unprotected(EtcdRecordStore.Render(desired.Cluster, Owner, Scene.Running(1).Record!, "writer")),
+            Unprotected(EtcdRecordStore.Render(desired.Cluster, Owner, EtcdTestStates.Running(1).Record!, "writer")),
             Unprotected(EtcdRendering.RenderSealedBoot((desired with { Owner = new("other") }).ToTarget(), 0, "token")),
         ];
         foreach (var map in skipped)
@@ -239,13 +241,13 @@ public sealed class ReleasedObjectsTests
     public async Task Report_mode_keeps_a_manual_removal_from_a_released_member()
     {
         const string Removal = """[{"op": "remove", "path": "/spec/template/spec/containers/0/readinessProbe"}]""";
-        var desired = Scene.Desired(3).ToTarget();
+        var desired = EtcdTestStates.Desired(3).ToTarget();
         var set = EtcdRendering.RenderStatefulSet(
             desired.WithDefaults(desired.Defaults with { HasZonePlacement = false }),
             Index,
             voter: true
         );
-        await using var api = await HandEdits.StartAsync(Owner, Token);
+        await using var api = await ManualEditRunner.StartAsync(Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(Removal, V1Patch.PatchType.JsonPatch), Token);
         var live = await api.Objects.Kinds.StatefulSets.ReadAsync(ObjectKey.From(set), Token);
@@ -260,12 +262,12 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public void Interrupted_peer_URL_change_is_completed_for_a_released_member()
     {
-        var desired = Scene.Desired(2).Changed(spec => spec with { Tls = new() });
-        var live = Scene.Until(desired, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var desired = EtcdTestStates.Desired(2).Changed(spec => spec with { Tls = new() });
+        var live = EtcdTestStates.Until(desired, EtcdTestStates.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var now = desired.GetEffectiveTarget(live);
         var former = now.WithDefaults(now.Defaults with { HasZonePlacement = false }) with
         {
-            Transport = now.Transport with { Addresses = now.Transport.Addresses.SetItem(Index, false) },
+            Transport = now.Transport with { IsEncryptedByIndex = now.Transport.IsEncryptedByIndex.SetItem(Index, false) },
         };
         var hash = EtcdRendering.HashStatefulSet(former, Index);
         var interrupted = live.With(Index, member => member with { Pod = member.Pod! with { SpecHash = hash } }) with
@@ -274,7 +276,7 @@ public sealed class ReleasedObjectsTests
             Record = live.Record! with { Intent = new EtcdIntent.Update(Index) },
         };
 
-        var next = FailedRestartRules.HandleFailedRestart(new(desired, interrupted, EtcdHashes.Rendered, QuorumGateChecks.CheckStep));
+        var next = FailedRestartRules.DecideForFailedRestart(new(desired, interrupted, EtcdHashes.Rendered, QuorumGateChecks.CheckStep));
 
         Assert.IsType<EtcdStep.UpdateMember>(Assert.IsType<Decision<EtcdStep>.Act>(next).Step);
     }
@@ -282,14 +284,14 @@ public sealed class ReleasedObjectsTests
     /// <summary>The operator caches only the names of other PVCs, so it would see neither their annotations nor their size.</summary>
     [Fact]
     public void Snapshot_PVC_is_cached_in_full() =>
-        Assert.True(EtcdNames.MayBeClaim(EtcdRendering.RenderSnapshotClaim(Scene.Desired(3).ToTarget())!.Metadata));
+        Assert.True(EtcdNames.MayBeEtcdClaim(EtcdRendering.RenderSnapshotClaim(EtcdTestStates.Desired(3).ToTarget())!.Metadata));
 
     /// <summary>Returns the running cluster that the released operator would have created from the manifest.</summary>
     internal static EtcdLive RunReleased(EtcdDesired desired)
     {
         var released = desired with { Defaults = new() { AssignsUserIds = true } };
-        var bootstrapped = Scene.Until(released, Scene.Nothing, live => live.Record is not null, EtcdHashes.Rendered);
-        return Scene.Until(
+        var bootstrapped = EtcdTestStates.Until(released, EtcdTestStates.Nothing, live => live.Record is not null, EtcdHashes.Rendered);
+        return EtcdTestStates.Until(
             released,
             bootstrapped with
             {
@@ -306,7 +308,7 @@ public sealed class ReleasedObjectsTests
         return new(target.Cluster, target.Owner, target.Repository, target.Source, "unused");
     }
 
-    private static PruneProtector Protector(HandEdits api) =>
+    private static PruneProtector Protector(ManualEditRunner api) =>
         new(api.Objects, api.View, Owner, UnrestrictedChangeControl.Instance, TimeProvider.System, NullLogger.Instance);
 
     private static T Unprotected<T>(T item)

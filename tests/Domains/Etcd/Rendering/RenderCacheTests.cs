@@ -34,19 +34,23 @@ public sealed class RenderCacheTests
 
         // Like each observation, each call creates new collections.
         static EtcdTarget Target(bool isEncrypted = true, int moving = 0) =>
-            Scene.Desired(3).ToTarget() with
+            EtcdTestStates.Desired(3).ToTarget() with
             {
-                Transport = new() { Addresses = EtcdTransport.Plain.Addresses.Add(0, isEncrypted), Moving = [moving] },
+                Transport = new()
+                {
+                    IsEncryptedByIndex = EtcdTransport.Plain.IsEncryptedByIndex.Add(0, isEncrypted),
+                    IndexesToSwitch = [moving],
+                },
             };
     }
 
     [Fact]
     public async Task Manual_edit_is_detected_after_a_comparison_without_differences()
     {
-        var desired = Scene.Desired(3);
-        var live = Scene.AtRestAsRendered(desired);
+        var desired = EtcdTestStates.Desired(3);
+        var live = EtcdTestStates.AtRestAsRendered(desired);
         var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
-        await using var api = await HandEdits.StartAsync(desired.Owner, Token);
+        await using var api = await ManualEditRunner.StartAsync(desired.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         Assert.Empty(await ListDriftedPathsAsync());
 

@@ -117,8 +117,8 @@ public sealed class RenderingGoldenTests
     public void Boot_config_is_sealed_only_if_it_lists_one_member_of_an_existing_cluster()
     {
         var desired = Desired(new MemberStorage.Ephemeral());
-        Assert.True(Read(EtcdRendering.RenderSealedBoot(desired, 1, "token")).Sealed);
-        Assert.False(Read(EtcdRendering.RenderNewClusterBoot(desired, 1, "token")).Sealed);
+        Assert.True(Read(EtcdRendering.RenderSealedBoot(desired, 1, "token")).IsSealed);
+        Assert.False(Read(EtcdRendering.RenderNewClusterBoot(desired, 1, "token")).IsSealed);
         Assert.False(
             Read(
                 EtcdRendering.RenderJoiningBoot(
@@ -127,10 +127,10 @@ public sealed class RenderingGoldenTests
                     [new(1, "orders-0", Names.GetPeerUrl(0), false), new(2, "", Names.GetPeerUrl(1), true)],
                     "token"
                 )
-            ).Sealed
+            ).IsSealed
         );
 
-        static BootLive Read(V1ConfigMap boot) => EtcdBoot.Read(Names, 1, boot.Data);
+        static BootLive Read(V1ConfigMap boot) => EtcdBoot.ParseConfigMap(Names, 1, boot.Data);
     }
 
     [Fact]

@@ -28,14 +28,18 @@ public sealed class SizingTests
 
         Assert.Equal(ofNew << 20, desired.GetEffectiveTarget(live).Quota);
         Assert.Equal(ofReleased << 20, desired.GetEffectiveTarget(live with { Record = live.Record! with { FitsQuota = false } }).Quota);
-        Assert.Equal(ofNew != ofReleased, EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) is not null);
+        Assert.Equal(ofNew != ofReleased, EtcdSizingAdvice.FindOversizedQuotaWarning(desired.Spec) is not null);
     }
 
     [Fact]
     public void Cluster_that_starts_with_existing_data_keeps_the_larger_quota()
     {
         Assert.False(Bootstrap(Manifests.Desired($"restore: {{{FromBucket}}}", "1Gi")).Record!.FitsQuota);
-        Assert.False(Scene.Until(Scene.Desired(3).Importing(), Scene.Foreign(3), live => live.Record is not null).Record!.FitsQuota);
+        Assert.False(
+            EtcdTestStates
+                .Until(EtcdTestStates.Desired(3).Importing(), EtcdTestStates.Foreign(3), live => live.Record is not null)
+                .Record!.FitsQuota
+        );
     }
 
     [Fact]
@@ -43,10 +47,10 @@ public sealed class SizingTests
     {
         var restoring = Manifests.Desired($"restore: {{{FromBucket}}}", "1Gi");
         var empty = Bootstrap(Manifests.Desired("", "1Gi"));
-        var context = new EtcdPlanningContext(restoring, empty, Scene.Hashes, QuorumGateChecks.CheckStep);
+        var context = new EtcdPlanningContext(restoring, empty, EtcdTestStates.Hashes, QuorumGateChecks.CheckStep);
         var seed = new EtcdIntent.Bootstrap(1) { From = restoring.Spec.Restore };
 
-        var corrected = Scene.Until(restoring, empty, live => live.Record!.Accepted!.Spec.Restore is not null);
+        var corrected = EtcdTestStates.Until(restoring, empty, live => live.Record!.Accepted!.Spec.Restore is not null);
         var successor = BootstrapRules.CreateInitialRecord(context, restoring.Source, "successor", seed, formerVolumes: null);
 
         Assert.Equal((true, false, false), (empty.Record!.FitsQuota, corrected.Record!.FitsQuota, successor.FitsQuota));
@@ -57,11 +61,11 @@ public sealed class SizingTests
     [InlineData(false)]
     public void Rebuilt_record_keeps_the_quota_of_the_members(bool isReleased)
     {
-        var desired = Scene.Desired(3);
-        var running = isReleased ? ReleasedObjectsTests.RunReleased(desired) : Scene.AtRestAsRendered(desired);
+        var desired = EtcdTestStates.Desired(3);
+        var running = isReleased ? ReleasedObjectsTests.RunReleased(desired) : EtcdTestStates.AtRestAsRendered(desired);
         var lost = LossTests.WithDeletedObjects(LossTests.Tokens(running));
 
-        var rebuilt = Scene.Until(desired, lost, live => live.Record is not null, EtcdHashes.Rendered);
+        var rebuilt = EtcdTestStates.Until(desired, lost, live => live.Record is not null, EtcdHashes.Rendered);
 
         Assert.Equal(!isReleased, rebuilt.Record!.FitsQuota);
     }
@@ -107,7 +111,7 @@ public sealed class SizingTests
     {
         const string Flag = "--quota-backend-bytes=";
         var spec = SpecManifests.ParseSpec(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
-        var desired = Scene.Desired(3).Changed(_ => spec);
+        var desired = EtcdTestStates.Desired(3).Changed(_ => spec);
 
         var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(Bootstrap(desired)), 0, voter: true).Spec;
 
@@ -161,7 +165,8 @@ public sealed class SizingTests
 
     internal static EtcdRestore Restore(string source) => Manifests.Desired($"restore: {{{source}}}").Spec.Restore!;
 
-    private static EtcdLive Bootstrap(EtcdDesired desired) => Scene.Until(desired, Scene.Nothing, live => live.Record is not null);
+    private static EtcdLive Bootstrap(EtcdDesired desired) =>
+        EtcdTestStates.Until(desired, EtcdTestStates.Nothing, live => live.Record is not null);
 
     internal static string? Scratch(IDictionary<string, ResourceQuantity>? quantities) =>
         quantities is not null && quantities.TryGetValue("ephemeral-storage", out var quantity) ? quantity.ToString() : null;

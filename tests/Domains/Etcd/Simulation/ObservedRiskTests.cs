@@ -51,7 +51,7 @@ public sealed class ObservedRiskTests
     [MemberData(nameof(Names))]
     public void Operator_acts_on_the_observed_state(string name)
     {
-        var broken = DayScript.Parse(Scripts[name]).Live();
+        var broken = ScenarioScript.Parse(Scripts[name]).Live();
 
         Assert.True(broken is null, broken);
     }

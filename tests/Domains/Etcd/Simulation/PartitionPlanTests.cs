@@ -12,7 +12,7 @@ public sealed class PartitionPlanTests
     [Tier(Tier.Long)]
     public void Plan_of_a_new_process_does_not_mistake_a_partition_for_an_election()
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
         day.Commit(Manifest("3.5.30"));
         day.Rest(900);
         day.Commit(Manifest("3.5.33"));
@@ -39,7 +39,9 @@ public sealed class PartitionPlanTests
     public void New_term_restarts_the_settle_time_only_if_it_has_a_leader(bool hasLeader, bool isSettled)
     {
         var (time, timer, settle) = (new FakeTimeProvider(), new SettleTimer(), TimeSpan.FromSeconds(10));
-        var live = hasLeader ? Scene.Running(2) : EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(Scene.Running(2), leaderId: 0));
+        var live = hasLeader
+            ? EtcdTestStates.Running(2)
+            : EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(EtcdTestStates.Running(2), leaderId: 0));
         var status = MemberHealth.GetStatus(live.Members[0])!;
         var raised = new EndpointLive.Reachable(status with { RaftTerm = status.RaftTerm + 1 });
 

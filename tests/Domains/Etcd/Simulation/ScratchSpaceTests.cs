@@ -66,14 +66,14 @@ public sealed class ScratchSpaceTests
         Assert.Equal((uid, "restore-failed"), (day.Kubernetes.Pods.Single().Metadata.Uid, day.Report!.Blocker?.Rule));
     }
 
-    private static SimulatedDay Start(bool isRejected)
+    private static SimulatedScenario Start(bool isRejected)
     {
-        var day = new SimulatedDay(seed: 1, image: "operator") { Refused = isRejected ? EphemeralStorage : null };
+        var day = new SimulatedScenario(seed: 1, image: "operator") { Refused = isRejected ? EphemeralStorage : null };
         day.Kubernetes.AreToolsHung = true;
         return day;
     }
 
-    private static void Commit(SimulatedDay day, string fields)
+    private static void Commit(SimulatedScenario day, string fields)
     {
         day.Commit(
             $$"""
@@ -86,7 +86,7 @@ public sealed class ScratchSpaceTests
         Assert.Null(day.ValidationError);
     }
 
-    private static V1Pod AdvanceUntilScheduled(SimulatedDay day, string name)
+    private static V1Pod AdvanceUntilScheduled(SimulatedScenario day, string name)
     {
         AdvanceUntil(day, () => Find() is not null);
         return Find()!;
@@ -94,13 +94,13 @@ public sealed class ScratchSpaceTests
         V1Pod? Find() => day.Kubernetes.Pods.FirstOrDefault(pod => pod.Metadata.Name == name && pod.Spec.NodeName is not null);
     }
 
-    private static void AdvanceBy(SimulatedDay day, TimeSpan duration)
+    private static void AdvanceBy(SimulatedScenario day, TimeSpan duration)
     {
         var second = 0;
         AdvanceUntil(day, () => second++ >= duration.TotalSeconds);
     }
 
-    private static void AdvanceUntil(SimulatedDay day, Func<bool> holds)
+    private static void AdvanceUntil(SimulatedScenario day, Func<bool> holds)
     {
         for (var second = 0; !holds(); second++)
         {

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 internal sealed class SimulatedApi(Store store, TimeProvider time, Action<HttpRequestMessage> before, Action<HttpRequestMessage> after)
     : DelegatingHandler
 {
-    private readonly ApiHandler _handler = new(store, new DefinedKinds(store), new ServiceAccountTokens(), new() { Time = time });
+    private readonly ApiHandler _handler = new(store, new ServedKinds(store), new ServiceAccountTokens(), new() { Time = time });
 
     /// <summary>
     /// A function that returns the text that a simulated admission webhook rejects in request bodies. A null result disables the webhook.

@@ -20,7 +20,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         Respond(reached =>
             run.Etcd.Status(Index, reached) with
             {
-                Certificate = _caller is null ? null : GetSerial(run.Etcd.At(Index)?.Tls.Certificate),
+                CertificateSerial = _caller is null ? null : GetSerial(run.Etcd.At(Index)?.Tls.Certificate),
             }
         );
 
@@ -119,7 +119,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         try
         {
             var reached = !run.Unreached.Contains(Index) && run.Etcd.At(Index) is { } member && run.Trust.TakesClient(member, _caller);
-            if (reached && run.Etcd.Auth.IsOn && (_user ??= GetUser(identity)) != EtcdAuth.Root)
+            if (reached && run.Etcd.Auth.IsEnabled && (_user ??= GetUser(identity)) != EtcdAuth.Root)
             {
                 throw new EtcdCallException(
                     "simulated",

@@ -61,7 +61,7 @@ internal sealed partial class SimulatedKubernetes
         _names = names;
         Store = new(historyLimit: 5_000, watchBuffer: 5_000);
         (_writes, _deletions) = (new(Store, time), new(Store, time));
-        FirstObjects.Create(Store, time);
+        BootstrapObjects.Create(Store, time);
         foreach (var node in NodeNames)
         {
             SetNode(node, up: true);

@@ -42,7 +42,7 @@ internal sealed class SimulatedMember(int index, string podUid, string version, 
             (ulong)(Data.Committed?.Index ?? 0),
             (ulong)(Data.Committed?.Index ?? 0),
             Self is not { IsLearner: false },
-            LinearizableRead: false,
+            ServesLinearizableReads: false,
             Version,
             0,
             []

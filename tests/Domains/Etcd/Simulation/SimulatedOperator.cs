@@ -33,10 +33,10 @@ internal sealed class SimulatedOperator : IDisposable
     private readonly EtcdExecutor _executor;
     private readonly EtcdDrift _detection;
     private readonly TimeProvider _time;
-    private readonly Flaw _flaw;
+    private readonly InjectedBug _flaw;
     private int _looks;
 
-    /// <param name="flaw">The bug to inject, which is usually <see cref="Flaw.None"/>.</param>
+    /// <param name="flaw">The bug to inject, which is usually <see cref="InjectedBug.None"/>.</param>
     public SimulatedOperator(
         Store store,
         IKubernetes client,
@@ -44,7 +44,7 @@ internal sealed class SimulatedOperator : IDisposable
         Func<string, IReadOnlySet<ulong>?> activePeers,
         TimeProvider time,
         string name,
-        Flaw flaw
+        InjectedBug flaw
     )
     {
         _time = time;
@@ -53,7 +53,7 @@ internal sealed class SimulatedOperator : IDisposable
         var view = _view.Kubernetes;
         var seen = new EtcdEndpoints(open, (url, _) => Task.FromResult(activePeers(url)));
         _etcdEndpoints = new(
-            (url, _) => flaw.WrapEndpoint(seen.ForCluster(Scene.Orders).GetEndpoint(url)),
+            (url, _) => flaw.WrapEndpoint(seen.ForCluster(EtcdTestStates.Orders).GetEndpoint(url)),
             (url, _) => Task.FromResult(activePeers(url))
         );
         _observer = new(
@@ -87,7 +87,7 @@ internal sealed class SimulatedOperator : IDisposable
         try
         {
             var seen = await _observer.ObserveAsync(desired.Cluster, desired.Owner, CancellationToken.None);
-            var live = _flaw.See(HistoryChoice.MaskDiscarded(desired, seen));
+            var live = _flaw.See(HistoryChoice.MaskDiscardedMembers(desired, seen));
             if (++_looks % LooksPerComparison == 0)
             {
                 live = live with { Drifts = await _detection.DetectAsync(desired, live, CancellationToken.None) };

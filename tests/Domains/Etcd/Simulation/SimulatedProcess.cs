@@ -78,7 +78,7 @@ internal sealed class SimulatedProcess : IDisposable
             ),
             new EtcdExecutor(client, view, _endpoints, new() { Writer = name, Image = image }, time)
         );
-        Control = Domain.CreateControl(Scene.Orders, () => { });
+        Control = Domain.CreateControl(EtcdTestStates.Orders, () => { });
         _running = Control.RunAsync(_stop.Token);
     }
 

@@ -43,15 +43,17 @@ internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, Aut
         GrantAsync(auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(existing => existing.Name != name)));
 
     public Task EnableAsync(CancellationToken cancellationToken) =>
-        request(auth => auth with { IsOn = true, Revision = auth.Revision + 1 });
+        request(auth => auth with { IsEnabled = true, Revision = auth.Revision + 1 });
 
     public Task DisableAsync(CancellationToken cancellationToken) =>
-        request(auth => auth with { IsOn = false, Revision = auth.Revision + 1 });
+        request(auth => auth with { IsEnabled = false, Revision = auth.Revision + 1 });
 
     private AuthLive WithoutPasswords()
     {
-        var users = etcd.Auth.Granted.Users.Select(user => user.Password is null ? user : user with { Password = EtcdPassword.Unverified });
-        return etcd.Auth with { Granted = EtcdAuth.Create(users, etcd.Auth.Granted.Roles) };
+        var users = etcd.Auth.UsersAndRoles.Users.Select(user =>
+            user.Password is null ? user : user with { Password = EtcdPassword.Unverified }
+        );
+        return etcd.Auth with { UsersAndRoles = EtcdAuth.Create(users, etcd.Auth.UsersAndRoles.Roles) };
     }
 
     private Task PutAsync(EtcdUser user, string? password)
@@ -61,7 +63,7 @@ internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, Aut
     }
 
     private Task GrantAsync(Func<EtcdAuth, EtcdAuth> change) =>
-        request(auth => auth with { Granted = change(auth.Granted), Revision = auth.Revision + 1 });
+        request(auth => auth with { UsersAndRoles = change(auth.UsersAndRoles), Revision = auth.Revision + 1 });
 }
 
 /// <summary><content>Exposes the passwords and authentication requests that tests check.</content></summary>

@@ -46,7 +46,7 @@ internal abstract partial class SimulatedWorld : IDisposable
 
     public SimulatedTrust Trust { get; }
 
-    public EtcdNames Names { get; } = new(Scene.Orders);
+    public EtcdNames Names { get; } = new(EtcdTestStates.Orders);
 
     /// <summary>Members that the operator cannot reach.</summary>
     public HashSet<int> Unreached { get; } = [];

@@ -24,7 +24,7 @@ internal sealed partial class Simulation
     private void Note(EtcdLive live)
     {
         _passes?.Add(new(Time.GetUtcNow(), live.Cluster.ToString(), Decision: "", new(_desired, live)));
-        if (ReferenceEquals(_planned, _desired) || _flaw != Flaw.None)
+        if (ReferenceEquals(_planned, _desired) || _flaw != InjectedBug.None)
         {
             return;
         }

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// </summary>
 internal sealed partial class Simulation : SimulatedWorld
 {
-    private readonly Flaw _flaw;
+    private readonly InjectedBug _flaw;
     private readonly IKubernetes _client;
     private SimulatedOperator _operator;
     private EtcdDesired _desired;
@@ -24,10 +24,10 @@ internal sealed partial class Simulation : SimulatedWorld
 
 #pragma warning disable CA5394 // The simulation must be reproducible from its seed and is not security-sensitive.
     /// <param name="tls">The TLS settings for the entire run, or null for plaintext connections.</param>
-    public Simulation(int seed, int size, Flaw? flaw = null, EtcdVersion? version = null, EtcdTls? tls = null)
+    public Simulation(int seed, int size, InjectedBug? flaw = null, EtcdVersion? version = null, EtcdTls? tls = null)
         : base(seed)
     {
-        _flaw = flaw ?? Flaw.None;
+        _flaw = flaw ?? InjectedBug.None;
         _client = new SimulatedApi(Kubernetes.Store, Time, BeforeRequest, AfterRequest).Connect();
         _desired = Desired(size, version ?? SimulatedFaults.Versions[0], tls);
         _operator = Begin();
@@ -57,9 +57,12 @@ internal sealed partial class Simulation : SimulatedWorld
     {
         var spec = change(_desired.Spec);
         var commit = string.Create(CultureInfo.InvariantCulture, $"commit-{++_lives}");
-        _desired = (_desired with { Source = _desired.Source with { Commit = commit, BlobId = commit, Spec = spec } }).WithHistory(
-            _desired
-        );
+        _desired = (
+            _desired with
+            {
+                Source = _desired.Source with { Commit = commit, BlobId = commit, Spec = spec },
+            }
+        ).WithEarlierVersionsFrom(_desired);
         Tell($"a commit wants {spec.Size}, etcd {spec.Version}, heartbeat {spec.Options.HeartbeatInterval}");
     }
 
@@ -86,10 +89,19 @@ internal sealed partial class Simulation : SimulatedWorld
 
     private static EtcdDesired Desired(int size, EtcdVersion version, EtcdTls? tls) =>
         new(
-            Scene.Orders,
+            EtcdTestStates.Orders,
             new("default"),
             "https://git.example/desired.git",
-            new("commit-0", "etcd/orders.yaml", 1, "commit-0", Scene.Desired(size, version: version.ToString()).Spec with { Tls = tls }),
+            new(
+                "commit-0",
+                "etcd/orders.yaml",
+                1,
+                "commit-0",
+                EtcdTestStates.Desired(size, version: version.ToString()).Spec with
+                {
+                    Tls = tls,
+                }
+            ),
             "incarnation"
         );
 

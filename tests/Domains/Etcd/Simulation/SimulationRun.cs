@@ -18,7 +18,7 @@ internal static class SimulationRun
     /// <param name="from">
     /// The initial version for a run with frequent upgrades and downgrades, or null for a run with rare version changes.
     /// </param>
-    public static SimulationEnd Of(int seed, int disturbed, int settling, Flaw? flaw = null, EtcdVersion? from = null)
+    public static SimulationEnd Of(int seed, int disturbed, int settling, InjectedBug? flaw = null, EtcdVersion? from = null)
     {
         using var run = new Simulation(seed, size: 1 + (2 * (seed % 3)), flaw, from, seed % 2 == 0 ? new EtcdTls() : null);
         for (var round = 0; round < BootstrapLimit && run.Broken is null && !run.IsAsDesired; round++)
@@ -27,7 +27,7 @@ internal static class SimulationRun
         }
 
         var faults = new SimulatedFaults(run, betweenReleases: from is not null);
-        var person = new SimulatedPerson(run);
+        var person = new SimulatedAdministrator(run);
         for (var round = 0; round < disturbed && run.Broken is null; round++)
         {
             faults.Advance();
@@ -62,7 +62,7 @@ internal static class SimulationRun
                 },
         ];
 
-    private static void Settle(Simulation run, SimulatedPerson person, int rounds)
+    private static void Settle(Simulation run, SimulatedAdministrator person, int rounds)
     {
         var quiet = 0;
         for (var round = 0; round < rounds && run.Broken is null && quiet < 3; round++)

@@ -85,7 +85,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         for (var run = 1; run <= Runs; run++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            if (SimulationRun.Of(run, Disturbed, Settling, Flaws.ByName[flaw], Flaws.ByName[flaw].From).Broken is { } broken)
+            if (SimulationRun.Of(run, Disturbed, Settling, InjectedBugs.ByName[flaw], InjectedBugs.ByName[flaw].From).Broken is { } broken)
             {
                 output.WriteLine(
                     $"caught: an operator that {flaw}, by {broken[..broken.IndexOf(':', StringComparison.Ordinal)]} in run {run}"
@@ -98,5 +98,5 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.Fail($"An operator that {flaw} does no harm in {Runs} runs");
     }
 
-    public static TheoryData<string> Names() => [.. Flaws.ByName.Keys];
+    public static TheoryData<string> Names() => [.. InjectedBugs.ByName.Keys];
 }

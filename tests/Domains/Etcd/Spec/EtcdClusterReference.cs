@@ -256,9 +256,9 @@ internal static partial class EtcdClusterReference
     {
         var plan = EtcdForecast.ComputePlan(
             Desired(changed),
-            Scene.Until(
+            EtcdTestStates.Until(
                 Desired(Yaml(@base)),
-                Scene.Nothing with
+                EtcdTestStates.Nothing with
                 {
                     Certificates = new(),
                     NetworkPolicy = new(null),
@@ -288,7 +288,7 @@ internal static partial class EtcdClusterReference
             ["metadata"] = new JsonObject { ["name"] = "orders" },
             ["spec"] = spec.DeepClone(),
         };
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         return desired with
         {
             Source = desired.Source with { BlobId = spec.ToJsonString(), Spec = SpecManifests.ParseSpec(document.ToJsonString()) },

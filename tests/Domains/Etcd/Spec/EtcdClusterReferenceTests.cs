@@ -13,7 +13,7 @@ public sealed class EtcdClusterReferenceTests
 
     [Fact]
     public void CRD_in_the_chart_matches_the_field_table() =>
-        GeneratedPage.Matches(EtcdClusterDefinition.Write(), "deploy", "chart", "templates", "definitions.yaml");
+        GeneratedPage.Matches(EtcdClusterCrdSchema.Write(), "deploy", "chart", "templates", "definitions.yaml");
 
     [Fact]
     public void Numeric_ranges_in_the_CRD_match_the_field_table()
@@ -21,7 +21,7 @@ public sealed class EtcdClusterReferenceTests
         var options = EtcdClusterReference.Definition["options"]!["properties"]!;
         var fields = EtcdFieldTable.Table.GetFields("EtcdOptions");
         Assert.All(
-            EtcdOptions.Numbers,
+            EtcdOptions.NumericOptions,
             option =>
                 Assert.Equal(
                     fields.Single(field => field.Name == option.Name).Details.Range,

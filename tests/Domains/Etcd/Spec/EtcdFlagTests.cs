@@ -90,7 +90,7 @@ public sealed partial class EtcdFlagTests
     public void Suggested_replacement_flags_pass_validation(string release)
     {
         var advised = 0;
-        foreach (var flag in EtcdFlags.Names.Where(flag => EtcdOwnedFlags.FindAdvice(flag) is null))
+        foreach (var flag in EtcdFlags.Names.Where(flag => EtcdOwnedFlags.FindAdviceIfReserved(flag) is null))
         {
             foreach (
                 var advice in Errors(release, $"{flag}: {Value(flag)}").Select(error => Advice().Match(error)).Where(match => match.Success)

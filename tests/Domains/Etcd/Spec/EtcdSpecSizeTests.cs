@@ -23,7 +23,7 @@ public sealed class EtcdSpecSizeTests
             Successor = new("next", 2, "approval", largestSpec) { Survivor = 0 },
         };
 
-        Assert.InRange(EtcdRecordJson.Write(record).Length, 500_000, 1_000_000);
+        Assert.InRange(EtcdRecordJson.Serialize(record).Length, 500_000, 1_000_000);
     }
 
     [Fact]

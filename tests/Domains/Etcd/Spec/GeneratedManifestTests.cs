@@ -96,7 +96,7 @@ public sealed partial class GeneratedManifestTests
             count,
             document =>
             {
-                var request = EtcdRendering.CreateMemberRequest(Desired(document), EtcdRecordJson.MaxIndex);
+                var request = EtcdRendering.CreateMemberCertificateRequest(Desired(document), EtcdRecordJson.MaxIndex);
                 using var certificate = X509Certificate2.CreateFromPem(
                     CertificateAuthority.Issue(Authority, request, TimeSpan.FromDays(1), DateTimeOffset.UnixEpoch).Certificate
                 );
@@ -117,7 +117,7 @@ public sealed partial class GeneratedManifestTests
             {
                 var target = Desired(document);
                 var desired = new EtcdDesired(target.Cluster, target.Owner, target.Repository, target.Source, "incarnation-1");
-                _ = EtcdForecast.ComputePlan(desired, Scene.Nothing with { Cluster = desired.Cluster, Certificates = new() });
+                _ = EtcdForecast.ComputePlan(desired, EtcdTestStates.Nothing with { Cluster = desired.Cluster, Certificates = new() });
                 return null;
             }
         );
@@ -209,7 +209,7 @@ public sealed partial class GeneratedManifestTests
             Accepted = accepted,
         };
         var (back, error) = EtcdRecordJson.Read(
-            new V1ConfigMap { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Write(record) } }
+            new V1ConfigMap { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Serialize(record) } }
         );
         return back?.Accepted ?? throw new InvalidOperationException(error);
     }

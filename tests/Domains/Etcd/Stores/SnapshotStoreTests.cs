@@ -49,7 +49,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
         Assert.Equal("production/shop/orders/life-1/20261221-030000-by-hand.db", name);
         var fetched = Path.Combine(_root, "fetched.db");
-        await store.GetAsync(name, fetched, Token);
+        await store.DownloadAsync(name, fetched, Token);
         Assert.Equal(content, await File.ReadAllBytesAsync(fetched, Token));
     }
 
@@ -144,7 +144,9 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         content[12_345_678]++;
         await File.WriteAllBytesAsync(Path.Combine(Bucket, Uri.EscapeDataString(name)), content, Token);
 
-        var error = await Assert.ThrowsAsync<SnapshotStoreException>(() => store.GetAsync(name, Path.Combine(_root, "fetched.db"), Token));
+        var error = await Assert.ThrowsAsync<SnapshotStoreException>(() =>
+            store.DownloadAsync(name, Path.Combine(_root, "fetched.db"), Token)
+        );
 
         Assert.Contains("checksum mismatch", error.Message, StringComparison.Ordinal);
     }
@@ -168,7 +170,9 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         var name = await PutAsync(store, [1, 2, 3], "by-hand.db");
 
         using var wrong = Trusting(other.Certificate);
-        var error = await Assert.ThrowsAsync<SnapshotStoreException>(() => wrong.GetAsync(name, Path.Combine(_root, "fetched.db"), Token));
+        var error = await Assert.ThrowsAsync<SnapshotStoreException>(() =>
+            wrong.DownloadAsync(name, Path.Combine(_root, "fetched.db"), Token)
+        );
         Assert.Contains("SSL", error.Message, StringComparison.Ordinal);
     }
 
@@ -303,7 +307,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     {
         var file = Path.Combine(_root, "snapshot.db");
         await File.WriteAllBytesAsync(file, content, Token);
-        return await store.PutAsync(file, folder, purpose, keep: 3, retain ?? SnapshotRetention.None, Assert.Fail, Token);
+        return await store.UploadAndPruneAsync(file, folder, purpose, keepCount: 3, retain ?? SnapshotRetention.None, Assert.Fail, Token);
     }
 
     private string[] Names() =>

@@ -59,8 +59,16 @@ public sealed class SnapshotTransferMemoryTests : IDisposable
             file.SetLength(size);
         }
 
-        var name = await store.PutAsync(upload, "shop/orders/life-1", $"{size}.db", keep: 3, SnapshotRetention.None, Assert.Fail, Token);
-        await store.GetAsync(name, download, Token);
+        var name = await store.UploadAndPruneAsync(
+            upload,
+            "shop/orders/life-1",
+            $"{size}.db",
+            keepCount: 3,
+            SnapshotRetention.None,
+            Assert.Fail,
+            Token
+        );
+        await store.DownloadAsync(name, download, Token);
         return new FileInfo(download).Length;
     }
 }

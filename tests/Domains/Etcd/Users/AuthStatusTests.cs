@@ -23,7 +23,7 @@ public sealed class AuthStatusTests
     [InlineData(null, "3.4.23", true, false)]
     public void AuthStatus_requires_proof_for_every_voter_and_learner(string? reported, string image, bool hasAuth, bool isSafe)
     {
-        var running = Scene.Running(3, version: "3.5.33");
+        var running = EtcdTestStates.Running(3, version: "3.5.33");
         foreach (var isLearner in (bool[])[false, true])
         {
             var live = running.With(
@@ -34,7 +34,7 @@ public sealed class AuthStatusTests
                         Entry = member.Entry! with { IsLearner = isLearner },
                         Pod = member.Pod! with { Image = $"etcd:v{image}" },
                         Endpoint = reported is null
-                            ? new EndpointLive.Unreachable(BeyondGrace: false)
+                            ? new EndpointLive.Unreachable(IsBeyondGrace: false)
                             : new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = reported }),
                     }
             );
@@ -48,7 +48,7 @@ public sealed class AuthStatusTests
     [InlineData(5, true)]
     public void AuthStatus_waits_for_a_member_that_is_leaving_3_4_even_if_the_record_has_authentication(int minor, bool isSafe)
     {
-        var live = Scene.Running(3, version: "3.5.33").With(2, member => member.AsUnresponsive());
+        var live = EtcdTestStates.Running(3, version: "3.5.33").With(2, member => member.AsUnresponsive());
         var record = live.Record! with { HasAuth = true, Intent = new EtcdIntent.Update(2, new(3, minor, 23)) };
 
         Assert.Equal(isSafe, AuthStatusSupport.IsSafe(live with { Record = record }));
@@ -57,9 +57,9 @@ public sealed class AuthStatusTests
     [Fact]
     public void AuthStatus_also_depends_on_members_that_the_operator_does_not_manage()
     {
-        var live = Scene.Running(1, version: "3.5.33");
+        var live = EtcdTestStates.Running(1, version: "3.5.33");
 
-        Assert.False(AuthStatusSupport.IsSafe(live with { Import = Scene.Foreign(1, "3.4.23").Import }));
+        Assert.False(AuthStatusSupport.IsSafe(live with { Import = EtcdTestStates.Foreign(1, "3.4.23").Import }));
         Assert.False(AuthStatusSupport.IsSafe(live with { UnknownEntries = [new(7, "", "http://other:2380", IsLearner: true)] }));
     }
 
@@ -71,13 +71,13 @@ public sealed class AuthStatusTests
     [InlineData("3.4.23", false, nameof(IEtcdUsers.ReadWithoutStatusAsync))]
     public async Task Observer_reads_users_only_with_requests_that_every_member_knows(string lastVersion, bool hasRecord, string? expected)
     {
-        var live = Scene
+        var live = EtcdTestStates
             .Running(3, version: "3.5.33")
             .With(2, m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { Version = lastVersion }) });
         var reads = new List<string>();
         using var endpoints = new EtcdEndpoints((_, _) => new ReadRecorder(reads), (_, _) => throw new NotSupportedException());
 
-        await new MemberQueries(endpoints, new(Scene.Orders)).GetAuthAsync(
+        await new MemberQueries(endpoints, new(EtcdTestStates.Orders)).GetAuthAsync(
             hasRecord ? live : live with { Record = null },
             previous: null,
             TestContext.Current.CancellationToken
@@ -92,7 +92,7 @@ public sealed class AuthStatusTests
     [InlineData(true)]
     public void AuthStatus_is_sent_only_after_the_last_member_has_left_3_4(bool isRecordLost)
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
         Commit(day, "version: 3.4.23");
         day.Rest(300);
 
@@ -106,14 +106,14 @@ public sealed class AuthStatusTests
         AdvanceUntilUpgraded(day, members: 3);
         day.Rest(300);
 
-        Assert.True(day is { HasConverged: true, Broken: null, Etcd.Auth.IsOn: true }, day.Broken ?? day.Transcript);
+        Assert.True(day is { HasConverged: true, Broken: null, Etcd.Auth.IsEnabled: true }, day.Broken ?? day.Transcript);
     }
 
     [Fact]
     [Tier(Tier.Long)]
     public void Record_is_rebuilt_with_authentication_while_a_member_is_down()
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
         Commit(day, $"version: 3.5.33, {Auth}");
         day.Rest(300);
         day.Happen("a node fails", () => day.Kubernetes.NodeDown(day.Kubernetes.FindVolume(2)!.Node));
@@ -132,7 +132,7 @@ public sealed class AuthStatusTests
         Assert.True(day.Kubernetes.Record is { HasAuth: true }, day.Broken ?? day.Transcript);
     }
 
-    private static void AdvanceUntilUpgraded(SimulatedDay day, int members)
+    private static void AdvanceUntilUpgraded(SimulatedScenario day, int members)
     {
         for (var second = 0; day.Etcd.Running.Count(member => member.Minor == 5) < members; second++)
         {
@@ -143,14 +143,14 @@ public sealed class AuthStatusTests
     }
 
     /// <summary>Also restarts the operator, which would otherwise restore the record from memory.</summary>
-    private static void LoseRecord(SimulatedDay day)
+    private static void LoseRecord(SimulatedScenario day)
     {
         day.Forget();
         day.Happen("the record is deleted", () => day.Kubernetes.Delete(Kinds.Find("", "v1", "configmaps")!, day.Names.Record));
         day.Restart();
     }
 
-    private static void Commit(SimulatedDay day, string fields, string metadata = "")
+    private static void Commit(SimulatedScenario day, string fields, string metadata = "")
     {
         day.Commit(
             $$"""

@@ -38,7 +38,7 @@ public sealed class GatewayProcessTests
         var users = member.Users;
         await users.ApplyAsync(Role, Token);
         await users.ApplyAsync(Patroni, Token);
-        Assert.False((await users.ReadWithoutStatusAsync(Token)).IsOn);
+        Assert.False((await users.ReadWithoutStatusAsync(Token)).IsEnabled);
         await users.EnableAsync(Token);
         await SetPasswordAsync(users, Password);
 
@@ -78,7 +78,7 @@ public sealed class GatewayProcessTests
         var state = await users.ReadAsync(previous: null, Token);
         Assert.Equal(
             EtcdAuth.Create([Patroni with { Password = password is null ? null : EtcdPassword.Unverified }], [Role]),
-            state.Granted
+            state.UsersAndRoles
         );
         Assert.Equal(state with { Revision = 0 }, await users.ReadWithoutStatusAsync(Token));
         Assert.Equal(password == Password, await users.AcceptsPasswordAsync(Patroni.Name, Password, Token));
@@ -125,7 +125,7 @@ public sealed class GatewayProcessTests
     private KeyPair Issue(CertificateHolder holder) =>
         CertificateAuthority.Issue(
             _authority,
-            holder.CreateRequest(Scene.Desired(1).ToTarget()),
+            holder.CreateRequest(EtcdTestStates.Desired(1).ToTarget()),
             TimeSpan.FromDays(1),
             TimeProvider.System.GetUtcNow()
         );

@@ -17,7 +17,7 @@ public sealed class PasswordPlanningTests
     private static readonly EtcdUser Client = new(EtcdAuth.Client, [EtcdAuth.Root]);
     private static readonly EtcdUser WithCertificate = new("patroni", [EtcdAuth.Root]);
     private static readonly EtcdUser WithPassword = WithCertificate with { Password = new("patroni-etcd") };
-    private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
+    private static readonly EtcdLive Nothing = EtcdTestStates.Nothing with { Certificates = new() };
     private static readonly EtcdLive Open = AtRest(Desired(), Nothing);
     private static readonly EtcdLive Secured = AtRest(Desired(Client, WithPassword), Open);
 
@@ -86,7 +86,10 @@ public sealed class PasswordPlanningTests
     {
         var rotated = Secured with
         {
-            Auth = Secured.Auth! with { Granted = EtcdAuth.Create([Client, WithPassword with { Password = EtcdPassword.Unverified }], []) },
+            Auth = Secured.Auth! with
+            {
+                UsersAndRoles = EtcdAuth.Create([Client, WithPassword with { Password = EtcdPassword.Unverified }], []),
+            },
         };
 
         Assert.Equal([new EtcdStep.ApplyUser(WithPassword)], ListSteps(Desired(Client, WithPassword), rotated));
@@ -125,7 +128,7 @@ public sealed class PasswordPlanningTests
         var live = AtRest(desired, WithoutSecret(Secured).With(1, member => member.Wiped()));
 
         Assert.Equal([0, 2, 3], live.Members.Where(MemberHealth.IsHealthyVoter).Select(member => member.Index));
-        Assert.Equal(demoted, Assert.Single(live.Auth!.Granted.Users));
+        Assert.Equal(demoted, Assert.Single(live.Auth!.UsersAndRoles.Users));
         AssertBlocked(desired, live);
     }
 
@@ -146,25 +149,25 @@ public sealed class PasswordPlanningTests
 
         var live = AtRest(desired, WithoutSecret(WithRevision(Open, 0, revision) with { Auth = AuthLive.Untouched }));
 
-        Assert.Equal(isEnabled, live.Auth!.IsOn);
-        Assert.Equal(Client, Assert.Single(live.Auth.Granted.Users));
+        Assert.Equal(isEnabled, live.Auth!.IsEnabled);
+        Assert.Equal(Client, Assert.Single(live.Auth.UsersAndRoles.Users));
         AssertBlocked(desired, live);
-        Assert.True(AtRest(desired, live with { Auth = live.Auth with { PasswordFaults = [] } }).Auth!.IsOn);
+        Assert.True(AtRest(desired, live with { Auth = live.Auth with { PasswordErrors = [] } }).Auth!.IsEnabled);
     }
 
     [Fact]
     public void Missing_Secret_from_a_commit_during_the_rollout_postpones_enabling_authentication()
     {
         var old = AtRest(DesiredAt("3.5.32"), Nothing) with { Auth = AuthLive.Untouched };
-        var rolling = Scene.Until(Desired(Client), old, now => now.Members.Any(IsUpgraded), EtcdHashes.Rendered);
-        Assert.Equal(Client, Assert.Single(rolling.Auth!.Granted.Users));
+        var rolling = EtcdTestStates.Until(Desired(Client), old, now => now.Members.Any(IsUpgraded), EtcdHashes.Rendered);
+        Assert.Equal(Client, Assert.Single(rolling.Auth!.UsersAndRoles.Users));
         Assert.Empty(EtcdStateDrift.CompareAuthentication(Desired(Client).ToTarget(), rolling));
         var desired = Desired(Client, WithPassword);
 
         // The model resets a member's revision when the member restarts.
         var live = AtRest(desired, WithoutSecret(WithRevision(rolling, rolling.Members.First(IsUpgraded).Index, 2)));
 
-        Assert.False(live.Auth!.IsOn);
+        Assert.False(live.Auth!.IsEnabled);
         AssertBlocked(desired, live);
 
         static bool IsUpgraded(MemberLive member) => MemberHealth.GetVersion(member) is { Patch: 33 };
@@ -194,7 +197,7 @@ public sealed class PasswordPlanningTests
     public void Failed_login_is_not_blamed_on_the_Secret()
     {
         var error = new PasswordError(WithPassword.Password!, "the login failed", IsLoginError: true);
-        var live = Secured with { Auth = Secured.Auth! with { PasswordFaults = [error] } };
+        var live = Secured with { Auth = Secured.Auth! with { PasswordErrors = [error] } };
 
         AssertBlocked(Desired(Client, WithPassword), live);
         Assert.StartsWith("cannot verify", Decide(Desired(Client, WithPassword), live).Blocker!.Reason, StringComparison.Ordinal);
@@ -208,7 +211,7 @@ public sealed class PasswordPlanningTests
         var live = AtRest(desired, WithoutSecret(Secured));
 
         Assert.Empty(live.Auth!.FindUser(WithPassword.Name)!.Roles);
-        Assert.True(desired.KeepsChanges(live));
+        Assert.True(desired.KeepsManualEdits(live));
     }
 
     /// <summary>Report mode withholds changes once the manifest counts as applied.</summary>
@@ -218,14 +221,18 @@ public sealed class PasswordPlanningTests
         var desired = Desired(Client, WithPassword).Changed(spec => spec with { Mode = DriftMode.Report });
         var waiting = AtRest(desired, WithoutSecret(AtRest(Desired(Client), Open)));
 
-        var live = AtRest(desired, waiting with { Auth = waiting.Auth! with { PasswordFaults = [] } });
+        var live = AtRest(desired, waiting with { Auth = waiting.Auth! with { PasswordErrors = [] } });
 
         Assert.Equal(WithPassword, live.Auth!.FindUser(WithPassword.Name));
     }
 
     [Fact]
     public void Record_without_password_users_keeps_the_released_format() =>
-        Assert.DoesNotContain("password", EtcdRecordJson.Write(AtRest(Desired(Client), Open).Record!), StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain(
+            "password",
+            EtcdRecordJson.Serialize(AtRest(Desired(Client), Open).Record!),
+            StringComparison.OrdinalIgnoreCase
+        );
 
     private static Finding[] Validate(string users) =>
         [
@@ -246,14 +253,14 @@ public sealed class PasswordPlanningTests
     private static EtcdLive WithoutSecret(EtcdLive live) =>
         live with
         {
-            Auth = live.Auth! with { PasswordFaults = [new(WithPassword.Password!, "Secret patroni-etcd does not exist")] },
+            Auth = live.Auth! with { PasswordErrors = [new(WithPassword.Password!, "Secret patroni-etcd does not exist")] },
         };
 
     /// <summary>Returns the steps that lead to the desired state, except for writes to the cluster record.</summary>
     private static List<EtcdStep> ListSteps(EtcdDesired desired, EtcdLive live)
     {
         var steps = new List<EtcdStep>();
-        Scene.Until(
+        EtcdTestStates.Until(
             desired,
             live,
             now =>
@@ -272,13 +279,14 @@ public sealed class PasswordPlanningTests
 
     private static Decision<EtcdStep> Decide(EtcdDesired desired, EtcdLive live) => EtcdPlanner.DecideNextStep(desired, live);
 
-    private static EtcdLive AtRest(EtcdDesired desired, EtcdLive live) => Scene.Until(desired, live, _ => false, EtcdHashes.Rendered);
+    private static EtcdLive AtRest(EtcdDesired desired, EtcdLive live) =>
+        EtcdTestStates.Until(desired, live, _ => false, EtcdHashes.Rendered);
 
     private static EtcdDesired Desired(params EtcdUser[] users) => DesiredAt("3.5.33", users);
 
     private static EtcdDesired DesiredAt(string version, params EtcdUser[] users)
     {
-        var desired = Scene.Desired(3, version: version);
+        var desired = EtcdTestStates.Desired(3, version: version);
         var spec = desired.Spec with { Tls = new(), Auth = users.Length == 0 ? null : EtcdAuth.Create(users, []) };
         return desired with { Source = desired.Source with { BlobId = EtcdSpecFields.Write(spec).ToString(), Spec = spec } };
     }

@@ -17,7 +17,7 @@ public sealed class PasswordSimulationTests
     [Fact]
     public void Password_follows_the_Secret_and_is_never_disclosed()
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
         Store(day, "hunter-1");
         Commit(day, Password);
         Assert.Equal(("hunter-1", "OU=patroni"), (day.Etcd.FindPassword(User), ReadSubject(day)));
@@ -53,7 +53,7 @@ public sealed class PasswordSimulationTests
     [InlineData("", null)]
     public void Password_from_a_restored_snapshot_is_replaced(string password, string? expected)
     {
-        using var day = new SimulatedDay(seed: 1);
+        using var day = new SimulatedScenario(seed: 1);
 
         // The operator takes a snapshot before the version change.
         Store(day, "hunter-1");
@@ -70,18 +70,18 @@ public sealed class PasswordSimulationTests
         Assert.Equal(expected, day.Etcd.FindPassword(User));
     }
 
-    private static string ReadSubject(SimulatedDay day)
+    private static string ReadSubject(SimulatedScenario day)
     {
         var pem = Encoding.UTF8.GetString(day.Secret(day.Names.GetUserSecretName(User))!.Data["tls.crt"]);
         using var certificate = X509Certificate2.CreateFromPem(pem);
         return certificate.Subject;
     }
 
-    private static void Store(SimulatedDay day, string password) =>
+    private static void Store(SimulatedScenario day, string password) =>
         day.Happen("the Secret changes", () => day.PutSecret(Secret, ("password", password)));
 
     private static void Commit(
-        SimulatedDay day,
+        SimulatedScenario day,
         string password,
         string fields = "version: 3.5.33",
         string metadata = "",
@@ -100,7 +100,7 @@ public sealed class PasswordSimulationTests
         Wait(day, blocker);
     }
 
-    private static void Wait(SimulatedDay day, string? blocker = null)
+    private static void Wait(SimulatedScenario day, string? blocker = null)
     {
         for (var second = 0; second < 600 && day.Broken is null && (second < 40 || !day.IsAtRest); second++)
         {

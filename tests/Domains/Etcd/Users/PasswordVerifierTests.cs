@@ -11,7 +11,7 @@ public sealed class PasswordVerifierTests
 {
     private static readonly EtcdUser Patroni = new("patroni", []) { Password = new("patroni-etcd") };
 
-    private readonly SimulatedEtcd _etcd = new(new Random(1)) { Auth = AuthLive.Untouched with { IsOn = true } };
+    private readonly SimulatedEtcd _etcd = new(new Random(1)) { Auth = AuthLive.Untouched with { IsEnabled = true } };
     private readonly PasswordVerifier _verifier = new();
     private AuthLive? _known;
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;

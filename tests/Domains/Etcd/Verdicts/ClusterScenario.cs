@@ -58,7 +58,7 @@ internal sealed class ClusterScenario : IDisposable
         States[state](this);
     }
 
-    public SimulatedDay Day { get; } = new(seed: 1) { IsPredictable = true };
+    public SimulatedScenario Day { get; } = new(seed: 1) { IsPredictable = true };
 
     /// <summary>Whether a plan is also computed in each second of a change, because a pull request can be reviewed at any time.</summary>
     public bool PlansContinuously { get; set; }
@@ -94,7 +94,7 @@ internal sealed class ClusterScenario : IDisposable
 
     public void Commit(FieldChange change)
     {
-        ManifestPatch.Merge(_manifest["spec"]!.AsObject(), DayScript.ParseFields(change.Fields));
+        ManifestPatch.Merge(_manifest["spec"]!.AsObject(), ScenarioScript.ParseFields(change.Fields));
         if (change.Deletes)
         {
             Annotations[ClusterManifest.TombstoneAnnotation] = Day.Report?.Uid ?? "none";

@@ -75,7 +75,7 @@ public sealed class DriftMatrixTests
             _cluster.AfterEachSecond = CheckReport;
         }
 
-        private SimulatedDay Day => _cluster.Day;
+        private SimulatedScenario Day => _cluster.Day;
 
         public void Dispose()
         {

@@ -25,7 +25,7 @@ public sealed class DriftReportTests
         {
             day.Happen(
                 $"{member} is scaled to zero",
-                () => day.Edit(Kinds.StatefulSet, member, DayScript.ParseFields("{spec: {replicas: 0}}"))
+                () => day.Edit(Kinds.StatefulSet, member, ScenarioScript.ParseFields("{spec: {replicas: 0}}"))
             );
             cluster.Pass(seconds: 40);
         }
@@ -85,7 +85,7 @@ public sealed class DriftReportTests
         cluster.Run(new("{suspend: true}"));
         foreach (var index in (int[])[0, 1])
         {
-            day.Edit(Kinds.StatefulSet, day.Names.GetMemberName(index), DayScript.ParseFields("{spec: {replicas: 0}}"));
+            day.Edit(Kinds.StatefulSet, day.Names.GetMemberName(index), ScenarioScript.ParseFields("{spec: {replicas: 0}}"));
             day.Kubernetes.DeleteClaim(index, isForced: false);
         }
 
@@ -131,7 +131,7 @@ public sealed class DriftReportTests
         using var client = new SimulatedApi(day.Kubernetes.Store, day.Time, _ => { }, _ => { }).Connect();
         var objects = new RawObjects(client, SimulatedKubernetes.Namespace);
         cluster.Run(new("{}"));
-        var patch = new V1Patch(DayScript.ParseFields($"{{spec: {addition}}}").ToJsonString(), V1Patch.PatchType.StrategicMergePatch);
+        var patch = new V1Patch(ScenarioScript.ParseFields($"{{spec: {addition}}}").ToJsonString(), V1Patch.PatchType.StrategicMergePatch);
         day.Happen("a setting is added", () => Assert.True(objects.PatchAsync("StatefulSet/orders-0", patch).IsCompletedSuccessfully));
 
         cluster.Pass(seconds: 2).Run(new(change));
@@ -172,7 +172,7 @@ public sealed class DriftReportTests
             day.Edit(
                 Kinds.StatefulSet,
                 "orders-0",
-                DayScript.ParseFields($"spec: {{template: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}}}")
+                ScenarioScript.ParseFields($"spec: {{template: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}}}")
             );
     }
 

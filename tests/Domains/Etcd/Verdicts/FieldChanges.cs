@@ -124,7 +124,7 @@ internal static class FieldChanges
     };
 
     /// <summary>Returns the paths of all fields that the change sets, such as <c>storage.size</c>.</summary>
-    public static IEnumerable<string> ListPaths(FieldChange change) => ListPaths(DayScript.ParseFields(change.Fields), "");
+    public static IEnumerable<string> ListPaths(FieldChange change) => ListPaths(ScenarioScript.ParseFields(change.Fields), "");
 
     private static IEnumerable<string> ListPaths(JsonNode? node, string prefix) =>
         node switch

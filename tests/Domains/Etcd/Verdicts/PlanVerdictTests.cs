@@ -138,7 +138,7 @@ public sealed class PlanVerdictTests
     {
         var hashes = EtcdHashes.Rendered.WithCache();
         var faults = new FaultChecks(new FakeTimeProvider())
-            .Check(desired, live, EtcdForecast.ComputePlan(desired, live, hashes), hashes)
+            .AddFaultAnalysis(desired, live, EtcdForecast.ComputePlan(desired, live, hashes), hashes)
             .Faults!;
         return string.Join('\n', faults.Details.Prepend(faults.Verdict));
     }

@@ -16,7 +16,7 @@ public sealed class ResultingStateTests : IDisposable
 {
     private readonly ClusterScenario _cluster = new("new");
 
-    private SimulatedDay Day => _cluster.Day;
+    private SimulatedScenario Day => _cluster.Day;
 
     private PlanForecast Plan => Day.LastPlan!.Value.Plan;
 
@@ -41,7 +41,7 @@ public sealed class ResultingStateTests : IDisposable
     [InlineData("abcab")]
     public void Scale_down_keeps_one_member_in_each_zone_even_after_restarts(string zones)
     {
-        var live = Scene.Running(5);
+        var live = EtcdTestStates.Running(5);
         live = live with
         {
             Members = [.. live.Members.Select(member => member with { Pod = member.Pod! with { Zone = $"{zones[member.Index]}" } })],
@@ -49,7 +49,9 @@ public sealed class ResultingStateTests : IDisposable
 
         Assert.Equal(
             "abc",
-            string.Concat(Scene.AtRest(Scene.Desired(3, version: "3.5.30"), live).Members.Select(member => zones[member.Index]))
+            string.Concat(
+                EtcdTestStates.AtRest(EtcdTestStates.Desired(3, version: "3.5.30"), live).Members.Select(member => zones[member.Index])
+            )
         );
     }
 
@@ -153,10 +155,10 @@ public sealed class ResultingStateTests : IDisposable
     [Fact]
     public void Restore_of_unknown_size_stops_when_its_pod_reports_too_much_data()
     {
-        var desired = Scene.Desired(1).Changed(spec => spec with { Restore = new("backups", "other.db") });
-        var live = Scene.Until(desired, Scene.Nothing, state => state.Restore is { State: SnapshotState.Verified });
+        var desired = EtcdTestStates.Desired(1).Changed(spec => spec with { Restore = new("backups", "other.db") });
+        var live = EtcdTestStates.Until(desired, EtcdTestStates.Nothing, state => state.Restore is { State: SnapshotState.Verified });
 
-        var decision = Scene.Next(desired, live with { Restore = live.Restore! with { Bytes = 3L << 30 } });
+        var decision = EtcdTestStates.Next(desired, live with { Restore = live.Restore! with { Bytes = 3L << 30 } });
 
         Assert.Equal("quota-too-small", decision.Blocker?.Rule);
     }

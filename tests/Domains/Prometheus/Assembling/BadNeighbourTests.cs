@@ -240,7 +240,7 @@ public sealed class BadNeighbourTests
     [InlineData("v2.42.0")]
     public async Task Monitor_with_oversized_certificates_does_not_displace_other_monitors(string version)
     {
-        var authorities = new Authorities
+        var authorities = new CaSecrets
         {
             ["big"] = 900 << 10,
             ["old"] = 300 << 10,
@@ -287,7 +287,7 @@ public sealed class BadNeighbourTests
     /// <summary>
     /// Provides Secrets that each contain a CA certificate. The dictionary maps each Secret's name to its approximate size in bytes.
     /// </summary>
-    private sealed class Authorities : Dictionary<string, int>, IReferencedObjects
+    private sealed class CaSecrets : Dictionary<string, int>, IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>
             Task.FromResult<IReadOnlyDictionary<string, string>?>(
@@ -329,7 +329,7 @@ public sealed class BadNeighbourTests
         params ImmutableArray<ClusterKey> broken
     )
     {
-        var desired = PrometheusScene.Of(
+        var desired = PrometheusTestStates.Of(
             (
                 "clusters/main.yaml",
                 $"""

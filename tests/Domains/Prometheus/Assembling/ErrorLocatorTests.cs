@@ -22,7 +22,9 @@ public sealed class ErrorLocatorTests
     [InlineData("remoteWrite: [{url: 'http://a'}, {url: 'http://b', headers: {Host: b}}]", "", "spec.remoteWrite[1]: ")]
     public async Task Error_names_the_value_to_correct(string spec, string fragment, string expected)
     {
-        var desired = PrometheusScene.Desired($"version: v{Binaries.Prometheus(Binaries.Newest)}\nserviceMonitorSelector: {{}}\n{spec}");
+        var desired = PrometheusTestStates.Desired(
+            $"version: v{Binaries.Prometheus(Binaries.Newest)}\nserviceMonitorSelector: {{}}\n{spec}"
+        );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
         var assembly = new PrometheusAssembly(promtool, new OneSecret(fragment));
 

@@ -28,7 +28,7 @@ public sealed class InvalidClusterResourceTests
         ),
     };
 
-    private static readonly PrometheusDesired Desired = PrometheusScene.Desired(
+    private static readonly PrometheusDesired Desired = PrometheusTestStates.Desired(
         string.Join(
             '\n',
             MonitorSelection.Prefixes.Select(prefix => $"{prefix}Selector: {{matchLabels: {{team: a}}}}\n{prefix}NamespaceSelector: {{}}")
@@ -55,8 +55,8 @@ public sealed class InvalidClusterResourceTests
         Assert.Equal(($"{kind} shop/web", SelectableObjects.LocationText, true), (item.Name, item.Location, item.IsIncluded));
         Assert.True(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
 
-        var live = await PrometheusScene.RunningAsync(Desired) with { Rendered = rendered };
-        Assert.True(ServerConditions.CreateDegraded(new PrometheusComparison(Desired, live, PrometheusScene.Hashes)).Status);
+        var live = await PrometheusTestStates.RunningAsync(Desired) with { Rendered = rendered };
+        Assert.True(ServerConditions.CreateDegradedCondition(new PrometheusComparison(Desired, live, PrometheusTestStates.Hashes)).Status);
         var binding = Assert.Single(WorkloadBindings.ComputeUpdate(null, Desired.Cluster, item, 2, DateTimeOffset.UnixEpoch)!);
         Assert.Equal("False", (string?)binding!["conditions"]![0]!["status"]);
     }

@@ -159,7 +159,7 @@ public sealed class PrometheusAssemblyTests
     {
         var time = new FakeTimeProvider();
         var secret = new ReferencedObject(IsSecret: true, "monitoring", "credentials");
-        var objects = new Changing(All);
+        var objects = new ReplaceableObjects(All);
         using var promtool = new PromtoolCheck("/there/is/none");
         var assembly = new PrometheusAssembly(promtool, objects, time: time);
         var desired = Desired(Monitors);
@@ -235,14 +235,14 @@ public sealed class PrometheusAssemblyTests
     public async Task Monitor_stays_active_when_access_to_its_Secret_is_revoked()
     {
         var time = new FakeTimeProvider();
-        var objects = new Changing(All);
+        var objects = new ReplaceableObjects(All);
         using var promtool = new PromtoolCheck("/there/is/none");
         var assembly = new PrometheusAssembly(promtool, objects, time: time);
         var desired = Desired(Monitors);
         var live = new PrometheusLive { Cluster = desired.Cluster };
         var before = await assembly.RenderAsync(desired.Manifest, 1, live, TestContext.Current.CancellationToken);
 
-        objects.Now = new Locked(All, "client");
+        objects.Now = new ObjectsWithDeniedSecret(All, "client");
         foreach (var days in new[] { 0, 1, 1 })
         {
             time.Advance(TimeSpan.FromDays(days));
@@ -264,7 +264,7 @@ public sealed class PrometheusAssemblyTests
     [Fact]
     public async Task Monitor_with_a_forbidden_Secret_is_skipped_without_affecting_others()
     {
-        var rendered = await RenderAsync(Desired(Monitors), new Locked(All, "client"));
+        var rendered = await RenderAsync(Desired(Monitors), new ObjectsWithDeniedSecret(All, "client"));
 
         Assert.Contains("job_name: serviceMonitor/monitoring/open/0", rendered.Files!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Equal(
@@ -329,7 +329,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     private static PrometheusDesired Desired(string monitors, string spec = "replicas: 1") =>
-        PrometheusScene.Of(
+        PrometheusTestStates.Of(
             (
                 "clusters/main.yaml",
                 $"""
@@ -347,7 +347,7 @@ public sealed class PrometheusAssemblyTests
         );
 
     /// <summary>Provides cluster objects that a test can replace between renderings.</summary>
-    private sealed class Changing(IReferencedObjects objects) : IReferencedObjects
+    private sealed class ReplaceableObjects(IReferencedObjects objects) : IReferencedObjects
     {
         public IReferencedObjects Now { get; set; } = objects;
 
@@ -355,7 +355,7 @@ public sealed class PrometheusAssemblyTests
             Now.ReadAsync(reference, cancellationToken);
     }
 
-    private sealed class Locked(Objects objects, string secret) : IReferencedObjects
+    private sealed class ObjectsWithDeniedSecret(Objects objects, string secret) : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>
             reference.Name != secret

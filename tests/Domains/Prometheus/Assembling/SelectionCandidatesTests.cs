@@ -117,7 +117,7 @@ public sealed class SelectionCandidatesTests
         ManifestPolicy? policy = null
     )
     {
-        var desired = PrometheusScene.Of(
+        var desired = PrometheusTestStates.Of(
             (
                 "clusters/main.yaml",
                 $$"""

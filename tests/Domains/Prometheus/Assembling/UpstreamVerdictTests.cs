@@ -98,7 +98,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
             "Probe" => input with { Probes = monitors },
             _ => input with { ScrapeConfigs = monitors },
         };
-        var ledger = new PrometheusLedger(new("prometheus", input.Namespace, input.Name), confirmed: null, new(TimeProvider.System));
+        var ledger = new PrometheusLedger(new("prometheus", input.Namespace, input.Name), confirmedFiles: null, new(TimeProvider.System));
         ledger.Add(new(kind!, new("monitor", namespaceName, name), "", ""), new(true, ""));
         var (_, error) = await ValidatedRendering.RenderAsync(
             input,

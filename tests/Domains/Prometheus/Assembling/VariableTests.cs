@@ -99,7 +99,7 @@ public sealed class VariableTests
               selector: {}
               podMetricsEndpoints: [{relabelings: [{targetLabel: site, replacement: "{{replacement}}"}]}]
             """;
-        var desired = PrometheusScene.Of(("clusters/main.yaml", Server + spec), ("clusters/monitor.yaml", monitor));
+        var desired = PrometheusTestStates.Of(("clusters/main.yaml", Server + spec), ("clusters/monitor.yaml", monitor));
         using var promtool = new PromtoolCheck("/there/is/none");
         return await new PrometheusAssembly(promtool, new Settings()).RenderAsync(
             desired.Manifest,

@@ -54,7 +54,7 @@ public sealed class BindingWriterTests
         var running = cache.RunAsync(stop.Token);
         using var hold = objects.Watch(selectsFromCluster: null);
         await Eventually.TrueAsync(() => objects.Items.Any(), "the monitor", Token);
-        var log = new KeptLog<BindingWriter>();
+        var log = new RecordingLogger<BindingWriter>();
         var writer = new BindingWriter(connection.Client, objects, Leadership.Unconditional, TimeProvider.System, log);
 
         await WriteAsync();

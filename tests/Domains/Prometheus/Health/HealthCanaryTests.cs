@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
-using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthScene;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthTestStates;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 
@@ -46,7 +46,7 @@ public sealed class HealthCanaryTests
         var blocker = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(Changed, live)).Cause;
 
         Assert.Contains(HealthCheck.Alerts.RecoveryHint!, blocker.Remediation, StringComparison.Ordinal);
-        AssertRestarts(0, Desired(Change, HealthApproval.Compute(Changed.Source)), live);
+        AssertRestarts(0, Desired(Change, HealthApproval.ComputeDigest(Changed.Source)), live);
     }
 
     [Theory]
@@ -105,9 +105,9 @@ public sealed class HealthCanaryTests
     {
         var live = await HalfWayAsync(Passing(HealthCheck.Alerts), Failing(HealthCheck.Alerts));
 
-        AssertRestarts(0, Desired(Change, HealthApproval.Compute(Changed.Source)), live);
+        AssertRestarts(0, Desired(Change, HealthApproval.ComputeDigest(Changed.Source)), live);
         Assert.IsType<Decision<ServerStep>.Blocked>(
-            PrometheusPlanner.DecideNext(Desired(Change, HealthApproval.Compute(Desired().Source)), live)
+            PrometheusPlanner.DecideNext(Desired(Change, HealthApproval.ComputeDigest(Desired().Source)), live)
         );
     }
 

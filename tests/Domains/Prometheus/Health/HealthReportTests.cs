@@ -7,8 +7,8 @@ using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.TestKit;
-using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthScene;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthTestStates;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 

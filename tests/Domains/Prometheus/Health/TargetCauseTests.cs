@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 
@@ -29,7 +29,7 @@ public sealed class TargetCauseTests
     [InlineData("Pod", "shop", "port: http", "the selected pods have no port \"http\". Their ports are \"web\"")]
     [InlineData("Pod", "shop", "port: web, relabelings: [{action: drop}]", "a relabeling drops all targets that the monitor selects")]
     public async Task Cause_names_the_filter_that_drops_the_last_target(string kind, string app, string endpoint, string expected) =>
-        Assert.Equal(expected, TargetCause.Explain(await RenderAsync(kind, app, endpoint), [Target]));
+        Assert.Equal(expected, TargetCause.ExplainDroppedTargets(await RenderAsync(kind, app, endpoint), [Target]));
 
     [Fact]
     public async Task Empty_discovery_names_the_namespace() =>

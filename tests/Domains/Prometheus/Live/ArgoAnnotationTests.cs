@@ -26,7 +26,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     private const string SyncOptions = "argocd.argoproj.io/sync-options";
     private const string Namespace = "monitoring";
 
-    private static readonly PrometheusDesired Desired = PrometheusScene.Desired("ruleSelector: {}");
+    private static readonly PrometheusDesired Desired = PrometheusTestStates.Desired("ruleSelector: {}");
 
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
@@ -218,7 +218,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     {
         var client = _connection.Client;
         var objects = new OwnedObjects(client, _view, Leadership.Unconditional, TimeProvider.System);
-        var files = (await PrometheusScene.Nothing(Desired).SeenByAsync(Desired)).Rendered.Files!;
+        var files = (await PrometheusTestStates.Nothing(Desired).SeenByAsync(Desired)).Rendered.Files!;
         var set = Render();
         await objects.ApplyAsync(objects.Kinds.Secrets, PrometheusRendering.RenderConfiguration(Desired, files, shard: 0), Token);
         await objects.ApplyAsync(objects.Kinds.ConfigMaps, PrometheusRendering.RenderRules(Desired, files, index: 0), Token);

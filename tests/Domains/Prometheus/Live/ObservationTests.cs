@@ -8,7 +8,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit.Drift;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
@@ -71,8 +71,8 @@ public sealed class ObservationTests : IAsyncLifetime
         var stored = (await RunningAsync(_desired)).Confirmed!;
         var neverStored = stored with { RedactedText = "other" };
 
-        codec.CacheStored(stored);
-        codec.CacheStored(neverStored);
+        codec.CacheStoredFiles(stored);
+        codec.CacheStoredFiles(neverStored);
 
         Assert.Same(stored, ReadConfirmed(codec));
         Assert.Equal(ConfirmedFiles.Pack(stored), ConfirmedFiles.Pack(ReadConfirmed(Codec)!));

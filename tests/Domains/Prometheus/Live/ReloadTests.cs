@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Drift;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
@@ -20,7 +20,7 @@ public sealed class ReloadTests : IAsyncLifetime
     private readonly Clock _time = new();
     private readonly Server _server = new();
     private readonly PrometheusDesired _desired = Desired();
-    private HandEdits _cluster = null!;
+    private ManualEditRunner _cluster = null!;
     private ServerExecutor _executor = null!;
     private PrometheusLive _live = null!;
 
@@ -28,7 +28,7 @@ public sealed class ReloadTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await HandEdits.StartAsync(_desired.Owner, TestContext.Current.CancellationToken);
+        _cluster = await ManualEditRunner.StartAsync(_desired.Owner, TestContext.Current.CancellationToken);
         _executor = new(_cluster.Client, _cluster.View, _server, Leadership.Unconditional, _time);
         var address = new ServerAddress(new("http://127.0.0.1:9/"), CertificateFile: null);
         _live = (await RunningAsync(_desired))

@@ -7,7 +7,7 @@ using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.TestKit.Drift;
 using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
@@ -67,7 +67,7 @@ public sealed class ReplicaReaderTests
         var time = new FakeTimeProvider();
         var token = TestContext.Current.CancellationToken;
         var desired = Desired();
-        await using var edits = await HandEdits.StartAsync(desired.Owner, token);
+        await using var edits = await ManualEditRunner.StartAsync(desired.Owner, token);
         var process = new PrometheusProcess("3.5.3", Ready: true, null, ImmutableSortedSet<string>.Empty, ReloadSucceeded: true, 0);
         var reader = new Reader(edits.View, responds ? process : null, time);
         if (refusedAgo is { } age)

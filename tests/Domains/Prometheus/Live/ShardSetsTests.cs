@@ -13,7 +13,7 @@ public sealed class ShardSetsTests
     [InlineData("shards: 2", new[] { 0, 1 })]
     public void StatefulSet_of_another_Prometheus_is_included_only_if_a_shard_needs_its_name(string shards, int[] indexes)
     {
-        var desired = PrometheusScene.Desired(shards);
+        var desired = PrometheusTestStates.Desired(shards);
         var upstream = new V1OwnerReference
         {
             ApiVersion = "monitoring.coreos.com/v1",
@@ -30,7 +30,7 @@ public sealed class ShardSetsTests
     [Fact]
     public void StatefulSets_of_removed_shards_and_unknown_owners_are_included()
     {
-        var desired = PrometheusScene.Desired("shards: 1");
+        var desired = PrometheusTestStates.Desired("shards: 1");
 
         var sets = ShardSets.IndexByShard(desired, [Set("prometheus-main-shard-1", "main"), Set("prometheus-main-shard-2", cluster: null)]);
 

@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 public sealed class PrometheusVerdictTests
 {
     private static readonly ServerVerdicts Verdicts = new(
-        new PrometheusSubject(),
+        new PrometheusDomainAdapter(),
         newerVersion: "v3.11.0",
         "{shards: 2}",
         "{shards: 2, scrapeInterval: 10s}",

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 [Tier(Tier.Test)]
 public sealed class PrometheusWindowTests
 {
-    private static readonly ServerWindows Windows = new(new PrometheusSubject(), newerVersion: "v3.11.0");
+    private static readonly ServerWindows Windows = new(new PrometheusDomainAdapter(), newerVersion: "v3.11.0");
 
     [Theory]
     [InlineData("{replicas: 1}", "{}")]

@@ -22,7 +22,7 @@ internal sealed class RecordedPrometheus(IReadOnlyList<RecordedPass<Monitoring.P
         passes
             .Zip(passes.Skip(1))
             .SelectMany(pair =>
-                SeenParts
+                ObservationComparison
                     .Unknown(
                         pair.First.Facts.Seen,
                         pair.Second.Facts.Seen,

@@ -42,15 +42,15 @@ public sealed class RecordedPrometheusTests
     private static async Task<List<RecordedPass<ServerFacts>>> PassesAsync(Func<ServerStep, bool> skipped)
     {
         var passes = new List<RecordedPass<ServerFacts>>();
-        var first = PrometheusScene.Desired();
-        var live = Go(first, await PrometheusScene.Nothing(first).SeenByAsync(first));
-        var second = PrometheusScene.Desired("version: v3.6.0\nscrapeInterval: 10s");
+        var first = PrometheusTestStates.Desired();
+        var live = Go(first, await PrometheusTestStates.Nothing(first).SeenByAsync(first));
+        var second = PrometheusTestStates.Desired("version: v3.6.0\nscrapeInterval: 10s");
         Go(second, await live.SeenByAsync(second));
         return passes;
 
         PrometheusLive Go(PrometheusDesired desired, PrometheusLive live)
         {
-            var model = new PrometheusModel(desired, PrometheusScene.Hashes);
+            var model = new PrometheusModel(desired, PrometheusTestStates.Hashes);
             while (true)
             {
                 var decision = PrometheusPlanner.DecideNext(desired, live);

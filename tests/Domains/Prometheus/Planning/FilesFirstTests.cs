@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -185,7 +185,7 @@ public sealed class FilesFirstTests
 
         live = await (live with { Confirmed = running.Confirmed }).SeenByAsync(changed);
         var context = new PrometheusComparison(changed, live, Hashes);
-        Assert.Equal(live.Rendered.Files, context.FilePlan.Preferred);
+        Assert.Equal(live.Rendered.Files, context.FilePlan.PreferredFiles);
         Assert.True(context.Files.CanStartWith(live.Rendered.Files!));
 
         var refused = live with { Rejected = new(live.Rendered.Files!.Digest, "no such file") };

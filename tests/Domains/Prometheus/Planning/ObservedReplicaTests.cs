@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -124,7 +124,7 @@ public sealed class ObservedReplicaTests
         live = live.With(1, 0, Unsettled).With(1, 1, Unsettled);
         live = live.With(2, 0, replica => replica with { Server = replica.Server! with { HasSettled = true } });
 
-        var wait = ShardRules.WaitForNewShards(new(desired, live, Hashes));
+        var wait = ShardRules.DecideWaitForNewShards(new(desired, live, Hashes));
 
         Assert.StartsWith("prometheus-main-shard-1 ", wait?.Expected, StringComparison.Ordinal);
 

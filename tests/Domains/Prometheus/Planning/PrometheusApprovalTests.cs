@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -220,7 +220,7 @@ public sealed partial class PrometheusApprovalTests
     {
         var live = await RunningAsync(Desired());
         live = live with { Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [], Claims = [] })] };
-        Assert.Equal(live.KeptHistory, KeptHistory.Read(live.KeptHistory!.Write()));
+        Assert.Equal(live.KeptHistory, KeptHistory.Read(live.KeptHistory!.FormatAnnotation()));
 
         var decision = PrometheusPlanner.DecideNext(Desired(after), await live.SeenByAsync(Desired(after)));
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -51,7 +51,7 @@ public sealed class PrometheusDefaultVersionTests
         var before = isAgent ? Agents(NoVersion) : Desired(NoVersion);
         var changed = isAgent ? Agents($"version: {version}") : Desired($"version: {version}");
         var reached = await RunningAsync(before);
-        var live = await (reached with { KeptHistory = KeptHistory.Read(reached.KeptHistory!.Write()) }).SeenByAsync(changed);
+        var live = await (reached with { KeptHistory = KeptHistory.Read(reached.KeptHistory!.FormatAnnotation()) }).SeenByAsync(changed);
         while (PrometheusPlanner.DecideNext(changed, live) is Decision<ServerStep>.Act act)
         {
             live = new PrometheusModel(changed, Hashes).Apply(live, act.Step);

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -31,13 +31,15 @@ public sealed class PrometheusReviewedTests
     public async Task Change_worse_than_reviewed_is_held_until_it_matches_the_reviewed_plan_again()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 1 } };
+        var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { RestartCount = 1 } };
 
         var hold = Assert.IsType<ServerStep.HoldBack>(
             Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(reviewed, live)).Step
         );
         live = new PrometheusModel(reviewed, Hashes).Apply(live, hold);
-        var kept = HeldChange.Parse(PrometheusRendering.RenderConfirmed(reviewed, live).Metadata.Annotations[HeldChange.Annotation]);
+        var kept = HeldChange.Parse(
+            PrometheusRendering.RenderConfirmedFilesSecret(reviewed, live).Metadata.Annotations[HeldChange.Annotation]
+        );
         Assert.Equal(live.HeldChange, kept);
         foreach (var candidate in new[] { reviewed, Desired })
         {
@@ -52,7 +54,7 @@ public sealed class PrometheusReviewedTests
             Desired,
             live with
             {
-                HeldChange = live.HeldChange! with { Reviewed = live.HeldChange.Reviewed with { Restart = 2 } },
+                HeldChange = live.HeldChange! with { Reviewed = live.HeldChange.Reviewed with { RestartCount = 2 } },
             }
         );
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
@@ -65,7 +67,7 @@ public sealed class PrometheusReviewedTests
         var (live, _) = Walk(
             selecting with
             {
-                Reviewed = new(Where, true, null, false, 0, 0, 0, Restart: 1),
+                Reviewed = new(Where, true, null, false, 0, 0, 0, RestartCount: 1),
             },
             await (await RunningAsync(Desired())).SeenByAsync(selecting)
         );
@@ -85,7 +87,7 @@ public sealed class PrometheusReviewedTests
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var change = $"{ServerObjects.ComputeDesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
 
-        var (end, _) = Walk(Desired, live with { HeldChange = new(change, ReviewedOn(live).Reviewed! with { Restart = 0 }) });
+        var (end, _) = Walk(Desired, live with { HeldChange = new(change, ReviewedOn(live).Reviewed! with { RestartCount = 0 }) });
 
         Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.DecideNext(Desired, end).Blocker?.Rule);
         Assert.Equal(Desired.Commit, end.HeldChange!.Commit);
@@ -95,7 +97,7 @@ public sealed class PrometheusReviewedTests
     public async Task Hold_for_a_different_change_is_cleared()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        live = live with { HeldChange = new("another change", ReviewedOn(live).Reviewed! with { Restart = 0 }) };
+        live = live with { HeldChange = new("another change", ReviewedOn(live).Reviewed! with { RestartCount = 0 }) };
 
         var (end, steps) = Walk(Desired, live);
 
@@ -107,7 +109,7 @@ public sealed class PrometheusReviewedTests
     public async Task Change_in_progress_continues_even_if_it_is_worse_than_reviewed()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        var worse = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 0 } };
+        var worse = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { RestartCount = 0 } };
         live = new PrometheusModel(Desired, Hashes).Apply(live, new ServerStep.Begin());
 
         Assert.IsType<PrometheusStep.ApplyShard>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(worse, live)).Step);

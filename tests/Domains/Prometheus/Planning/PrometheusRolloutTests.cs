@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -150,7 +150,7 @@ public sealed class PrometheusRolloutTests
         var mended = Desired("externalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(mended);
         var model = new PrometheusModel(mended, Hashes);
-        live = live.With(0, 0, PrometheusScene.AsUnresponsive).With(0, 1, PrometheusScene.AsUnresponsive);
+        live = live.With(0, 0, PrometheusTestStates.AsUnresponsive).With(0, 1, PrometheusTestStates.AsUnresponsive);
         while (
             PrometheusPlanner.DecideNext(mended, live) is Decision<ServerStep>.Act { Step: not PrometheusStep.RestartReplica and var step }
         )

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -67,7 +67,7 @@ public sealed class PrometheusShardTests
 
         var live = await running.SeenByAsync(zoned);
 
-        var files = (PrometheusFiles)new PrometheusComparison(zoned, live, Hashes).FilePlan.Preferred!;
+        var files = (PrometheusFiles)new PrometheusComparison(zoned, live, Hashes).FilePlan.PreferredFiles!;
         Assert.Equal(running.Confirmed!.Shards[0].Digest, files.Shards[0].Digest);
         Assert.Equal(live.Rendered.Files!.Shards[1].Digest, files.Shards[1].Digest);
         Assert.DoesNotContain(PrometheusForecast.ComputeForecast(zoned, live).Warnings, IsAboutGaps);

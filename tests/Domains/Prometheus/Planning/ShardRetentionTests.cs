@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -86,9 +86,11 @@ public sealed class ShardRetentionTests
     public void Shard_removal_times_round_trip_through_serialization()
     {
         var moment = new DateTimeOffset(2026, 8, 1, 10, 0, 0, TimeSpan.Zero);
-        var read = ShardRetention.Read(ShardRetention.Write(ShardRetention.Read("1=2026-08-01T10:00:00Z 12=2026-08-02T10:00:00Z what")));
+        var read = ShardRetention.ParseRemovalTimes(
+            ShardRetention.FormatRemovalTimes(ShardRetention.ParseRemovalTimes("1=2026-08-01T10:00:00Z 12=2026-08-02T10:00:00Z what"))
+        );
 
         Assert.Equal([(1, moment), (12, moment.AddDays(1))], read.Select(entry => (entry.Key, entry.Value)));
-        Assert.Empty(ShardRetention.Read(null));
+        Assert.Empty(ShardRetention.ParseRemovalTimes(null));
     }
 }

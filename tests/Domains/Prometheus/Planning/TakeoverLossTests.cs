@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 

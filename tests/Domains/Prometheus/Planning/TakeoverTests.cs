@@ -6,7 +6,7 @@ using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using k8s.Models;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
@@ -179,7 +179,7 @@ public sealed class TakeoverTests
         var (end, steps) = Walk(desired, await (await RunningAsync(Desired(Spec + "80"))).SeenByAsync(desired));
 
         Assert.Contains("retention:\n      percentage: 90.5\n", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
-        Assert.Equal(desired.Retention, KeptHistory.Read(end.KeptHistory!.Write())?.Retention);
+        Assert.Equal(desired.Retention, KeptHistory.Read(end.KeptHistory!.FormatAnnotation())?.Retention);
         Assert.Empty(steps.OfType<ServerStep.Restart>());
     }
 

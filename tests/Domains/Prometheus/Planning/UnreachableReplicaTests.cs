@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using k8s.Models;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 

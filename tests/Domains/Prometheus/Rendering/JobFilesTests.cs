@@ -38,7 +38,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var files = await FilesAsync(Desired(Many));
         var more = await FilesAsync(Desired(Many + 50), files);
 
-        Assert.Equal(PrometheusLayout.FirstJobSecrets, files.Jobs.Length);
+        Assert.Equal(PrometheusLayout.InitialJobSecretCount, files.Jobs.Length);
         Assert.Equal(
             Enumerable.Range(0, Many).Select(GetName).Order(StringComparer.Ordinal),
             files.Jobs.SelectMany(ListJobs).Order(StringComparer.Ordinal)
@@ -47,7 +47,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         Assert.DoesNotContain("scrape_configs:", files.Shards[0].Text, StringComparison.Ordinal);
         Assert.All(
             files.Jobs,
-            jobs => Assert.DoesNotContain("$(SHARD)", JobFiles.Write(jobs, 0, 1, Desired(1).Spec, null), StringComparison.Ordinal)
+            jobs => Assert.DoesNotContain("$(SHARD)", JobFiles.RenderForShard(jobs, 0, 1, Desired(1).Spec, null), StringComparison.Ordinal)
         );
 
         // If the number of monitors drops again, the mounted Secrets remain in use, so that no pod is restarted.
@@ -103,10 +103,10 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     [Fact]
     public async Task Pods_restart_only_once_to_mount_the_job_Secrets()
     {
-        var running = (await PrometheusScene.RunningAsync(Desired(Few))).WithoutJobMounts();
+        var running = (await PrometheusTestStates.RunningAsync(Desired(Few))).WithoutJobMounts();
 
-        var (many, first) = PrometheusScene.Walk(Desired(Many), await running.SeenByAsync(Desired(Many)));
-        var (_, then) = PrometheusScene.Walk(Desired(Many + 50), await many.SeenByAsync(Desired(Many + 50)));
+        var (many, first) = PrometheusTestStates.Walk(Desired(Many), await running.SeenByAsync(Desired(Many)));
+        var (_, then) = PrometheusTestStates.Walk(Desired(Many + 50), await many.SeenByAsync(Desired(Many + 50)));
 
         Assert.Equal((2, 0), (Restarts(first), Restarts(then)));
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(Many), many));
@@ -118,7 +118,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     [Fact]
     public async Task New_monitor_is_loaded_before_an_added_shard_has_pods()
     {
-        var running = await PrometheusScene.RunningAsync(Desired(Many));
+        var running = await PrometheusTestStates.RunningAsync(Desired(Many));
         var desired = Desired(Many + 1, more: "shards: 2");
 
         var live = UntilPodsChange(desired, await running.SeenByAsync(desired));
@@ -130,7 +130,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         Assert.Equal(live.Rendered.Files!.Jobs, files.GetJobs(1));
         var written = Encoding.UTF8.GetString(PrometheusRendering.RenderJobs(desired, files, 1, 0).Data.Single().Value);
         Assert.Contains("modulus: 2\n", written, StringComparison.Ordinal);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusScene.Walk(desired, live).End));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusTestStates.Walk(desired, live).End));
     }
 
     [Theory]
@@ -144,19 +144,19 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
             metadata: {name: pay, namespace: monitoring}
             spec: {groups: [{name: a, rules: [{record: b, expr: "1"}]}]}
             """;
-        var running = (await PrometheusScene.RunningAsync(Desired(Few, more: "ruleSelector: {}"))).WithoutJobMounts();
+        var running = (await PrometheusTestStates.RunningAsync(Desired(Few, more: "ruleSelector: {}"))).WithoutJobMounts();
         var desired = Desired(Many, more: more, others: rule);
 
         var live = UntilPodsChange(desired, await running.SeenByAsync(desired));
 
         Assert.Contains("monitoring-pay.yaml", live.Confirmed!.Rules[0].Files.Keys);
         Assert.Equal(running.Confirmed!.Shards[0].Digest, live.Confirmed.Shards[0].Digest);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusScene.Walk(desired, live).End));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusTestStates.Walk(desired, live).End));
     }
 
     private static PrometheusLive UntilPodsChange(PrometheusDesired desired, PrometheusLive live)
     {
-        var model = new PrometheusModel(desired, PrometheusScene.Hashes);
+        var model = new PrometheusModel(desired, PrometheusTestStates.Hashes);
         while (PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
         {
             live = model.Apply(live, step);
@@ -244,7 +244,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         (await RenderAsync(desired, before)).Files!;
 
     private static async Task<RenderedFiles> RenderAsync(PrometheusDesired desired, PrometheusFiles? before) =>
-        (await (PrometheusScene.Nothing(desired) with { Confirmed = before }).SeenByAsync(desired)).Rendered;
+        (await (PrometheusTestStates.Nothing(desired) with { Confirmed = before }).SeenByAsync(desired)).Rendered;
 
     private static IEnumerable<string> ListJobs(MarkedJobs jobs) =>
         JobName()
@@ -262,7 +262,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         string more = "paused: false",
         string others = ""
     ) =>
-        PrometheusScene.Of([
+        PrometheusTestStates.Of([
             (
                 "main.yaml",
                 $$"""

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using k8s.Models;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
@@ -217,7 +217,7 @@ public sealed class PodFieldsTests
             [plain, renamed, uploading],
             desired => Assert.Equal(liveService, PrometheusHashes.Rendered.Service(desired, liveService))
         );
-        Assert.True(PrometheusRendering.IsGoverningService(plain, liveService));
+        Assert.True(PrometheusRendering.IsGoverningServiceHash(plain, liveService));
     }
 
     private static V1PodSpec Pod(string spec) => PrometheusRendering.RenderStatefulSet(Desired(spec), 0, 1).Spec.Template.Spec;

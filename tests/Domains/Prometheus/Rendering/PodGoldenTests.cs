@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Monitoring.Tests;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
@@ -53,7 +53,7 @@ public sealed class PodGoldenTests
                 Service = PrometheusRendering.RenderGoverningService(desired, null),
                 DisruptionBudget = PrometheusRendering.RenderDisruptionBudget(desired, shard),
                 ConfirmedMetadata = PrometheusRendering
-                    .RenderConfirmed(desired, Nothing(desired) with { ReachedHash = "reached" })
+                    .RenderConfirmedFilesSecret(desired, Nothing(desired) with { ReachedHash = "reached" })
                     .Metadata,
             }
         );

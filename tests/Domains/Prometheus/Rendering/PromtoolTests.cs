@@ -34,7 +34,7 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
 
     [Fact]
     public Task Promtool_accepts_the_configurations_rendered_from_project_cases() =>
-        AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
+        AcceptsAsync([.. GoldenRenderingCase.Names.Select(name => (name, GoldenRenderingCase.Read(name)))]);
 
     [Fact]
     [Tier(Tier.Long)]

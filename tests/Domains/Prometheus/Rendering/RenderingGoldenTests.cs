@@ -8,13 +8,13 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 /// </summary>
 public sealed class RenderingGoldenTests
 {
-    public static TheoryData<string> Cases => [.. OwnCase.Names];
+    public static TheoryData<string> Cases => [.. GoldenRenderingCase.Names];
 
     [Theory]
     [MemberData(nameof(Cases))]
     public void Configuration_of_each_shard_matches_the_golden_file(string name)
     {
-        var input = OwnCase.Read(name);
+        var input = GoldenRenderingCase.Read(name);
         var result = PrometheusConfiguration.Render(input);
         for (var shard = 0; shard < Math.Max(1, input.Spec["shards"].WholeNumber ?? 1); shard++)
         {
@@ -26,7 +26,7 @@ public sealed class RenderingGoldenTests
 
     private static void Matches(string file, string actual)
     {
-        var path = Path.Combine(OwnCase.Folder, file);
+        var path = Path.Combine(GoldenRenderingCase.Folder, file);
         if (GoldenFolder.Updating)
         {
             File.WriteAllText(path, actual);

@@ -60,7 +60,7 @@ public sealed class RuleDistributionTests
     public async Task Pods_restart_only_when_rules_outgrow_the_mounted_ConfigMaps()
     {
         var few = Desired(1);
-        var live = await PrometheusScene.RunningAsync(few);
+        var live = await PrometheusTestStates.RunningAsync(few);
         (live, var second) = await ThenAsync(live, 3);
         (live, var fourth) = await ThenAsync(live, 4);
         (live, var fifth) = await ThenAsync(live, 5);
@@ -76,7 +76,7 @@ public sealed class RuleDistributionTests
     private static async Task<(PrometheusLive End, ImmutableArray<ServerStep> Steps)> ThenAsync(PrometheusLive live, int maps)
     {
         var desired = Desired(maps);
-        var (end, steps) = PrometheusScene.Walk(desired, await live.SeenByAsync(desired));
+        var (end, steps) = PrometheusTestStates.Walk(desired, await live.SeenByAsync(desired));
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
         Assert.Equal(maps, end.RuleDigests.OfType<string>().Count());
         return (end, steps);
@@ -89,7 +89,7 @@ public sealed class RuleDistributionTests
 
     /// <summary>Returns a Prometheus whose rules need the given number of ConfigMaps.</summary>
     private static PrometheusDesired Desired(int maps) =>
-        PrometheusScene.Of([
+        PrometheusTestStates.Of([
             (
                 "main.yaml",
                 """

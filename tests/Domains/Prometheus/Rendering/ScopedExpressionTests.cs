@@ -68,7 +68,7 @@ public sealed class ScopedExpressionTests
     [InlineData("excludedFromEnforcement: [{resource: prometheusrules, namespace: team-a}]", "expr: sum(up)", "namespace: team-b")]
     public void Rule_expressions_and_labels_are_restricted_to_their_namespace(string excluded, string expression, string label)
     {
-        var rule = Planning.PrometheusScene.Of(
+        var rule = Planning.PrometheusTestStates.Of(
             (
                 "main.yaml",
                 $$$"""

@@ -64,7 +64,7 @@ internal static class UpstreamCase
         var spec = new SpecNode(prometheus.GetProperty("spec").Clone());
         return Flag(options, "topologySharding") || !spec["shardingStrategy"].Exists
             ? spec
-            : spec.With(new JsonObject { ["shardingStrategy"] = null });
+            : spec.WithFields(new JsonObject { ["shardingStrategy"] = null });
     }
 
     private static ImmutableSortedDictionary<string, MonitorObject> Objects(JsonElement root, string field)

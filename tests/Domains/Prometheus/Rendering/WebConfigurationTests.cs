@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
-using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

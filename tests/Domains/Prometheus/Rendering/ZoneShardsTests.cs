@@ -18,7 +18,7 @@ public sealed class ZoneShardsTests
             for (var perZone = 1; perZone <= 5; perZone++)
             {
                 var shards = ZoneShards.FromSpec(Spec(zones, zones * perZone))!;
-                Assert.Equal(perZone, shards.PerZone);
+                Assert.Equal(perZone, shards.ShardsPerZone);
                 Assert.Equal(
                     zones * perZone,
                     Enumerable
@@ -49,7 +49,7 @@ public sealed class ZoneShardsTests
     [Fact]
     public void Shard_is_scheduled_in_its_zone_and_selects_the_targets_of_that_zone()
     {
-        var desired = PrometheusScene.Desired(
+        var desired = PrometheusTestStates.Desired(
             "shards: 4\nnodeSelector: {disk: fast}\nshardingStrategy: {mode: Topology, topology: {values: [north, south]}}"
         );
 

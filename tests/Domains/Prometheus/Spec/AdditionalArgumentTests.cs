@@ -141,7 +141,7 @@ public sealed class AdditionalArgumentTests
             $"{Uploading}\nversion: v3.9.0",
         ];
         var renderedFlags = documents
-            .SelectMany(document => PrometheusArguments.Render(PrometheusScene.Desired(document), "a", "b"))
+            .SelectMany(document => PrometheusArguments.Render(PrometheusTestStates.Desired(document), "a", "b"))
             .Select(argument => PrometheusFlags.Prometheus.GetFlagName(argument.Split('=')[0][2..]))
             .ToHashSet();
 
@@ -250,7 +250,7 @@ public sealed class AdditionalArgumentTests
 
     private static V1Container GetSidecar(string spec) =>
         PrometheusRendering
-            .RenderStatefulSet(PrometheusScene.Desired(spec), 0, 1)
+            .RenderStatefulSet(PrometheusTestStates.Desired(spec), 0, 1)
             .Spec.Template.Spec.Containers.Single(container => container.Name == ThanosSidecar.ContainerName);
 
     private static ImmutableArray<Finding> Findings(string field, params string[] arguments) =>

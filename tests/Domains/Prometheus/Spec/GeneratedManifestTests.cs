@@ -85,9 +85,9 @@ public sealed class GeneratedManifestTests
             document =>
             {
                 var desired = Desired(document);
-                var secret = PrometheusRendering.RenderConfirmed(desired, new() { Cluster = desired.Cluster });
+                var secret = PrometheusRendering.RenderConfirmedFilesSecret(desired, new() { Cluster = desired.Cluster });
                 var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(PrometheusDomain.RestoreDocument(desired.Cluster, followed));
+                var read = Desired(PrometheusDomain.RestorePrometheusManifest(desired.Cluster, followed));
                 var fromGit = Text(desired);
                 var fromKubernetes = Text(read);
                 return FindError(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");

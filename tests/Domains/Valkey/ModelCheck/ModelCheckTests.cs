@@ -31,8 +31,8 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         var reconciler = new ModeledOperator(removed);
         var replica = new Node(0, 0) { IsOutdated = true };
         var start = new World(new(null, null) { IsOutdated = true }, replica, replica, Record: 0, faults);
-        var visits = new Dictionary<World, Visit> { [start] = new(start, "start", null) };
-        var queue = new Queue<Visit>(visits.Values);
+        var visits = new Dictionary<World, SearchNode> { [start] = new(start, "start", null) };
+        var queue = new Queue<SearchNode>(visits.Values);
         while (queue.TryDequeue(out var visit))
         {
             var world = visit.World;
@@ -62,7 +62,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         output.WriteLine($"{visits.Count} states");
         return FindDeadEnd(visits.Values, reconciler) is { } deadEnd ? Report("the cluster cannot converge", deadEnd) : null;
 
-        Visit Reach((object Action, World Next) move, Visit from)
+        SearchNode Reach((object Action, World Next) move, SearchNode from)
         {
             move.Next = reconciler.Normalize(move.Next);
             if (!visits.TryGetValue(move.Next, out var visit))
@@ -118,10 +118,10 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         }
     }
 
-    private static Visit? FindDeadEnd(IReadOnlyCollection<Visit> visits, ModeledOperator reconciler)
+    private static SearchNode? FindDeadEnd(IReadOnlyCollection<SearchNode> visits, ModeledOperator reconciler)
     {
         var converging = visits.Where(visit => reconciler.IsConverged(visit.World)).ToHashSet();
-        var queue = new Queue<Visit>(converging);
+        var queue = new Queue<SearchNode>(converging);
         while (queue.TryDequeue(out var visit))
         {
             foreach (var predecessor in visit.Predecessors.Where(converging.Add))
@@ -133,7 +133,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         return visits.FirstOrDefault(visit => !converging.Contains(visit));
     }
 
-    private string Report(string violation, Visit last)
+    private string Report(string violation, SearchNode last)
     {
         var path = new Stack<object>();
         for (var visit = last; visit is not null; visit = visit.Parent)
@@ -145,11 +145,11 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         return violation;
     }
 
-    private sealed class Visit(World world, object action, Visit? parent)
+    private sealed class SearchNode(World world, object action, SearchNode? parent)
     {
         public World World => world;
         public object Action => action;
-        public Visit? Parent => parent;
-        public List<Visit> Predecessors { get; } = [];
+        public SearchNode? Parent => parent;
+        public List<SearchNode> Predecessors { get; } = [];
     }
 }

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Valkey.Tests.ModelCheck;
 /// <summary>Runs the real planner and the writes of the real steps on a <see cref="World"/>.</summary>
 internal sealed class ModeledOperator(Safeguard removed)
 {
-    private static readonly ValkeyDesired Desired = Scene.Desire();
-    private static readonly ValkeyLive Healthy = Scene.Converge(Desired);
+    private static readonly ValkeyDesired Desired = ValkeyTestStates.Desire();
+    private static readonly ValkeyLive Healthy = ValkeyTestStates.Converge(Desired);
 
     private readonly List<ValkeyRecord> _records = [Healthy.Record!];
     private readonly List<(Write Write, int Next)> _pending = [default];

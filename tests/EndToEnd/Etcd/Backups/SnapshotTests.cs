@@ -39,7 +39,7 @@ public sealed class SnapshotTests
                 ),
             cancellationToken
         );
-        await run.KubectlAsync(["wait", "--for=delete", "pod/orders-snapshot", Patience.Argument], cancellationToken);
+        await run.KubectlAsync(["wait", "--for=delete", "pod/orders-snapshot", TestWaitLimit.Argument], cancellationToken);
         Assert.Equal(
             "",
             await run.KubectlAsync(["get", "configmap", "orders-snapshot-request", "--ignore-not-found", "-o", "name"], cancellationToken)

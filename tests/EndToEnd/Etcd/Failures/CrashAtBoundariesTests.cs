@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Kills the operator at every write of each change (<see cref="BoundaryWalk"/>).</summary>
+/// <summary>Kills the operator at every write of each change (<see cref="CrashAtEveryWrite"/>).</summary>
 [Tier(Tier.Nightly)]
 public sealed class CrashAtBoundariesTests
 {

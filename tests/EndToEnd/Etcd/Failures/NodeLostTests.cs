@@ -48,7 +48,10 @@ public sealed partial class NodeLostTests
         var first = await run.NodeAsync("orders-1", Token);
         var second = await run.NodeAsync("orders-2", Token);
 
-        var drained = await run.KubectlAsync(["drain", first, "--ignore-daemonsets", "--delete-emptydir-data", Patience.Argument], Token);
+        var drained = await run.KubectlAsync(
+            ["drain", first, "--ignore-daemonsets", "--delete-emptydir-data", TestWaitLimit.Argument],
+            Token
+        );
         Assert.Contains("pod/orders-1-0 evicted", drained, StringComparison.Ordinal);
         var refused = await run.TryKubectlAsync(["drain", second, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=8s"], Token);
         Assert.NotEqual(0, refused.ExitCode);

@@ -82,7 +82,7 @@ public sealed class ImportTests
     public async Task TLS_cluster_is_imported_once_a_client_Secret_is_provided()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
-        using var authority = new CompanyAuthority("shop");
+        using var authority = new CorporateCa("shop");
         var (certificate, key) = authority.Issue("*.shop-peers.default.svc", "shop.default.svc");
         await run.PutSecretAsync("shop-tls", certificate, key, Token, authority.Certificate);
         await run.BeginForeignAsync(ForeignEtcd.Yaml(1, Version, "shop-tls"), "shop", 1, Token);

@@ -19,7 +19,7 @@ public sealed class LargeDatabaseTests
         await using var run = await EtcdRun.StartAsync(version, Token, grace: Grace);
 
         // The operator logs nothing while a member or the snapshot pod copies the database.
-        run.Watchdog.StallLimit = Patience.Left;
+        run.Watchdog.StallLimit = TestWaitLimit.Left;
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Options, storage: "10Gi"), 1, Token);
         await FillAsync(run);
 
@@ -35,7 +35,7 @@ public sealed class LargeDatabaseTests
         await run.ConvergedAsync(commit, 2, Token);
         Assert.Contains("received and saved database snapshot", await run.LogAsync("orders-1", Token), StringComparison.Ordinal);
 
-        await run.SnapshotAsync("etcd/orders", Token, seconds: (int)Patience.Left.TotalSeconds);
+        await run.SnapshotAsync("etcd/orders", Token, seconds: (int)TestWaitLimit.Left.TotalSeconds);
 
         var snapshot = Assert.Single(Directory.EnumerateFiles(run.Sandbox.Folder, "snapshot-1.db", SearchOption.AllDirectories));
         Assert.InRange(new FileInfo(snapshot).Length, DatabaseBytes, long.MaxValue);

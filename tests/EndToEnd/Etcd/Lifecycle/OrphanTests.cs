@@ -11,12 +11,12 @@ public sealed class OrphanTests
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), cancellationToken, "  suspend: true");
         await run.UntilAsync("suspended", status => status.Phase == "Suspended", cancellationToken);
         await run.KubectlAsync(
-            ["wait", "--for=jsonpath={.status.phase}=Suspended", "etcdcluster/orders", Patience.Argument],
+            ["wait", "--for=jsonpath={.status.phase}=Suspended", "etcdcluster/orders", TestWaitLimit.Argument],
             cancellationToken
         );
 
         await run.WithdrawAsync(cancellationToken);
-        await run.KubectlAsync(["wait", "--for=delete", "etcdcluster/orders", Patience.Argument], cancellationToken);
+        await run.KubectlAsync(["wait", "--for=delete", "etcdcluster/orders", TestWaitLimit.Argument], cancellationToken);
         Assert.Equal(
             "",
             (

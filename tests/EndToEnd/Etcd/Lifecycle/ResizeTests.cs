@@ -53,7 +53,7 @@ public sealed class ResizeTests
         await run.KubectlAsync(["create", "quota", "few", "--hard=pods=1"], cancellationToken);
 
         // A ResourceQuota takes effect only after its controller has counted the pods.
-        await run.KubectlAsync(["wait", "quota/few", "--for=jsonpath={.status.used.pods}=1", Patience.Argument], cancellationToken);
+        await run.KubectlAsync(["wait", "quota/few", "--for=jsonpath={.status.used.pods}=1", TestWaitLimit.Argument], cancellationToken);
         var commit = await run.CommitSizeAsync(2, cancellationToken);
         await run.UntilAsync(
             "the quota's words",

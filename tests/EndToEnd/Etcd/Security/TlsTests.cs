@@ -156,7 +156,7 @@ public sealed class TlsTests
             "orders-client.default.svc",
             "localhost",
         ];
-        using var company = new CompanyAuthority("company 1");
+        using var company = new CorporateCa("company 1");
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         var commit = await run.CommitAsync(1, version, Token, ProvidedTls);
@@ -176,7 +176,7 @@ public sealed class TlsTests
         Assert.Equal(before, await run.IdentitiesAsync(Token));
 
         // Certificates from a different CA take effect only after all members trust that CA.
-        using var other = new CompanyAuthority("company 2");
+        using var other = new CorporateCa("company 2");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var mounted = run.FollowCertificatesAsync(over.Token);
         await PutCertificatesAsync(run, other, names);
@@ -327,12 +327,12 @@ public sealed class TlsTests
     /// <returns>The key identifier of the new CA.</returns>
     private static async Task<string> PutAuthorityAsync(EtcdRun run, string name)
     {
-        using var authority = new CompanyAuthority(name);
+        using var authority = new CorporateCa(name);
         await run.PutSecretAsync("company-ca", authority.Certificate, authority.Key, Token);
         return authority.KeyId;
     }
 
-    private static async Task PutCertificatesAsync(EtcdRun run, CompanyAuthority authority, params string[] names)
+    private static async Task PutCertificatesAsync(EtcdRun run, CorporateCa authority, params string[] names)
     {
         var member = authority.Issue(names);
         var client = authority.Issue();

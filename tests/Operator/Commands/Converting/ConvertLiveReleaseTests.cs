@@ -122,9 +122,7 @@ public sealed class ConvertLiveReleaseTests : IDisposable
         var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         await client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = "metrics" } }, cancellationToken: Token);
-        foreach (
-            var definition in new[] { MonitoringDefinitions.Of("Prometheus", "prometheuses"), MonitoringDefinitions.Of("Alertmanager") }
-        )
+        foreach (var definition in new[] { MonitoringCrds.Of("Prometheus", "prometheuses"), MonitoringCrds.Of("Alertmanager") })
         {
             await client.CustomObjects.CreateClusterCustomObjectAsync(
                 definition,

@@ -276,7 +276,7 @@ public sealed class CustomResourceTests
         copy["spec"]!["grace"] = "5m";
         copy.AsObject().Remove("status");
         await KubectlAsync(world, "create", "-f", world.Write("payments.json", copy.ToJsonString()));
-        await KubectlAsync(world, "wait", "--for=jsonpath={.status.phase}=Unmanaged", Patience.Argument, Payments);
+        await KubectlAsync(world, "wait", "--for=jsonpath={.status.phase}=Unmanaged", TestWaitLimit.Argument, Payments);
         var rejected = JsonNode.Parse(await KubectlAsync(world, "get", Payments, "-o", "json"))!;
         var ready = rejected["status"]!["conditions"]!.AsArray().Single()!;
         Assert.Equal(
@@ -287,7 +287,7 @@ public sealed class CustomResourceTests
         Assert.True(JsonNode.DeepEquals(copy["spec"], rejected["spec"]));
 
         world.Commit("payments.yaml", _ => world.Document.Replace("orders", "payments", StringComparison.Ordinal));
-        await KubectlAsync(world, "wait", "--for=jsonpath={.status.phase}=Progressing", Patience.Argument, Payments);
+        await KubectlAsync(world, "wait", "--for=jsonpath={.status.phase}=Progressing", TestWaitLimit.Argument, Payments);
         var resource = JsonNode.Parse(await KubectlAsync(world, "get", Payments, "-o", "json"))!;
         Assert.Equal((3, null), (resource["spec"]!["size"]!.GetValue<int>(), resource["spec"]!["grace"]));
         Assert.Equal(rejected["metadata"]!["uid"]!.GetValue<string>(), resource["metadata"]!["uid"]!.GetValue<string>());

@@ -59,14 +59,14 @@ public sealed class EventWriterTests
 
     [Fact]
     public async Task Replica_without_the_Lease_writes_no_events() =>
-        Assert.Empty(await WriteAsync(new Lost(), new ClusterEvent(Orders, ClusterEventKind.Step, "AddLearner", "add")));
+        Assert.Empty(await WriteAsync(new LostLeadership(), new ClusterEvent(Orders, ClusterEventKind.Step, "AddLearner", "add")));
 
     [Fact]
     public async Task Rejected_events_do_not_block_later_events()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         var refused = 0;
-        using var client = new Kubernetes(api.ClientConfiguration(), new Refusing(() => ++refused <= 2));
+        using var client = new Kubernetes(api.ClientConfiguration(), new RejectingHandler(() => ++refused <= 2));
         var writer = new EventWriter(
             client,
             Modules.AllKinds,
@@ -119,12 +119,12 @@ public sealed class EventWriterTests
     private static async Task<IReadOnlyList<Corev1Event>> EventsAsync(Kubernetes client) =>
         [.. (await client.CoreV1.ListNamespacedEventAsync("default", cancellationToken: Token)).Items];
 
-    private sealed class Lost : ILeadership
+    private sealed class LostLeadership : ILeadership
     {
         public bool IsLeader => false;
     }
 
-    private sealed class Refusing(Func<bool> refuses) : DelegatingHandler
+    private sealed class RejectingHandler(Func<bool> refuses) : DelegatingHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.Method == HttpMethod.Post && refuses()

@@ -128,7 +128,7 @@ internal sealed class PageSample
             );
         }
 
-        var review = Review([]) with { TotalClusters = 5, Clusters = [ReviewScaleUp()] };
+        var review = Review([]) with { TotalClusterCount = 5, Clusters = [ReviewScaleUp()] };
         State.PullRequests.Set("platform", [new("platform", 128, "Scale billing to five members", "billing-team", review)]);
         return this;
     }
@@ -282,7 +282,7 @@ internal sealed class PageSample
         new()
         {
             Head = "9d8c7b6a5f4e3d2c1b0a9f8e7d6c5b4a39281706",
-            TotalClusters = 3,
+            TotalClusterCount = 3,
             Clusters = [],
             Findings = findings,
         };

@@ -113,18 +113,18 @@ public sealed class DriftFilesTests
         var later = Drifts.Select(entry => entry with { FirstSeen = Noon.AddDays(1) }).ToImmutableArray();
         var seen = FirstSeen.FromFiles(written);
 
-        var first = seen.RestoreTimes(Report(Orders, later)).Drifts;
+        var first = seen.PruneAndRestoreTimes(Report(Orders, later)).Drifts;
         Assert.Equal([Noon, Noon, Noon, Noon.AddDays(1)], first.Select(entry => entry.FirstSeen));
 
         // The first-seen time is reset if the live value changes, or if a resolved difference reappears.
         var moved = later.SetItem(0, later[0] with { Fact = later[0].Fact with { Live = "2" } });
-        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, moved)).Drifts[0].FirstSeen);
-        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, later)).Drifts[0].FirstSeen);
-        Assert.Equal(Noon, seen.RestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.PruneAndRestoreTimes(Report(Orders, moved)).Drifts[0].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.PruneAndRestoreTimes(Report(Orders, later)).Drifts[0].FirstSeen);
+        Assert.Equal(Noon, seen.PruneAndRestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
 
         var repaired = later.SetItem(1, later[1] with { ResolvedAt = Noon.AddDays(2) });
-        Assert.Equal(Noon, seen.RestoreTimes(Report(Orders, repaired)).Drifts[1].FirstSeen);
-        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
+        Assert.Equal(Noon, seen.PruneAndRestoreTimes(Report(Orders, repaired)).Drifts[1].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.PruneAndRestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
     }
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class DriftFilesTests
     {
         var seen = FirstSeen.FromFiles([new("drift/default/orders.yaml", content)]);
 
-        Assert.Equal(Drifts.AsEnumerable(), seen.RestoreTimes(Report(Orders, Drifts)).Drifts);
+        Assert.Equal(Drifts.AsEnumerable(), seen.PruneAndRestoreTimes(Report(Orders, Drifts)).Drifts);
     }
 
     /// <summary>Returns the drift files of the status branch.</summary>

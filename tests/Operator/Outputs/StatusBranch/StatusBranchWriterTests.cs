@@ -215,8 +215,8 @@ public sealed class StatusBranchWriterTests : IDisposable
         Report(3, "1/3 healthy");
         Report(5, "2/3 healthy");
         Report(3, "2/3 healthy");
-        _state.Clusters.MarkFullyListed(Repository, released: [Of(9)], orphans: [Of(9)]);
-        _state.Clusters.MarkFullyListed(Repository, released: [Of(11)], orphans: [Of(9)]);
+        _state.Clusters.MarkFullyListedAndUpdateOrphans(Repository, releasedClusters: [Of(9)], orphans: [Of(9)]);
+        _state.Clusters.MarkFullyListedAndUpdateOrphans(Repository, releasedClusters: [Of(11)], orphans: [Of(9)]);
         await _writer.WriteAsync(Token);
 
         Assert.Equal([Of(3), Of(5), Of(9)], RenderedSince(before));

@@ -36,8 +36,8 @@ public sealed class StatusTreeTests
         Assert.Contains($"cluster: {Prometheus}\n", both["status/shop/prometheus-main.yaml"], StringComparison.Ordinal);
         Assert.Contains("(shop/etcd.prometheus-main.yaml)", Summary(), StringComparison.Ordinal);
 
-        _state.Clusters.MarkFullyListed(Repository, released: [Prometheus], orphans: []);
-        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
+        _state.Clusters.MarkFullyListedAndUpdateOrphans(Repository, releasedClusters: [Prometheus], orphans: []);
+        _tree.RenderChangedClusters([Prometheus], FirstSeen.FromFiles([]));
         Assert.Equal(["status/shop/prometheus-main.yaml"], Files().Keys);
     }
 
@@ -66,7 +66,7 @@ public sealed class StatusTreeTests
         Assert.Equal(earlier, tree.GetFiles(new(Repository, null, null, [])));
 
         // The repository has now been read completely, and defines only one of the two clusters.
-        known.MarkFullyListed(Repository, released: [], orphans: []);
+        known.MarkFullyListedAndUpdateOrphans(Repository, releasedClusters: [], orphans: []);
         var files = tree.GetFiles(new(Repository, null, null, []));
         Assert.Equal(
             ["status/README.md", "status/shop/etcd.prometheus-main.yaml"],
@@ -75,7 +75,7 @@ public sealed class StatusTreeTests
         Assert.Contains("| as desired |", files["status/README.md"], StringComparison.Ordinal);
 
         known.StoreReport(Repository, ClusterReport.CreateUnobserved(Etcd, revision: null) with { Uid = "etcd", Summary = "1/1 healthy" });
-        tree.Update([Etcd], FirstSeen.FromFiles([]));
+        tree.RenderChangedClusters([Etcd], FirstSeen.FromFiles([]));
         Assert.Contains("1/1 healthy", tree.GetFiles(new(Repository, null, null, []))["status/README.md"], StringComparison.Ordinal);
     }
 
@@ -91,7 +91,7 @@ public sealed class StatusTreeTests
                 Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
             }
         );
-        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
+        _tree.RenderChangedClusters([Prometheus], FirstSeen.FromFiles([]));
 
         Assert.Contains("| 1 selected resource rejected or skipped |\n", Summary(), StringComparison.Ordinal);
         Assert.EndsWith(
@@ -113,7 +113,7 @@ public sealed class StatusTreeTests
                 Skipped = [.. Enumerable.Range(0, 1005).Select(index => new SkippedResource($"part {index}"))],
             }
         );
-        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
+        _tree.RenderChangedClusters([Prometheus], FirstSeen.FromFiles([]));
 
         Assert.Contains("| 1005 selected resources ", Summary(), StringComparison.Ordinal);
         Assert.Matches(@"\n- and 5 more .*\n\z", Summary());
@@ -145,7 +145,7 @@ public sealed class StatusTreeTests
                 Summary = "as desired",
             }
         );
-        _tree.Update([cluster], FirstSeen.FromFiles([]));
+        _tree.RenderChangedClusters([cluster], FirstSeen.FromFiles([]));
         return Files();
     }
 

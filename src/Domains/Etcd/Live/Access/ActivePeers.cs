@@ -36,7 +36,7 @@ internal static partial class ActivePeers
         };
         try
         {
-            var peerIds = Parse(await client.GetStringAsync($"{metricsUrl}/metrics", linkedCancellation.Token));
+            var peerIds = ParsePeerIds(await client.GetStringAsync($"{metricsUrl}/metrics", linkedCancellation.Token));
             EtcdMetrics.RecordCall("Metrics", "ok", time.GetElapsedTime(startedAt));
             return peerIds;
         }
@@ -52,7 +52,7 @@ internal static partial class ActivePeers
     }
 
     /// <returns>The IDs of the connected peers, or null if the text contains no peer metrics.</returns>
-    internal static IReadOnlySet<ulong>? Parse(string metrics)
+    internal static IReadOnlySet<ulong>? ParsePeerIds(string metrics)
     {
         var peerSamples = PeerMetricRegex().Matches(metrics);
         if (peerSamples.Count == 0)

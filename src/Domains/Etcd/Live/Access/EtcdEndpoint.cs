@@ -87,7 +87,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             response.RaftIndex,
             response.RaftAppliedIndex,
             response.IsLearner,
-            LinearizableRead: false,
+            ServesLinearizableReads: false,
             response.Version,
             response.DbSize,
             [.. ownAlarmNames]
@@ -95,7 +95,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         {
             DbSizeInUseBytes = response.DbSizeInUse,
             Revision = response.Header.Revision,
-            Certificate = _certificateSerial,
+            CertificateSerial = _certificateSerial,
             OtherAlarms = [.. alarms.Where(alarm => alarm.MemberId != memberId)],
             StorageVersion = ParseVersionOrNull(response.StorageVersion),
             DowngradeTarget = ParseVersionOrNull(downgradeVersion),
@@ -152,7 +152,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     private static CallOptions CreateOptions(CancellationToken cancellationToken) => new(cancellationToken: cancellationToken);
 
     internal async Task<T> CallAsync<T>(
-        string call,
+        string methodName,
         Func<CancellationToken, AsyncUnaryCall<T>> send,
         CancellationToken cancellationToken,
         TimeSpan? timeout = null
@@ -166,20 +166,20 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         {
             using var pendingCall = send(linkedCancellation.Token);
             var response = await pendingCall.ResponseAsync;
-            EtcdMetrics.RecordCall(call, "ok", _time.GetElapsedTime(startedAt));
+            EtcdMetrics.RecordCall(methodName, "ok", _time.GetElapsedTime(startedAt));
             return response;
         }
         catch (Exception exception)
             when ((exception is RpcException or OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
             TimeSpan? expiredTimeout = timeoutSource.IsCancellationRequested ? effectiveTimeout : null;
-            var callError = EtcdCallException.FromError(Url, call, exception, expiredTimeout);
-            EtcdMetrics.RecordCall(call, callError.Failure.ToString(), _time.GetElapsedTime(startedAt));
+            var callError = EtcdCallException.FromError(Url, methodName, exception, expiredTimeout);
+            EtcdMetrics.RecordCall(methodName, callError.Failure.ToString(), _time.GetElapsedTime(startedAt));
             throw callError;
         }
         catch (RpcException exception)
         {
-            throw new OperationCanceledException($"etcd {call} at {Url} was cancelled", exception, cancellationToken);
+            throw new OperationCanceledException($"etcd {methodName} at {Url} was cancelled", exception, cancellationToken);
         }
     }
 

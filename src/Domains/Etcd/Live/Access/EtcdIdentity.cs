@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// The client certificate and the trusted CAs with which the operator connects to a member. Changing the identity requires a new
 /// connection.
 /// </summary>
-public sealed class EtcdIdentity(KeyPair keyPair, string trust) : IEquatable<EtcdIdentity>
+public sealed class EtcdIdentity(KeyPair keyPair, string trustBundle) : IEquatable<EtcdIdentity>
 {
     /// <summary>
     /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
@@ -31,15 +31,15 @@ public sealed class EtcdIdentity(KeyPair keyPair, string trust) : IEquatable<Etc
             ClientCertificateContext = ClientCertificate,
         };
 
-    public bool Equals(EtcdIdentity? other) => other is not null && other.Certificate == keyPair.Certificate && other.Trust == trust;
+    public bool Equals(EtcdIdentity? other) => other is not null && other.Certificate == keyPair.Certificate && other.Trust == trustBundle;
 
     public override bool Equals(object? obj) => Equals(obj as EtcdIdentity);
 
-    public override int GetHashCode() => HashCode.Combine(keyPair.Certificate, trust);
+    public override int GetHashCode() => HashCode.Combine(keyPair.Certificate, trustBundle);
 
     internal string Certificate => keyPair.Certificate;
 
-    internal string Trust => trust;
+    internal string Trust => trustBundle;
 
     private X509ChainPolicy Policy => LazyInitializer.EnsureInitialized(ref field, CreatePolicy);
 
@@ -60,7 +60,7 @@ public sealed class EtcdIdentity(KeyPair keyPair, string trust) : IEquatable<Etc
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
         };
-        policy.CustomTrustStore.ImportFromPem(trust);
+        policy.CustomTrustStore.ImportFromPem(trustBundle);
         return policy;
     }
 }

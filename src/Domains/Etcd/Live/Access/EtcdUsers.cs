@@ -21,7 +21,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     public async Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken)
     {
         var status = await SendAsync("AuthStatus", options => client.AuthStatusAsync(new(), options), cancellationToken);
-        if (previous is not null && previous.Revision == status.AuthRevision && previous.IsOn == status.Enabled)
+        if (previous is not null && previous.Revision == status.AuthRevision && previous.IsEnabled == status.Enabled)
         {
             return previous;
         }

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// </summary>
 public interface IEtcdEndpoint : IDisposable
 {
-    /// <summary>Returns the member's status. <see cref="EndpointStatus.LinearizableRead"/> is always false in the result.</summary>
+    /// <summary>Returns the member's status. <see cref="EndpointStatus.ServesLinearizableReads"/> is always false in the result.</summary>
     Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken);
 
     /// <summary>Performs a linearizable read, which fails if the member cannot reach a quorum.</summary>

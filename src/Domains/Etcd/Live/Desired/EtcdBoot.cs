@@ -10,13 +10,13 @@ public static class EtcdBoot
     public static string FormatSingleMember(EtcdNames names, int index, bool encrypted = false) =>
         $"{names.GetMemberName(index)}={names.GetPeerUrl(index, encrypted)}";
 
-    public static BootLive Read(EtcdNames names, int index, IDictionary<string, string>? data)
+    public static BootLive ParseConfigMap(EtcdNames names, int index, IDictionary<string, string>? variables)
     {
-        var initialCluster = GetVariableOrEmpty(data, InitialClusterKey);
+        var initialCluster = GetVariableOrEmpty(variables, InitialClusterKey);
         var listsOnlyItself =
             initialCluster == FormatSingleMember(names, index) || initialCluster == FormatSingleMember(names, index, encrypted: true);
-        var isSealed = GetVariableOrEmpty(data, StateKey) == "existing" && listsOnlyItself;
-        var clusterToken = GetVariableOrEmpty(data, TokenKey);
+        var isSealed = GetVariableOrEmpty(variables, StateKey) == "existing" && listsOnlyItself;
+        var clusterToken = GetVariableOrEmpty(variables, TokenKey);
         return new(isSealed, initialCluster) { Token = string.IsNullOrEmpty(clusterToken) ? null : clusterToken };
     }
 

@@ -3,7 +3,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>
 /// The choices in a member's pod that do not come from the manifest, but from the operator's release and configuration. A member keeps the
 /// defaults from which it was rendered until a change restarts it. To change a default, add a property here, keep the previous rendering
-/// for the value <c>false</c>, and list the previous combination in <see cref="ListKnown"/>.
+/// for the value <c>false</c>, and list the previous combination in <see cref="ListPossibleMemberDefaults"/>.
 /// </summary>
 public readonly record struct EtcdDefaults
 {
@@ -27,7 +27,7 @@ public readonly record struct EtcdDefaults
     public bool FitsQuota { get; init; }
 
     /// <summary>Lists the defaults that an existing member of the same cluster may have, starting with these defaults.</summary>
-    public IEnumerable<EtcdDefaults> ListKnown()
+    public IEnumerable<EtcdDefaults> ListPossibleMemberDefaults()
     {
         yield return this;
         yield return this with

@@ -66,25 +66,25 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>The earlier versions of the manifest that this operator process has read from Git, newest first.</summary>
-    public ImmutableArray<AcceptedSpec> Earlier { get; init; } = [];
+    public ImmutableArray<AcceptedSpec> EarlierVersions { get; init; } = [];
 
     /// <summary>
     /// The name of the third-party operator for which the manifest was written. Null if the manifest uses this operator's own format.
     /// </summary>
-    public string? WrittenFor { get; init; }
+    public string? ThirdPartyOperatorName { get; init; }
 
-    public EtcdDesired WithHistory(EtcdDesired? before)
+    public EtcdDesired WithEarlierVersionsFrom(EtcdDesired? previousDesired)
     {
-        if (before is not { IsFromGit: true })
+        if (previousDesired is not { IsFromGit: true })
         {
             return this;
         }
 
-        var earlierVersions = before
-            .Earlier.Prepend(before.Source)
+        var earlierVersions = previousDesired
+            .EarlierVersions.Prepend(previousDesired.Source)
             .Where(version => version.BlobId != Source.BlobId)
             .DistinctBy(version => version.BlobId);
-        return this with { Earlier = [.. earlierVersions.Take(MaxEarlierVersions)] };
+        return this with { EarlierVersions = [.. earlierVersions.Take(MaxEarlierVersions)] };
     }
 
     /// <summary>Returns the spec with the specified Git blob ID, or null if this operator process has not read that blob.</summary>
@@ -95,7 +95,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             return null;
         }
 
-        return Earlier.Prepend(Source).FirstOrDefault(version => version.BlobId == blobId)?.Spec;
+        return EarlierVersions.Prepend(Source).FirstOrDefault(version => version.BlobId == blobId)?.Spec;
     }
 
     public EtcdSpec Spec => Source.Spec;
@@ -133,11 +133,11 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public EtcdTarget CreateTarget(AcceptedSpec source, EtcdLive live) =>
         new(Cluster, Owner, Repository, source)
         {
-            Transport = EtcdTransport.Choose(source.Spec, live),
+            Transport = EtcdTransport.ChooseNextStage(source.Spec, live),
             Defaults = Defaults with { FitsQuota = live.Record is { FitsQuota: true } },
             HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
             OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
-            KeepsChanges = KeepsChanges(source.Spec, live),
+            KeepsManualEdits = KeepsManualEdits(source.Spec, live),
             PreviousSpec = live.Record?.Waiting is { } waiting ? GetPreviousSpec(waiting) : source.Spec,
         };
 
@@ -169,7 +169,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public int? KnownNextIndex { get; init; }
 
     /// <summary>The reason why the cluster's previous status could not be read from Git, or null if there was no error.</summary>
-    public string? StatusUnread { get; init; }
+    public string? StatusReadError { get; init; }
 
     /// <summary>The digests of the changes that a user has approved in the manifest.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
@@ -186,8 +186,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// Returns true if the operator must report drift without correcting it. This applies if the cluster is in <c>report</c> mode and its
     /// manifest has been fully applied.
     /// </summary>
-    public bool KeepsChanges(EtcdLive live) => KeepsChanges(Spec, live);
+    public bool KeepsManualEdits(EtcdLive live) => KeepsManualEdits(Spec, live);
 
-    private bool KeepsChanges(EtcdSpec spec, EtcdLive live) =>
+    private bool KeepsManualEdits(EtcdSpec spec, EtcdLive live) =>
         (spec.Mode ?? RepositoryMode) == DriftMode.Report && live.Record is { ClusterId: not null, IsPartlyApplied: false };
 }

@@ -60,10 +60,10 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The PVC that stores snapshots. The operator deletes this PVC only if a user specifically approves its deletion.</summary>
     public string SnapshotClaim => Cluster.Name + SnapshotsSuffix;
 
-    public static ClusterKey? ParseSnapshotClaim(string @namespace, string claim)
+    public static ClusterKey? ParseSnapshotClaim(string @namespace, string claimName)
     {
-        var isSnapshotClaim = claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length;
-        return isSnapshotClaim ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length]) : null;
+        var isSnapshotClaim = claimName.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claimName.Length > SnapshotsSuffix.Length;
+        return isSnapshotClaim ? new("etcd", @namespace, claimName[..^SnapshotsSuffix.Length]) : null;
     }
 
     /// <summary>Returns the member's name in etcd, which is also the name of its StatefulSet.</summary>
@@ -88,7 +88,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// Returns true if a PVC could be the data volume of an etcd member or the snapshot PVC of a cluster. Many unrelated PVCs have such
     /// names, so the PVC must also have the cluster label.
     /// </summary>
-    public static bool MayBeClaim(V1ObjectMeta claim)
+    public static bool MayBeEtcdClaim(V1ObjectMeta claim)
     {
         var hasMatchingName =
             claim.Name.StartsWith("data-", StringComparison.Ordinal) || claim.Name.EndsWith(SnapshotsSuffix, StringComparison.Ordinal);

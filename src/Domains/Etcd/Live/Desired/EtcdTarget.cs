@@ -37,8 +37,8 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     /// </summary>
     public bool HasForeignPeers { get; init; }
 
-    /// <summary>True if a restart must preserve manual edits. See <see cref="EtcdDesired.KeepsChanges(EtcdLive)"/>.</summary>
-    public bool KeepsChanges { get; init; }
+    /// <summary>True if a restart must preserve manual edits. See <see cref="EtcdDesired.KeepsManualEdits(EtcdLive)"/>.</summary>
+    public bool KeepsManualEdits { get; init; }
 
     /// <summary>The database size in bytes at which members reject writes.</summary>
     public long Quota => ComputeQuota(Spec);
@@ -49,15 +49,19 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     public bool HasSameValues(EtcdTarget other)
     {
         var hasSameCollections =
-            Transport.Moving.SetEquals(other.Transport.Moving)
-            && Transport.Addresses.Count == other.Transport.Addresses.Count
-            && Transport.Addresses.All(other.Transport.Addresses.Contains);
+            Transport.IndexesToSwitch.SetEquals(other.Transport.IndexesToSwitch)
+            && Transport.IsEncryptedByIndex.Count == other.Transport.IsEncryptedByIndex.Count
+            && Transport.IsEncryptedByIndex.All(other.Transport.IsEncryptedByIndex.Contains);
         if (!hasSameCollections)
         {
             return false;
         }
 
-        var transportWithSharedCollections = other.Transport with { Addresses = Transport.Addresses, Moving = Transport.Moving };
+        var transportWithSharedCollections = other.Transport with
+        {
+            IsEncryptedByIndex = Transport.IsEncryptedByIndex,
+            IndexesToSwitch = Transport.IndexesToSwitch,
+        };
         return this == other with { Transport = transportWithSharedCollections };
     }
 
@@ -68,7 +72,7 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
         this with
         {
             Source = source,
-            Transport = EtcdTransport.Choose(source.Spec, live),
+            Transport = EtcdTransport.ChooseNextStage(source.Spec, live),
         };
 
     /// <summary>
@@ -81,7 +85,7 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
     public EtcdTarget WithSwitchedPeerUrl(int index) =>
-        Transport.Moving.Contains(index) ? this with { Transport = Transport.WithSwitchedPeerUrl(index) } : this;
+        Transport.IndexesToSwitch.Contains(index) ? this with { Transport = Transport.WithSwitchedPeerUrl(index) } : this;
 
     public EtcdTarget WithTrustFrom(V1StatefulSet statefulSet)
     {
@@ -90,7 +94,7 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
         {
             Transport = Transport with
             {
-                Trust = EtcdObjects.GetAnnotation(template, EtcdNames.TrustAnnotation),
+                TrustBundle = EtcdObjects.GetAnnotation(template, EtcdNames.TrustAnnotation),
                 TrustedKeys = TrustSet.Parse(EtcdObjects.GetAnnotation(template, EtcdNames.TrustedKeysAnnotation)),
             },
         };

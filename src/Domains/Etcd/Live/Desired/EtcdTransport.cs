@@ -15,11 +15,11 @@ public sealed record EtcdTransport
     public static readonly EtcdTransport Plain = new();
 
     /// <summary>The PEM certificates of the CAs that members trust, or null if members do not use TLS.</summary>
-    public string? Trust { get; init; }
+    public string? TrustBundle { get; init; }
 
-    /// <summary>The digest of <see cref="Trust"/>, or null if there are no certificates.</summary>
+    /// <summary>The digest of <see cref="TrustBundle"/>, or null if there are no certificates.</summary>
     [JsonIgnore]
-    public string? TrustDigest => ComputeDigest(Trust);
+    public string? TrustDigest => ComputeDigest(TrustBundle);
 
     public TrustSet? TrustedKeys { get; init; }
 
@@ -29,25 +29,25 @@ public sealed record EtcdTransport
     public TlsMode Clients { get; init; }
 
     /// <summary>Maps each member index to true if the member's peer URL uses TLS according to the etcd member list.</summary>
-    public ImmutableDictionary<int, bool> Addresses { get; init; } = ImmutableDictionary<int, bool>.Empty;
+    public ImmutableDictionary<int, bool> IsEncryptedByIndex { get; init; } = ImmutableDictionary<int, bool>.Empty;
 
     /// <summary>
     /// The members whose peer URLs must switch between plain text and TLS. The operator changes one URL at a time and restarts that member.
     /// </summary>
-    public ImmutableHashSet<int> Moving { get; init; } = [];
+    public ImmutableHashSet<int> IndexesToSwitch { get; init; } = [];
 
-    public bool NewAreEncrypted { get; init; }
+    public bool EncryptsNewMembers { get; init; }
 
     internal static string? ComputeDigest(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
-    public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
+    public bool IsEncrypted(int index) => IsEncryptedByIndex.GetValueOrDefault(index, EncryptsNewMembers);
 
     public EtcdTransport WithSwitchedPeerUrl(int index) =>
-        Moving.Contains(index)
+        IndexesToSwitch.Contains(index)
             ? this with
             {
-                Addresses = Addresses.SetItem(index, !IsEncrypted(index)),
-                Moving = Moving.Remove(index),
+                IsEncryptedByIndex = IsEncryptedByIndex.SetItem(index, !IsEncrypted(index)),
+                IndexesToSwitch = IndexesToSwitch.Remove(index),
             }
             : this;
 
@@ -55,7 +55,7 @@ public sealed record EtcdTransport
     /// Returns the TLS configuration that members should use now. During a migration, the result is the next stage on the way to the spec's
     /// TLS settings.
     /// </summary>
-    public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
+    public static EtcdTransport ChooseNextStage(EtcdSpec spec, EtcdLive live)
     {
         var peerMode = spec.Tls?.Peers ?? TlsMode.Disabled;
         var clientMode = spec.Tls?.Clients ?? TlsMode.Disabled;
@@ -84,13 +84,13 @@ public sealed record EtcdTransport
 
         return new()
         {
-            Trust = live.Certificates?.Authority?.Bundle ?? "",
-            TrustedKeys = live.Certificates?.Authority?.Trusted ?? TrustSet.Empty,
+            TrustBundle = live.Certificates?.Authority?.Bundle ?? "",
+            TrustedKeys = live.Certificates?.Authority?.TrustedKeys ?? TrustSet.Empty,
             HasPeerCertificates = peerMode != TlsMode.Disabled || hasEncryptedPeerUrl,
             Clients = clientMode,
-            Addresses = isEncryptedByIndex,
-            NewAreEncrypted = canEncryptAll,
-            Moving = indexesToSwitch,
+            IsEncryptedByIndex = isEncryptedByIndex,
+            EncryptsNewMembers = canEncryptAll,
+            IndexesToSwitch = indexesToSwitch,
         };
     }
 
@@ -130,7 +130,8 @@ public sealed record EtcdTransport
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
         var entry =
-            member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
+            member.Entry
+            ?? live.LocalMembership?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
         if (entry is not null)
         {
             return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == tlsUrl;

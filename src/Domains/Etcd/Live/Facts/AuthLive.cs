@@ -4,21 +4,21 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>The authentication state that etcd reports. This type never contains a password or a hash of a password.</summary>
 /// <param name="Revision">The authentication revision, which changes whenever a user or role changes. 0 if it is unknown.</param>
-/// <param name="Granted">
+/// <param name="UsersAndRoles">
 /// The users and roles, excluding root. A user's <see cref="EtcdUser.Password"/> is null unless the operator has set a password. It is
 /// <see cref="EtcdPassword.Unverified"/> if that password differs from the accepted manifest.
 /// </param>
-public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
+public sealed record AuthLive(ulong Revision, bool IsEnabled, EtcdAuth UsersAndRoles)
 {
     /// <summary>The state of a cluster that has never had any users.</summary>
-    public static readonly AuthLive Untouched = new(1, IsOn: false, new([], []));
+    public static readonly AuthLive Untouched = new(1, IsEnabled: false, new([], []));
 
     /// <summary>The passwords in the accepted manifest that cannot be read from their Secrets or compared with etcd.</summary>
-    public ImmutableArray<PasswordError> PasswordFaults { get; init; } = [];
+    public ImmutableArray<PasswordError> PasswordErrors { get; init; } = [];
 
-    public EtcdUser? FindUser(string name) => Granted.Users.FirstOrDefault(user => user.Name == name);
+    public EtcdUser? FindUser(string name) => UsersAndRoles.Users.FirstOrDefault(user => user.Name == name);
 
-    public PasswordError? FindPasswordError(EtcdUser user) => PasswordFaults.FirstOrDefault(error => error.Source == user.Password);
+    public PasswordError? FindPasswordError(EtcdUser user) => PasswordErrors.FirstOrDefault(error => error.Source == user.Password);
 
     /// <summary>
     /// Returns the manifest's users as far as they can be applied now. If a user's Secret is unusable, the user's roles are still updated,

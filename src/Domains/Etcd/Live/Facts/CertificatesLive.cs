@@ -13,10 +13,10 @@ public sealed record CertificatesLive
     /// The CA for the restored cluster that will replace this cluster. Null if no replacement is pending or the replacement does not use
     /// TLS.
     /// </summary>
-    public AuthorityLive? OfSuccessor { get; init; }
+    public AuthorityLive? SuccessorAuthority { get; init; }
 
     /// <summary>The CA that the operator generated, or null if that CA is missing or unusable.</summary>
-    public StoredAuthority? Stored { get; init; }
+    public StoredAuthority? GeneratedAuthority { get; init; }
 
     /// <summary>
     /// The members' server and peer certificates, by member index. The dictionary may include certificates for removed members and for
@@ -59,12 +59,12 @@ public sealed record CertificatesLive
     {
         get
         {
-            if (Authority is not { Error: null, MustLeaveFormer: false, Former: { } previousCa })
+            if (Authority is not { Error: null, MustLeavePreviousSigner: false, PreviousSignerKeyId: { } previousCa })
             {
                 return null;
             }
 
-            var isInOverlapPeriod = Authority.Replaced.ContainsKey(previousCa) && !Authority.Leaving.Contains(previousCa);
+            var isInOverlapPeriod = Authority.ReplacedAtByKeyId.ContainsKey(previousCa) && !Authority.KeysPastOverlap.Contains(previousCa);
             if (!isInOverlapPeriod)
             {
                 return null;
@@ -78,28 +78,28 @@ public sealed record CertificatesLive
 
 /// <summary>The CA that signs the cluster's certificates.</summary>
 /// <param name="KeyId">The hexadecimal ID of the CA's key.</param>
-/// <param name="Trusted">All CAs that members should trust, starting with this CA.</param>
+/// <param name="TrustedKeys">All CAs that members should trust, starting with this CA.</param>
 /// <param name="Bundle">The PEM certificates of the trusted CAs, in the same order.</param>
-public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle)
+public sealed record AuthorityLive(string KeyId, TrustSet TrustedKeys, string Bundle)
 {
     /// <summary>The last line of each certificate in <see cref="Bundle"/>.</summary>
     internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
 
     /// <summary>The value of <see cref="Error"/> while the cluster migrates from TLS to plain text.</summary>
-    internal const string NotNamed = "the manifest in Git no longer specifies a CA";
+    internal const string NoCaInManifestError = "the manifest in Git no longer specifies a CA";
 
     /// <summary>
     /// The previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Such a CA remains trusted only while a certificate that
     /// it signed is still in use.
     /// </summary>
-    public TrustSet Leaving { get; init; } = TrustSet.Empty;
+    public TrustSet KeysPastOverlap { get; init; } = TrustSet.Empty;
 
     /// <summary>The time at which each previous CA was replaced, by key ID. Contains only CAs that are still trusted.</summary>
-    public ImmutableSortedDictionary<string, DateTimeOffset> Replaced { get; init; } =
+    public ImmutableSortedDictionary<string, DateTimeOffset> ReplacedAtByKeyId { get; init; } =
         ImmutableSortedDictionary<string, DateTimeOffset>.Empty;
 
     /// <summary>The CAs that were removed from the trust bundle. Members that have not restarted yet still trust these CAs.</summary>
-    public TrustSet Retired { get; init; } = TrustSet.Empty;
+    public TrustSet RetiredKeys { get; init; } = TrustSet.Empty;
 
     /// <summary>
     /// The earliest time at which the overlap period of a previous CA ends, or null if no overlap period is in progress. At that time, the
@@ -125,7 +125,7 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     /// <summary>
     /// True if the CA is due for renewal, because two thirds of its lifetime have passed or its validity period has not started.
     /// </summary>
-    public bool IsDue { get; init; }
+    public bool IsRenewalDue { get; init; }
 
     /// <summary>True if the operator has yet to create its own CA for a cluster whose members currently trust other CAs.</summary>
     public bool IsAbsent { get; init; }
@@ -134,30 +134,30 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     /// The key ID of a previous CA that can still sign certificates, or null if there is no such CA. Until all existing members trust the
     /// current CA, the previous CA signs the certificates of new members.
     /// </summary>
-    public string? Former { get; init; }
+    public string? PreviousSignerKeyId { get; init; }
 
-    /// <summary>True if members cannot stay with <see cref="Former"/>, because it expires or the manifest provides certificates.</summary>
-    public bool MustLeaveFormer { get; init; }
+    /// <summary>True if members cannot stay with <see cref="PreviousSignerKeyId"/>, because it expires or the manifest provides certificates.</summary>
+    public bool MustLeavePreviousSigner { get; init; }
 
     /// <summary>The time of the observation, from which a plan determines whether a shorter overlap period has already ended.</summary>
     [JsonIgnore]
     public DateTimeOffset? ObservedAt { get; init; }
 
-    internal AuthorityLive Without(IReadOnlyCollection<string> removedKeyIds)
+    internal AuthorityLive WithoutTrustedKeys(IReadOnlyCollection<string> removedKeyIds)
     {
         var certificatePems = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
-        var remainingCas = Trusted
+        var remainingCas = TrustedKeys
             .Keys.Zip(certificatePems, (keyId, pem) => (KeyId: keyId, Pem: pem))
             .Where(ca => !removedKeyIds.Contains(ca.KeyId))
             .ToArray();
-        var isFormerCaRemoved = Former is not null && removedKeyIds.Contains(Former);
+        var isFormerCaRemoved = PreviousSignerKeyId is not null && removedKeyIds.Contains(PreviousSignerKeyId);
         return this with
         {
-            Trusted = new([.. remainingCas.Select(ca => ca.KeyId)]),
+            TrustedKeys = new([.. remainingCas.Select(ca => ca.KeyId)]),
             Bundle = string.Concat(remainingCas.Select(ca => ca.Pem + EndOfCertificate)),
-            Leaving = TrustSet.Empty,
-            Replaced = Replaced.RemoveRange(removedKeyIds),
-            Former = isFormerCaRemoved ? null : Former,
+            KeysPastOverlap = TrustSet.Empty,
+            ReplacedAtByKeyId = ReplacedAtByKeyId.RemoveRange(removedKeyIds),
+            PreviousSignerKeyId = isFormerCaRemoved ? null : PreviousSignerKeyId,
         };
     }
 }
@@ -170,8 +170,8 @@ public sealed record StoredAuthority(string KeyId, string Certificate, string? R
 /// <param name="Serial">The hexadecimal serial number.</param>
 /// <param name="Issuer">The <see cref="AuthorityLive.KeyId"/> of the signing CA.</param>
 /// <param name="Names">The sorted, comma-separated DNS names and IP addresses for which the certificate is valid.</param>
-/// <param name="Trusted">The CAs in the trust bundle of the same Secret.</param>
-public sealed record CertificateLive(string Serial, string Issuer, string Names, TrustSet Trusted)
+/// <param name="TrustedKeys">The CAs in the trust bundle of the same Secret.</param>
+public sealed record CertificateLive(string Serial, string Issuer, string Names, TrustSet TrustedKeys)
 {
     public DateTimeOffset Expires { get; init; }
 
@@ -179,7 +179,7 @@ public sealed record CertificateLive(string Serial, string Issuer, string Names,
     public DateTimeOffset Renews { get; init; }
 
     /// <summary>Whether the certificate should be renewed, because two thirds of its lifetime have passed or it is unusable.</summary>
-    public bool IsDue { get; init; }
+    public bool IsRenewalDue { get; init; }
 
     /// <summary>True if the certificate contains no user name. Set only for the certificates of etcd users.</summary>
     public bool IsAnonymous { get; init; }

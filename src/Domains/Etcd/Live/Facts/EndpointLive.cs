@@ -27,12 +27,12 @@ public sealed record DataHash(long Revision, long CompactRevision, uint Hash);
 [JsonDerivedType(typeof(Closed), "closed")]
 public abstract record EndpointLive
 {
-    /// <param name="BeyondGrace">
+    /// <param name="IsBeyondGrace">
     /// True if the member has been unresponsive for longer than the grace period. The timer runs only while the member's node is ready and
     /// its etcd container is running or has crashed. The timer starts when the operator first observes that state, and it uses the
     /// monotonic clock.
     /// </param>
-    public sealed record Unreachable(bool BeyondGrace) : EndpointLive
+    public sealed record Unreachable(bool IsBeyondGrace) : EndpointLive
     {
         /// <summary>
         /// True if the member has been unresponsive for longer than the grace period, but Kubernetes was not running the member for part of
@@ -54,7 +54,7 @@ public abstract record EndpointLive
 }
 
 /// <param name="LeaderId">The ID of the leader, or 0 if the member does not know of a leader.</param>
-/// <param name="LinearizableRead">Whether a linearizable read through this member succeeded. Always false for a learner.</param>
+/// <param name="ServesLinearizableReads">Whether a linearizable read through this member succeeded. Always false for a learner.</param>
 /// <param name="Alarms">The alarms raised for this member, such as <c>NOSPACE</c>.</param>
 public sealed record EndpointStatus(
     ulong ClusterId,
@@ -64,7 +64,7 @@ public sealed record EndpointStatus(
     ulong RaftIndex,
     ulong AppliedIndex,
     bool IsLearner,
-    bool LinearizableRead,
+    bool ServesLinearizableReads,
     string Version,
     long DbSizeBytes,
     ImmutableArray<string> Alarms
@@ -79,7 +79,7 @@ public sealed record EndpointStatus(
     public long Revision { get; init; }
 
     /// <summary>The serial number of the certificate that the member presented, or null for a plain-text connection.</summary>
-    public string? Certificate { get; init; }
+    public string? CertificateSerial { get; init; }
 
     /// <summary>
     /// True if authentication is enabled and the operator has no etcd user. Without a user, the operator can observe the cluster but cannot

@@ -65,7 +65,7 @@ public static class MemberHealth
     /// </summary>
     public static bool IsHealthyVoter(MemberLive member) =>
         member is { Entry: { IsLearner: false } entry, Pod: not { Terminating: true } }
-        && GetStatus(member) is { LinearizableRead: true, IsLearner: false } status
+        && GetStatus(member) is { ServesLinearizableReads: true, IsLearner: false } status
         && status.MemberId == entry.Id;
 
     /// <summary>Returns whether the member responds to the operator although the kubelet reports its pod as not ready.</summary>
@@ -83,18 +83,18 @@ public static class MemberHealth
     /// Returns true if the member has been unresponsive for longer than the grace period, counting only the time during which Kubernetes
     /// was running the member.
     /// </summary>
-    public static bool IsUnresponsiveBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
+    public static bool IsUnresponsiveBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { IsBeyondGrace: true };
 
     /// <summary>
     /// Returns true if the member has been unresponsive for longer than the grace period, regardless of the cause. The operator reports
     /// such a member, but needs more evidence before replacing it.
     /// </summary>
     public static bool IsUnresponsiveForLong(MemberLive member) =>
-        member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
+        member.Endpoint is EndpointLive.Unreachable { IsBeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
 
     /// <summary>Returns whether the member is starting, and is still within the time limit for loading its database.</summary>
     public static bool IsLoading(MemberLive member) =>
-        member.Endpoint is EndpointLive.Unreachable { BeyondGrace: false, CannotStart: false }
+        member.Endpoint is EndpointLive.Unreachable { IsBeyondGrace: false, CannotStart: false }
         && member.Pod is { IsStarting: true, WaitingReason: null, NodeNotReadyReason: null };
 
     public static bool IsReadyButUnreachable(MemberLive member) =>
@@ -114,7 +114,7 @@ public static class MemberHealth
         return member.Pod switch
         {
             { NodeNotReadyReason: { } reason } => reason,
-            { StuckOn: { } node } => $"its pod is stuck terminating, because node {node} has not confirmed that the pod stopped",
+            { StuckOnNode: { } node } => $"its pod is stuck terminating, because node {node} has not confirmed that the pod stopped",
             _ => null,
         };
     }
@@ -178,7 +178,7 @@ public static class MemberHealth
     /// </summary>
     public static bool IsWiped(MemberLive member)
     {
-        var hasEmptyVolume = member.Pod is { DataLost: true, NodeNotReadyReason: null } && member.Boot is { Sealed: true };
+        var hasEmptyVolume = member.Pod is { IsDataLost: true, NodeNotReadyReason: null } && member.Boot is { IsSealed: true };
         var areObjectsDeleted = member is { Entry.Started: true, StatefulSet: null, Pod: null, Claim: null };
         return IsUnresponsive(member) && (hasEmptyVolume || areObjectsDeleted);
     }

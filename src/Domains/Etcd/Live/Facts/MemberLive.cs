@@ -27,7 +27,7 @@ public sealed record MemberLive(int Index)
     /// <summary>The member's PVC. Always null for ephemeral storage.</summary>
     public ClaimLive? Claim { get; init; }
 
-    public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(BeyondGrace: false);
+    public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(IsBeyondGrace: false);
 
     /// <summary>Whether the member's StatefulSet is missing and Kubernetes rejected the attempt to recreate it.</summary>
     public bool IsSetRefused { get; init; }
@@ -38,7 +38,7 @@ public sealed record MemberLive(int Index)
 }
 
 /// <param name="SpecHash">The hash of the applied StatefulSet, excluding the voter label.</param>
-public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRole, bool Terminating)
+public sealed record StatefulSetLive(string Uid, string? SpecHash, bool HasVoterRole, bool Terminating)
 {
     /// <summary>
     /// The hash of the manifest settings from which the StatefulSet was rendered, or null if the hash annotation is missing.
@@ -50,20 +50,20 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
 
     public bool HasPeerCertificates { get; init; }
 
-    public TlsMode Clients { get; init; }
+    public TlsMode ClientTlsMode { get; init; }
 
     /// <summary>The CAs that the pod template trusts. Null if the template does not use TLS.</summary>
-    public TrustSet? Trusted { get; init; }
+    public TrustSet? TrustedKeys { get; init; }
 
     /// <summary>
-    /// The digest of the CA certificates that <see cref="Trusted"/> identifies. Unlike the key IDs, the digest changes when a CA
+    /// The digest of the CA certificates that <see cref="TrustedKeys"/> identifies. Unlike the key IDs, the digest changes when a CA
     /// certificate is renewed with the same key.
     /// </summary>
     public string? TrustDigest { get; init; }
 
     /// <summary>The PEM certificates of the CAs that the pod template trusts, or null if the template does not use TLS.</summary>
     [JsonIgnore]
-    public string? Trust { get; init; }
+    public string? TrustBundle { get; init; }
 
     /// <summary>The size that the PVC template requests, or null if there is no PVC template.</summary>
     public Quantity? ClaimSize { get; init; }
@@ -89,11 +89,11 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
 }
 
 /// <summary>The member's boot ConfigMap, which sets the <c>ETCD_INITIAL_CLUSTER*</c> environment variables.</summary>
-/// <param name="Sealed">
+/// <param name="IsSealed">
 /// True if the initial cluster state is <c>existing</c> and the initial cluster lists only this member. With these settings, etcd starts if
 /// its volume has data and exits if the volume is empty.
 /// </param>
-public sealed record BootLive(bool Sealed, string InitialCluster)
+public sealed record BootLive(bool IsSealed, string InitialCluster)
 {
     /// <summary>
     /// The value of ETCD_INITIAL_CLUSTER_TOKEN, which equals <c>EtcdRecord.Incarnation</c>. Null if the variable is not set.
@@ -101,24 +101,24 @@ public sealed record BootLive(bool Sealed, string InitialCluster)
     public string? Token { get; init; }
 }
 
-/// <param name="DataLost">
+/// <param name="IsDataLost">
 /// True if etcd crashed because it could not fetch the cluster information from peers, although the container started with a sealed boot
 /// ConfigMap. A sealed ConfigMap lists no peers, and only a member without data needs to contact them. The error therefore proves that the
 /// member has no data. The error is ignored if the container started before the ConfigMap was sealed, or if the container is running again.
 /// </param>
-/// <param name="VoterRole">True if the pod has the voter label, which allows the pod to receive client traffic.</param>
+/// <param name="HasVoterRole">True if the pod has the voter label, which allows the pod to receive client traffic.</param>
 /// <param name="TerminationMessage">
-/// The container's last termination message, if any. The operator shows the message to users and derives <paramref name="DataLost"/> from
+/// The container's last termination message, if any. The operator shows the message to users and derives <paramref name="IsDataLost"/> from
 /// it. No other decision depends on the message.
 /// </param>
 public sealed record PodLive(
     string Uid,
     PodPhase Phase,
     bool Ready,
-    int Restarts,
-    bool VoterRole,
+    int RestartCount,
+    bool HasVoterRole,
     bool Terminating,
-    bool DataLost,
+    bool IsDataLost,
     string? TerminationMessage = null
 )
 {
@@ -144,7 +144,7 @@ public sealed record PodLive(
     public bool HasPeerCertificates { get; init; }
 
     /// <summary>The CAs that the pod trusted at startup. Null if the pod does not use TLS.</summary>
-    public TrustSet? Trusted { get; init; }
+    public TrustSet? TrustedKeys { get; init; }
 
     /// <summary>True if the pod accepts TLS connections from clients. The pod may also accept plain-text connections.</summary>
     public bool ServesTls { get; init; }
@@ -168,11 +168,11 @@ public sealed record PodLive(
     /// stopped. Without that confirmation, Kubernetes keeps the pod object, because the process may still be running
     /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/).
     /// </summary>
-    public string? StuckOn { get; init; }
+    public string? StuckOnNode { get; init; }
 
     /// <summary>
     /// The maximum time that a healthy node needs to terminate the pod, or null if the pod is not terminating. This value is used only to
-    /// compute <see cref="StuckOn"/>.
+    /// compute <see cref="StuckOnNode"/>.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? TerminationTimeout { get; init; }
@@ -198,7 +198,7 @@ public sealed record PodLive(
     public SchedulingCauses SchedulingCauses { get; init; }
 
     /// <summary>An identifier for the current outage of the pod's node. Null if the node is ready or its state is unknown.</summary>
-    public string? Outage { get; init; }
+    public string? OutageId { get; init; }
 
     /// <summary>
     /// The reason why the kubelet is not running the etcd container. For example, the container is being created, the image pull has failed

@@ -6,5 +6,5 @@ public static class Quorum
     public static int GetMajority(int voterCount) => (voterCount / 2) + 1;
 
     /// <summary>Returns how many more voters can fail before writes stop. The result is negative if quorum is already lost.</summary>
-    public static int GetFaultTolerance(int voterCount, int healthy) => healthy - GetMajority(voterCount);
+    public static int GetFaultTolerance(int voterCount, int healthyCount) => healthyCount - GetMajority(voterCount);
 }

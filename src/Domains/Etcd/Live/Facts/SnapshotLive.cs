@@ -22,7 +22,7 @@ public sealed record SnapshotLive(
 
     public const string PathAnnotation = "gitops-operator.dev/snapshot-file";
 
-    /// <summary>The pod annotation that contains <see cref="RestoredBy"/>.</summary>
+    /// <summary>The pod annotation that contains <see cref="RestoreImage"/>.</summary>
     public const string ImageAnnotation = "gitops-operator.dev/restored-by";
 
     public const string CommitAnnotation = "gitops-operator.dev/restored-for";
@@ -51,22 +51,22 @@ public sealed record SnapshotLive(
     public long? Bytes { get; init; }
 
     /// <summary>The snapshot's name in the object store, or null if it was not uploaded.</summary>
-    public string? Object { get; init; }
+    public string? ObjectName { get; init; }
 
     /// <inheritdoc cref="KeptSnapshot.Store"/>
     public ObjectStore? Store { get; init; }
 
     /// <summary>The result of querying the test etcd server, or null if no test server was started from the snapshot.</summary>
-    public TestRestoreResult? Served { get; init; }
+    public TestRestoreResult? TestRestore { get; init; }
 
     /// <summary>Whether the snapshot was restored but the test etcd server exited or could not start.</summary>
-    public bool IsNotServed { get; init; }
+    public bool HasTestServerFailed { get; init; }
 
     /// <summary>
     /// The image that restores the snapshot, as specified in the manifest. The pod's actual image may differ, because an admission webhook
     /// can change it. Null if the pod does not restore a snapshot.
     /// </summary>
-    public string? RestoredBy { get; init; }
+    public string? RestoreImage { get; init; }
 
     /// <summary>
     /// The Git commit of the manifest from which the restore pod was created, or null if the pod has no commit annotation.
@@ -76,7 +76,7 @@ public sealed record SnapshotLive(
     /// <summary>
     /// The time at which the pod's first command finished, according to the node's clock. Null if that command has not finished.
     /// </summary>
-    public DateTimeOffset? Taken { get; init; }
+    public DateTimeOffset? TakenAt { get; init; }
 
     /// <summary>The reason why Kubernetes is not running the pod, or null if the pod is running. The text has no trailing period.</summary>
     public string? WaitingReason { get; init; }
@@ -93,15 +93,15 @@ public sealed record SnapshotLive(
     public bool IsScratchRequestTooLarge { get; init; }
 
     /// <summary>The operator's running init container and its start time, or null if no such container is running.</summary>
-    public RunningTool? Running { get; init; }
+    public RunningTool? RunningContainer { get; init; }
 
-    internal static SnapshotLive Read(V1Pod pod)
+    internal static SnapshotLive FromPod(V1Pod pod)
     {
         var containers = new ToolContainers(pod);
         var testServer = containers.Find(ServingContainer);
         var verification = ReadVerification(containers);
         var isDone = verification is not null || containers.HasEndedWithRestore;
-        var failedContainer = containers.FindFailed();
+        var failedContainer = containers.FindFailedContainer();
         var schedulingCauses = EtcdPod.ReadSchedulingCauses(pod);
         var waitingReason = isDone ? null : FindWaitingReason(pod, containers);
         return new(
@@ -113,15 +113,15 @@ public sealed record SnapshotLive(
         )
         {
             Location = pod.GetAnnotation(PathAnnotation),
-            Object = verification?.Object,
+            ObjectName = verification?.Object,
             Bytes = ReadFileSize(containers),
             Store = verification?.Store,
-            Served = AddRestoreDuration(verification?.TestRestore, containers),
-            IsNotServed = testServer?.State?.Terminated is not null || EtcdPod.CannotStart(testServer),
-            RestoredBy = pod.GetAnnotation(ImageAnnotation),
+            TestRestore = AddRestoreDuration(verification?.TestRestore, containers),
+            HasTestServerFailed = testServer?.State?.Terminated is not null || EtcdPod.CannotStart(testServer),
+            RestoreImage = pod.GetAnnotation(ImageAnnotation),
             Commit = pod.GetAnnotation(CommitAnnotation),
-            Taken = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
-            Running = FindRunningTool(containers),
+            TakenAt = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
+            RunningContainer = FindRunningTool(containers),
             WaitingReason = waitingReason,
             SchedulingCauses = schedulingCauses,
             IsProvisioning = waitingReason is not null && !containers.HasStartError,
@@ -131,7 +131,7 @@ public sealed record SnapshotLive(
     }
 
     private static string? FindWaitingReason(V1Pod pod, ToolContainers containers) =>
-        EtcdPod.DescribeUnscheduled(pod) ?? containers.FindWaitingReason();
+        EtcdPod.DescribeSchedulingFailure(pod) ?? containers.FindWaitingReason();
 
     private static string? FindErrorMessage(V1Pod pod, V1ContainerStatus? failedContainer)
     {
@@ -209,7 +209,7 @@ public enum SnapshotState
 
     /// <summary>
     /// etcd's snapshot tool has opened the saved snapshot, verified the checksum and restored the data to a temporary directory. If
-    /// <see cref="SnapshotLive.Served"/> is set, a test etcd server has also served the data.
+    /// <see cref="SnapshotLive.TestRestore"/> is set, a test etcd server has also served the data.
     /// </summary>
     Verified,
 

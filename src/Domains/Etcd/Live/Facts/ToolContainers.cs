@@ -44,7 +44,7 @@ internal sealed class ToolContainers(V1Pod pod)
     /// Returns the container whose exit prevents the pod from finishing its work. An injected init container counts, because the later
     /// containers never start if it fails. An injected sidecar does not count.
     /// </summary>
-    public V1ContainerStatus? FindFailed()
+    public V1ContainerStatus? FindFailedContainer()
     {
         if (Find(SnapshotLive.ServingContainer) is { State.Terminated: not null } server)
         {
@@ -63,7 +63,7 @@ internal sealed class ToolContainers(V1Pod pod)
             InitContainerStatuses = [.. InitContainers],
             ContainerStatuses = [.. MainContainers],
         };
-        var waitingReason = EtcdPod.DescribeNotStarted(new V1Pod { Spec = pod.Spec, Status = statusWithoutInjectedContainers });
+        var waitingReason = EtcdPod.FindStartDelayReason(new V1Pod { Spec = pod.Spec, Status = statusWithoutInjectedContainers });
         if (waitingReason is null)
         {
             return null;

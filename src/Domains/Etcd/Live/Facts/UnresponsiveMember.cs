@@ -6,14 +6,14 @@ internal static class UnresponsiveMember
     public static MemberLive MakeUnresponsive(MemberLive member) =>
         member with
         {
-            Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
+            Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
             Pod = member.Pod is { } pod ? pod with { Ready = false } : null,
         };
 
     public static MemberLive MakeUnresponsiveForLong(MemberLive member)
     {
         var cannotStart = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null };
-        var endpoint = new EndpointLive.Unreachable(BeyondGrace: !cannotStart) { CannotStart = cannotStart };
+        var endpoint = new EndpointLive.Unreachable(IsBeyondGrace: !cannotStart) { CannotStart = cannotStart };
         return MakeUnresponsive(member) with { Endpoint = endpoint };
     }
 }

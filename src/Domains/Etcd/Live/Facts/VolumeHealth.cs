@@ -32,13 +32,13 @@ public static class VolumeHealth
     /// </summary>
     public static VolumeProblem? FindProblem(MemberLive member)
     {
-        var hasStartedWithClaim = member is { StatefulSet.ClaimSize: not null, Boot.Sealed: true, Pod.Phase: PodPhase.Running };
+        var hasStartedWithClaim = member is { StatefulSet.ClaimSize: not null, Boot.IsSealed: true, Pod.Phase: PodPhase.Running };
         var shouldHaveClaim = member.Claim is not null || hasStartedWithClaim;
         return shouldHaveClaim ? FindProblem(member.Claim) : null;
     }
 
     /// <summary>Returns true if the member's data lasts only as long as its current pod.</summary>
-    public static bool IsEndangered(MemberLive member) =>
+    public static bool WouldLoseDataWithPod(MemberLive member) =>
         member is { Pod: { Terminating: false }, StatefulSet: not { Terminating: true } }
         && HoldsData(member)
         && FindProblem(member) is not null;
@@ -49,9 +49,9 @@ public static class VolumeHealth
     /// </summary>
     public static bool HoldsData(MemberLive member)
     {
-        var canRemount = member is { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.Sealed: true };
+        var canRemount = member is { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.IsSealed: true };
         var usesVolume = canRemount || member.Pod is { Phase: PodPhase.Running };
-        return usesVolume && member.Pod is { DataLost: false };
+        return usesVolume && member.Pod is { IsDataLost: false };
     }
 
     /// <summary>Describes a problem as the predicate of a sentence about a PVC.</summary>

@@ -11,7 +11,12 @@ internal sealed class AlarmInspector
     private HashedVoter[] _hashedVoters = [];
 
     /// <summary>Adds the data hashes during a <c>CORRUPT</c> alarm, and the use of space during a <c>NOSPACE</c> alarm.</summary>
-    public async Task<EtcdLive> InspectAsync(EtcdLive live, MemberQueries queries, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<EtcdLive> AddAlarmDetailsAsync(
+        EtcdLive live,
+        MemberQueries queries,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         live = await AddHashesIfCorruptAsync(live, queries, time, cancellationToken);
         return await AddSpaceUsageIfFullAsync(live, queries, time, cancellationToken);
@@ -31,7 +36,7 @@ internal sealed class AlarmInspector
         }
 
         DiscardOutdatedHashes(live);
-        var hashes = await _hashCache.GetAsync(() => queries.GetHashesAsync(live, cancellationToken), time);
+        var hashes = await _hashCache.GetOrQueryAsync(() => queries.GetHashesAsync(live, cancellationToken), time);
         return live with { Hashes = hashes };
     }
 
@@ -53,7 +58,7 @@ internal sealed class AlarmInspector
             return live with { HasHistory = true };
         }
 
-        var prefixes = await _prefixCache.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
+        var prefixes = await _prefixCache.GetOrQueryAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
         return live with { LargestKeyPrefixes = prefixes };
     }
 
@@ -64,7 +69,11 @@ internal sealed class AlarmInspector
     {
         HashedVoter[] voters =
         [
-            .. live.Voters.Select(voter => new HashedVoter(voter.Pod?.Uid, voter.Pod?.Restarts, MemberHealth.GetStatus(voter)?.Revision)),
+            .. live.Voters.Select(voter => new HashedVoter(
+                voter.Pod?.Uid,
+                voter.Pod?.RestartCount,
+                MemberHealth.GetStatus(voter)?.Revision
+            )),
         ];
         if (!voters.SequenceEqual(_hashedVoters))
         {

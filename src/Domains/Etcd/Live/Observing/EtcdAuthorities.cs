@@ -21,16 +21,16 @@ internal sealed class EtcdAuthorities
 
     /// <param name="ownSecret">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
-    /// <param name="external">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
-    public EtcdAuthorities(EtcdNames names, V1Secret? ownSecret, EtcdTls? tls, ExternalSecrets? external, DateTimeOffset now)
+    /// <param name="externalSecrets">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
+    public EtcdAuthorities(EtcdNames names, V1Secret? ownSecret, EtcdTls? tls, ExternalSecrets? externalSecrets, DateTimeOffset now)
     {
         _names = names;
         _caSecret = ownSecret;
         _tls = tls;
-        _externalSecrets = external;
+        _externalSecrets = externalSecrets;
         _now = now;
         _storedCa = ownSecret is null ? null : LoadedAuthority.Load(ownSecret, now);
-        Signer = external is null ? _storedCa : LoadIssuer(external, now);
+        Signer = externalSecrets is null ? _storedCa : LoadIssuer(externalSecrets, now);
     }
 
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
@@ -44,10 +44,10 @@ internal sealed class EtcdAuthorities
             : null;
 
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
-    public AuthorityLive? Read(TrustInUse trust)
+    public AuthorityLive? ReadAuthority(TrustInUse trust)
     {
         var authority = ReadCurrentAuthority(trust);
-        var (_, previousCaPem) = trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former);
+        var (_, previousCaPem) = trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.PreviousSignerKeyId);
         if (authority is null || previousCaPem is null)
         {
             return authority;
@@ -55,7 +55,7 @@ internal sealed class EtcdAuthorities
 
         using var previousCa = X509Certificate2.CreateFromPem(previousCaPem);
         var isValidForAnotherDay = _now >= previousCa.NotBefore && _now.AddDays(1) <= previousCa.NotAfter;
-        return authority with { MustLeaveFormer = _tls?.Certificates is not null || !isValidForAnotherDay };
+        return authority with { MustLeavePreviousSigner = _tls?.Certificates is not null || !isValidForAnotherDay };
     }
 
     private AuthorityLive? ReadCurrentAuthority(TrustInUse trust)
@@ -85,8 +85,8 @@ internal sealed class EtcdAuthorities
         return authority with { Rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation };
     }
 
-    private static LoadedAuthority? LoadIssuer(ExternalSecrets external, DateTimeOffset now) =>
-        external.Issuer?.Secret is { } issuer ? LoadedAuthority.Load(issuer, now) : null;
+    private static LoadedAuthority? LoadIssuer(ExternalSecrets externalSecrets, DateTimeOffset now) =>
+        externalSecrets.Issuer?.Secret is { } issuer ? LoadedAuthority.Load(issuer, now) : null;
 
     /// <summary>
     /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. The operator does
@@ -99,9 +99,9 @@ internal sealed class EtcdAuthorities
             return null;
         }
 
-        return BuildAuthorityWithoutSigner(trust, AuthorityLive.NotNamed) with
+        return BuildAuthorityWithoutSigner(trust, AuthorityLive.NoCaInManifestError) with
         {
-            Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
+            PreviousSignerKeyId = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
     }
 
@@ -138,18 +138,18 @@ internal sealed class EtcdAuthorities
             Error = signer.Error,
             Expires = signer.NotAfter,
             Renews = signer.RenewsAt,
-            IsDue = _now >= signer.RenewsAt || isPostdated,
-            Former = previousKeyId == signer.KeyId ? null : previousKeyId,
+            IsRenewalDue = _now >= signer.RenewsAt || isPostdated,
+            PreviousSignerKeyId = previousKeyId == signer.KeyId ? null : previousKeyId,
         };
     }
 
     /// <summary>
     /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
     /// </summary>
-    private AuthorityLive ReadFromProvidedCertificates(TrustInUse trust, ExternalSecrets external)
+    private AuthorityLive ReadFromProvidedCertificates(TrustInUse trust, ExternalSecrets externalSecrets)
     {
-        var (memberCaPem, memberError) = ValidateCertificate(external.Member!.Value, isServer: true);
-        var (clientCaPem, clientError) = ValidateCertificate(external.Client!.Value, isServer: false);
+        var (memberCaPem, memberError) = ValidateCertificate(externalSecrets.Member!.Value, isServer: true);
+        var (clientCaPem, clientError) = ValidateCertificate(externalSecrets.Client!.Value, isServer: false);
         var error = memberError ?? clientError;
         if (error is not null)
         {
@@ -162,12 +162,14 @@ internal sealed class EtcdAuthorities
         {
             Expires = memberCa.NotAfter,
             Renews = CertificateAuthority.ComputeRenewalTime(memberCa.NotBefore, memberCa.NotAfter),
-            Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
+            PreviousSignerKeyId = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
     }
 
     private (string? Authority, string? Error) ValidateCertificate((V1Secret? Secret, string? Error) secretRead, bool isServer) =>
-        secretRead.Secret is { } secret ? ExternalCertificateValidator.Check(secret, isServer, _now) : (null, secretRead.Error);
+        secretRead.Secret is { } secret
+            ? ExternalCertificateValidator.ValidateAndFindSigningCa(secret, isServer, _now)
+            : (null, secretRead.Error);
 
     /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
     private AuthorityLive BuildAuthorityWithoutSigner(TrustInUse trust, string? error) =>
@@ -192,7 +194,7 @@ internal sealed class EtcdAuthorities
         (string KeyId, string Pem)[] trustedCas = [.. currentCas, .. stillTrustedCas];
         var currentKeyId = hasCurrentCa ? currentCas[0].KeyId : "";
         var trustedKeys = new TrustSet([.. trustedCas.Select(ca => ca.KeyId)]);
-        var authority = new AuthorityLive(currentKeyId, trustedKeys, JoinPem(trustedCas)) { Retired = new([.. retiredKeyIds]) };
+        var authority = new AuthorityLive(currentKeyId, trustedKeys, JoinPem(trustedCas)) { RetiredKeys = new([.. retiredKeyIds]) };
         return WithOverlapPeriods(authority, replacedAtByKeyId);
     }
 
@@ -203,9 +205,9 @@ internal sealed class EtcdAuthorities
         var ongoingOverlapStarts = replacedAtByKeyId.RemoveRange(expiredKeyIds).Values.ToArray();
         return authority with
         {
-            Replaced = replacedAtByKeyId,
+            ReplacedAtByKeyId = replacedAtByKeyId,
             ObservedAt = replacedAtByKeyId.IsEmpty ? null : _now,
-            Leaving = new([.. expiredKeyIds]),
+            KeysPastOverlap = new([.. expiredKeyIds]),
             OverlapEnds = ongoingOverlapStarts.Length == 0 ? null : ongoingOverlapStarts.Min() + overlap,
         };
     }
@@ -230,7 +232,7 @@ internal sealed class EtcdAuthorities
             return !IsRetired(trust, keyId);
         }
 
-        var mayUseOldCertificates = _externalSecrets is not null && !trust.AreLoaded;
+        var mayUseOldCertificates = _externalSecrets is not null && !trust.AreCertificatesLoaded;
         return trust.Issuers.Contains(keyId) || IsInTrustBundle(SignerSecret, keyId) || mayUseOldCertificates;
     }
 
@@ -264,11 +266,11 @@ internal sealed class EtcdAuthorities
 /// The CAs that members loaded at startup. If no member is running, the CAs that clients trust are used instead.
 /// </param>
 /// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
-/// <param name="AreLoaded">True if all members and clients have switched to their current certificates.</param>
+/// <param name="AreCertificatesLoaded">True if all members and clients have switched to their current certificates.</param>
 /// <param name="History">The history of the cluster's CAs, or null if no Secret has the trust history annotation.</param>
 internal sealed record TrustInUse(
     IReadOnlyList<(string KeyId, string Pem)> KnownCas,
     ImmutableHashSet<string> Issuers,
-    bool AreLoaded,
+    bool AreCertificatesLoaded,
     TrustHistory? History
 );

@@ -29,7 +29,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
 
     /// <param name="trustBundles">The distinct PEM trust bundles that members loaded at startup. Empty if no member uses TLS.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
-    /// <param name="external">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
+    /// <param name="externalSecrets">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
     /// <param name="getPresentedSerial">
     /// Returns the serial number of the certificate that a member presents to clients, or null if the member presents no certificate.
     /// </param>
@@ -39,12 +39,12 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     public CertificatesLive Read(
         IReadOnlyCollection<string> trustBundles,
         EtcdTls? tls,
-        ExternalSecrets? external,
+        ExternalSecrets? externalSecrets,
         Func<int, string?> getPresentedSerial,
         (EtcdTls? Tls, ExternalSecrets? External)? successor = null
     )
     {
-        var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, external, now);
+        var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, externalSecrets, now);
         var certificates = new CertificatesLive
         {
             Members = ReadMemberCertificates(authorities.Signer, getPresentedSerial),
@@ -53,13 +53,13 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             Users = ReadUserCertificates(authorities.Signer),
         };
         var trust = ReadTrustInUse(trustBundles, certificates);
-        var authority = authorities.Read(trust);
-        var validExternalSecrets = authority is { Error: null } ? external : null;
+        var authority = authorities.ReadAuthority(trust);
+        var validExternalSecrets = authority is { Error: null } ? externalSecrets : null;
         return certificates with
         {
             Authority = authority,
-            OfSuccessor = ReadSuccessorAuthority(successor?.Tls, successor?.External, trust),
-            Stored = authorities.Stored,
+            SuccessorAuthority = ReadSuccessorAuthority(successor?.Tls, successor?.External, trust),
+            GeneratedAuthority = authorities.Stored,
             ProvidedForMembers = ReadProvidedCertificate(validExternalSecrets?.Member?.Secret),
             ProvidedForOperator = ReadProvidedCertificate(validExternalSecrets?.Client?.Secret),
         };
@@ -86,7 +86,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         return new(
             ListKnownCas(trustBundles),
             Issuers: [.. allCertificates.Select(certificate => certificate.Issuer)],
-            AreLoaded: allCertificates.All(certificate => certificate.IsLoaded),
+            AreCertificatesLoaded: allCertificates.All(certificate => certificate.IsLoaded),
             History: TrustSecrets.Select(TrustHistory.Read).FirstOrDefault(history => history is not null)
         );
     }
@@ -98,7 +98,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             return null;
         }
 
-        return new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successorSecrets, now).Read(trust);
+        return new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successorSecrets, now).ReadAuthority(trust);
     }
 
     private CertificateLive? ReadProvidedCertificate(V1Secret? secret) => secret is null ? null : ReadCertificate(secret);
@@ -167,7 +167,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     {
         if (StoredCertificate.Read(secret) is not { } certificate)
         {
-            return new(Serial: "", Issuer: "", Names: "", TrustSet.Empty) { IsDue = true };
+            return new(Serial: "", Issuer: "", Names: "", TrustSet.Empty) { IsRenewalDue = true };
         }
 
         var isLoaded = presentedSerial is null ? HasSyncDelayElapsed(secret) : presentedSerial == certificate.Serial;
@@ -175,7 +175,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         {
             Expires = certificate.NotAfter,
             Renews = CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter),
-            IsDue = IsRenewalDue(certificate, signer),
+            IsRenewalDue = IsRenewalDue(certificate, signer),
             IsAnonymous = certificate is { HasCommonName: false, Names.Length: 0 },
             IsLoaded = isLoaded,
         };

@@ -106,7 +106,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         ListMemberIndexes(objects, prefix, suffix, resource => !IsOwned(resource)).Order();
 
-    public string? Namesake
+    public string? SameNamedObject
     {
         get
         {
@@ -132,7 +132,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         return new(
             statefulSet.Metadata.Uid,
             GetSpecHash(statefulSet),
-            VoterRole: HasVoterRole(statefulSet.Spec.Template.Metadata),
+            HasVoterRole: HasVoterRole(statefulSet.Spec.Template.Metadata),
             Terminating: statefulSet.Metadata.DeletionTimestamp is not null
         )
         {
@@ -144,10 +144,10 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             ClaimSize = ClaimRequest.GetSize(statefulSet.Spec.VolumeClaimTemplates?.FirstOrDefault()),
             StorageClass = statefulSet.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
             HasPeerCertificates = EtcdPod.HasPeerCertificates(statefulSet.Spec.Template.Spec),
-            Clients = EtcdPod.GetClientTlsMode(statefulSet.Spec.Template.Spec),
-            Trusted = TrustSet.Parse(GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
+            ClientTlsMode = EtcdPod.GetClientTlsMode(statefulSet.Spec.Template.Spec),
+            TrustedKeys = TrustSet.Parse(GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
             TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
-            Trust = GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
+            TrustBundle = GetAnnotation(statefulSet.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
         };
     }
 
@@ -171,7 +171,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         metadata?.Annotations?.TryGetValue(name, out var value) == true ? value : null;
 
     public BootLive? ReadBoot(int index) =>
-        FindOwned(_configMaps, _names.GetBootName(index)) is { } configMap ? EtcdBoot.Read(_names, index, configMap.Data) : null;
+        FindOwned(_configMaps, _names.GetBootName(index)) is { } configMap ? EtcdBoot.ParseConfigMap(_names, index, configMap.Data) : null;
 
     public ClaimLive? ReadClaim(int index) => ReadClaim(_names.GetClaimName(index));
 
@@ -206,22 +206,22 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     public string? RequestedSnapshot => SnapshotRequest.ReadFileName(FindOwned(_configMaps, _names.SnapshotRequest));
 
-    public SnapshotLive? Snapshot => FindOwned(_pods, _names.SnapshotPod) is { } pod ? SnapshotLive.Read(pod) : null;
+    public SnapshotLive? Snapshot => FindOwned(_pods, _names.SnapshotPod) is { } pod ? SnapshotLive.FromPod(pod) : null;
 
-    public SnapshotLive? Restore => FindOwned(_pods, _names.RestorePod) is { } pod ? SnapshotLive.Read(pod) : null;
+    public SnapshotLive? Restore => FindOwned(_pods, _names.RestorePod) is { } pod ? SnapshotLive.FromPod(pod) : null;
 
-    public string? FindNode(string pod) => FindOwned(_pods, pod)?.Spec?.NodeName;
+    public string? FindNode(string podName) => FindOwned(_pods, podName)?.Spec?.NodeName;
 
     public PodLive? ReadPod(int index) =>
         FindOwned(_pods, _names.GetPodName(index)) is { } pod ? EtcdPod.Read(pod, FindSealTime(index)) : null;
 
     /// <summary>
-    /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <see cref="BootLive.Sealed"/>). The
+    /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <see cref="BootLive.IsSealed"/>). The
     /// time comes from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed.
     /// Without this time, the operator cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
     private DateTime? FindSealTime(int index) =>
-        FindOwned(_configMaps, _names.GetBootName(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed
+        FindOwned(_configMaps, _names.GetBootName(index)) is { } boot && EtcdBoot.ParseConfigMap(_names, index, boot.Data).IsSealed
             ? FindDataWriteTime(boot.Metadata)
             : null;
 

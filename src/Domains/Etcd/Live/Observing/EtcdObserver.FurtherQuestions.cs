@@ -12,7 +12,7 @@ public sealed partial class EtcdObserver
     )
     {
         live = await AddAuthStateAsync(live, queries, history, cancellationToken);
-        live = await history.Alarms.InspectAsync(live, queries, time, cancellationToken);
+        live = await history.Alarms.AddAlarmDetailsAsync(live, queries, time, cancellationToken);
         return await AddMissingConnectionsAsync(live, queries, history, cancellationToken);
     }
 
@@ -78,7 +78,7 @@ public sealed partial class EtcdObserver
             secrets.ReadAsync(live.Cluster.Namespace, secretName, cancellationToken, previousSecret);
 
         var acceptedAuth = live.Record?.Accepted?.Spec.Auth;
-        return await queries.CallUsersAsync(
+        return await queries.QueryAuthOnVoterAsync(
             live,
             users => history.Passwords.VerifyAsync(liveAuth, acceptedAuth, users, ReadSecretAsync, time.GetUtcNow(), cancellationToken)
         );

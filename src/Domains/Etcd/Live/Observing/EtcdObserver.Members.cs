@@ -57,7 +57,7 @@ public sealed partial class EtcdObserver
             return member;
         }
 
-        var refusal = await refusals.ReadAsync(cluster.Namespace, member.StatefulSet.Uid, cancellationToken);
+        var refusal = await refusals.ReadLastErrorAsync(cluster.Namespace, member.StatefulSet.Uid, cancellationToken);
         return member with { StatefulSet = member.StatefulSet with { PodRefusal = refusal } };
     }
 
@@ -70,26 +70,26 @@ public sealed partial class EtcdObserver
 
     private MemberLive EvaluateMember(MemberLive member, EndpointLive? response, NodeState? node, EtcdHistory history, WaitLimits limits)
     {
-        var hasStartedSealed = history.Pods.TrackStartedSealed(member.Index, member.Boot, member.Pod);
+        var hasStartedSealed = history.Pods.TrackWhetherStartedAfterSeal(member.Index, member.Boot, member.Pod);
         var pod = member.Pod;
         if (pod is not null)
         {
             var isUnscheduledForLong = history.Pods.IsUnscheduledForLong(member.Index, pod, time);
-            var isStarting = history.Pods.TrackStarting(member.Index, pod, responds: response is not null);
-            var isStuckTerminating = history.Pods.IsStuck(member.Index, pod, time);
+            var isStarting = history.Pods.TrackWhetherStillStarting(member.Index, pod, responds: response is not null);
+            var isStuckTerminating = history.Pods.IsStuckTerminating(member.Index, pod, time);
             pod = pod with
             {
-                DataLost = pod.DataLost && hasStartedSealed,
+                IsDataLost = pod.IsDataLost && hasStartedSealed,
                 IsStarting = isStarting,
                 IsUnscheduledForLong = isUnscheduledForLong,
                 IsAwaitingNode = pod.IsAwaitingNode && !isUnscheduledForLong,
-                StuckOn = isStuckTerminating ? pod.Node : null,
+                StuckOnNode = isStuckTerminating ? pod.Node : null,
                 NodeNotReadyReason = pod.NodeNotReadyReason ?? node?.NotReadyReason,
-                Outage = node?.Outage,
+                OutageId = node?.Outage,
             };
         }
 
-        history.RecordTemplate(member.Index, member.StatefulSet);
+        history.ResetTimerIfStatefulSetChanged(member.Index, member.StatefulSet);
         var endpoint = history.ApplyGracePeriod(member.Index, response, EtcdRun.FromPod(pod, node?.Since), limits, time);
         return member with { Pod = pod, Endpoint = endpoint };
     }

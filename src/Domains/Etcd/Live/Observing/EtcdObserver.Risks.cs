@@ -37,7 +37,7 @@ public sealed partial class EtcdObserver
             return member;
         }
 
-        var zoneName = await Zones.FindAsync(nodeName, cancellationToken);
+        var zoneName = await Zones.GetZoneAsync(nodeName, cancellationToken);
         return zoneName is null ? member : member with { Pod = member.Pod with { Zone = zoneName } };
     }
 

@@ -10,7 +10,7 @@ public sealed partial class EtcdObserver
     /// waiting for its node. A node that the operator cannot read is assumed to work.
     /// </summary>
     private async Task<SnapshotLive?> ObserveToolPodAsync(
-        string name,
+        string podName,
         SnapshotLive? pod,
         EtcdObjects objects,
         EtcdHistory history,
@@ -18,7 +18,7 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        if (pod is { State: SnapshotState.InProgress, Terminating: false } && objects.FindNode(name) is { } nodeName)
+        if (pod is { State: SnapshotState.InProgress, Terminating: false } && objects.FindNode(podName) is { } nodeName)
         {
             var node = await nodes.ReadAsync(nodeName, cancellationToken);
             if (node is { Uid: not null, NotReadyReason: { } notReadyReason })
@@ -27,7 +27,7 @@ public sealed partial class EtcdObserver
             }
         }
 
-        return history.Pods.MarkIfStuck(name, pod, limits, time);
+        return history.Pods.MarkIfStuck(podName, pod, limits, time);
     }
 
     /// <summary>The size of a snapshot is unknown before the download, but a usable snapshot fits the quota.</summary>

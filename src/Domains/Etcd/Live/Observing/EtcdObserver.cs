@@ -60,13 +60,13 @@ public sealed partial class EtcdObserver(
         var endpoints = allEndpoints.ForCluster(cluster);
         var queries = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
-        var pods = objects.Indexes.ToDictionary(index => index, objects.ReadPod);
+        var podByIndex = objects.Indexes.ToDictionary(index => index, objects.ReadPod);
         var certificateReader = view.Secrets is { } secretCache
             ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
             : null;
-        SetClientIdentities(endpoints, names, pods, certificateReader);
+        SetClientIdentities(endpoints, names, podByIndex, certificateReader);
 
-        var runningIndexes = objects.Indexes.Where(index => pods[index] is { Phase: PodPhase.Running });
+        var runningIndexes = objects.Indexes.Where(index => podByIndex[index] is { Phase: PodPhase.Running });
         var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
         var observation = new Observation(names, objects, history, responses, grace);
         var live = await ReadRecordAndMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
@@ -76,8 +76,8 @@ public sealed partial class EtcdObserver(
         await RefreshExternalSecretsAsync(live, history, managesSecrets, cancellationToken);
         var successorSecrets = managesSecrets ? await ReadSuccessorSecretsAsync(live, cancellationToken) : null;
 
-        live = ReadObjects(live, observation, pods);
-        var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, live.Record));
+        live = AddKubernetesObjects(live, observation, podByIndex);
+        var limits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate(responses.Values, live.Record));
         live = TrackRecordDeletionAndWriters(live, objects.Record, history);
         live = live with
         {
@@ -97,18 +97,18 @@ public sealed partial class EtcdObserver(
         CloseConnectionsAwaitingNewCertificate(endpoints, names, live.Certificates);
 
         var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
-        live = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
+        live = RetainedClaims.SeparateVolumesFromMembers(live) with { IsSettled = settlesIn is null, SettlesIn = settlesIn };
         return await QueryAuthAlarmsAndPeersAsync(live, queries, history, cancellationToken);
     }
 
     private static void SetClientIdentities(
         EtcdEndpoints endpoints,
         EtcdNames names,
-        Dictionary<int, PodLive?> pods,
+        Dictionary<int, PodLive?> podByIndex,
         EtcdCertificates? certificates
     )
     {
-        foreach (var (index, pod) in pods)
+        foreach (var (index, pod) in podByIndex)
         {
             var identity = pod is { ServesTls: true } ? certificates?.FindIdentity() : null;
             endpoints.SetIdentity(names.GetClientUrl(index), identity);
@@ -146,7 +146,7 @@ public sealed partial class EtcdObserver(
         var endpoints = allEndpoints.ForCluster(names.Cluster);
         var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, names.Cluster.Namespace);
         var canStartImport = objects.Indexes.IsEmpty && mayStartImport;
-        var (import, foreignLists) = await foreignQueries.QueryAsync(
+        var (import, foreignLists) = await foreignQueries.ObserveImportAsync(
             record,
             requestedImport,
             canStartImport,
@@ -164,24 +164,24 @@ public sealed partial class EtcdObserver(
             RecordError = recordError,
             Import = import,
             Membership = membership,
-            OtherLists = otherLists,
-            ListOfOne = localMembership,
-            Settled = false,
+            DivergentMemberLists = otherLists,
+            LocalMembership = localMembership,
+            IsSettled = false,
         };
     }
 
-    private EtcdLive ReadObjects(EtcdLive live, Observation observation, Dictionary<int, PodLive?> pods)
+    private EtcdLive AddKubernetesObjects(EtcdLive live, Observation observation, Dictionary<int, PodLive?> podByIndex)
     {
         var objects = observation.Objects;
         var history = observation.History;
-        var members = objects.Indexes.Select(index => ReadMemberObjects(index, pods[index], objects, history.Refusals));
+        var members = objects.Indexes.Select(index => ReadMemberObjects(index, podByIndex[index], objects, history.Refusals));
         live = MemberListComparison.WithAuthoritativeList(live with { Members = [.. members] }, live.Membership);
         var indexes = live.Members.Select(member => member.Index).ToHashSet();
         history.ForgetAllBut(indexes);
         return live with
         {
-            Foreign = objects.ListForeignObjects(live.Record?.NextIndex ?? 0, indexes),
-            Namesake = objects.Namesake,
+            ForeignObjects = objects.ListForeignObjects(live.Record?.NextIndex ?? 0, indexes),
+            SameNamedObject = objects.SameNamedObject,
             Shared = objects.Shared,
             NetworkPolicy = objects.NetworkPolicy,
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
@@ -198,7 +198,7 @@ public sealed partial class EtcdObserver(
             Boot = objects.ReadBoot(index),
             Pod = pod,
             Claim = recentRefusals.WithExpansionError(claim),
-            IsSetRefused = recentRefusals.IsSetRefused(index, statefulSet),
+            IsSetRefused = recentRefusals.TrackWhetherSetIsRefused(index, statefulSet),
             DefragmentationError = recentRefusals.FindDefragmentationError(index, claim),
         };
     }
@@ -216,7 +216,7 @@ public sealed partial class EtcdObserver(
     private async Task<EtcdLive> ObserveSnapshotsAsync(EtcdLive live, Observation observation, CancellationToken cancellationToken)
     {
         var (names, objects, history, _, grace) = observation;
-        var snapshotLimits = new WaitLimits(grace, history.EstimateDatabaseBytes([], live.Record));
+        var snapshotLimits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate([], live.Record));
         var snapshotPod = await ObserveToolPodAsync(
             names.SnapshotPod,
             objects.Snapshot,
@@ -227,13 +227,13 @@ public sealed partial class EtcdObserver(
         );
         var restoreLimits = new WaitLimits(grace, EstimateRestoreBytes(live.Record));
         var restorePod = await ObserveToolPodAsync(names.RestorePod, objects.Restore, objects, history, restoreLimits, cancellationToken);
-        var restoredAt = objects.Restore is { State: SnapshotState.Verified } verifiedRestore ? verifiedRestore.Taken : null;
+        var restoredAt = objects.Restore is { State: SnapshotState.Verified } verifiedRestore ? verifiedRestore.TakenAt : null;
         return live with
         {
             Snapshot = snapshotPod,
             Restore = restorePod,
-            IsSnapshotOld = history.StoredSnapshotAge.IsOld(live.Record?.Snapshot?.TakenAt, time),
-            IsRestoreOld = history.RestoreAge.IsOld(restoredAt, time),
+            IsSnapshotOld = history.StoredSnapshotAge.TrackWhetherTooOld(live.Record?.Snapshot?.TakenAt, time),
+            IsRestoreOld = history.RestoreAge.TrackWhetherTooOld(restoredAt, time),
             SnapshotClaim = objects.SnapshotClaim,
             RefusedClientService = history.Refusals.FindServiceRefusal(),
             RequestedSnapshot = FindRequestedOrDueSnapshot(live.Record, objects, history),
@@ -260,8 +260,8 @@ public sealed partial class EtcdObserver(
     private EtcdLive TrackDueWork(EtcdLive live, EtcdHistory history) =>
         live with
         {
-            MaintenanceDue = MaintenanceSchedule.FindDueTime(live.Record, time.GetUtcNow()),
-            JoinIsDue = history.IsJoinDue(live.Record?.FailedJoins ?? 0, options.JoinRetry, time),
+            MaintenanceDueAt = MaintenanceSchedule.FindDueTime(live.Record, time.GetUtcNow()),
+            JoinIsDue = history.TrackWhetherJoinIsDue(live.Record?.FailedJoins ?? 0, options.JoinRetry, time),
             RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot),
         };
 
@@ -346,7 +346,7 @@ public sealed partial class EtcdObserver(
     public EtcdRecord? FindRecord(ClusterKey cluster, OwnerId owner) =>
         new EtcdObjects(view, cluster, owner).Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
 
-    /// <inheritdoc cref="EtcdLive.KeptElsewhere"/>
+    /// <inheritdoc cref="EtcdLive.SnapshotInOtherCluster"/>
     public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
     {
         if (restore?.Claim is null)
@@ -374,19 +374,19 @@ public sealed partial class EtcdObserver(
     private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)
     {
         var urls = runningUrls.ToHashSet(StringComparer.Ordinal);
-        foreach (var staleUrl in history.Urls.Except(urls))
+        foreach (var staleUrl in history.QueriedUrls.Except(urls))
         {
             endpoints.Close(staleUrl);
         }
 
-        history.Urls = urls;
+        history.QueriedUrls = urls;
     }
 
     public void Forget(ClusterKey cluster)
     {
         if (_histories.TryRemove(cluster, out var history))
         {
-            foreach (var url in history.Urls)
+            foreach (var url in history.QueriedUrls)
             {
                 allEndpoints.ForCluster(cluster).Close(url);
             }
@@ -401,6 +401,7 @@ public sealed partial class EtcdObserver(
         TimeSpan Grace
     )
     {
-        public string? GetPresentedSerial(int index) => (Responses.GetValueOrDefault(index) as EndpointLive.Reachable)?.Status.Certificate;
+        public string? GetPresentedSerial(int index) =>
+            (Responses.GetValueOrDefault(index) as EndpointLive.Reachable)?.Status.CertificateSerial;
     }
 }

@@ -55,7 +55,7 @@ internal static class EtcdPod
     private static readonly TimeSpan TerminationReportTimeout = TimeSpan.FromMinutes(1);
 
     /// <param name="sealedAt">
-    /// The time at which the member's boot ConfigMap was sealed (see <see cref="BootLive.Sealed"/>), according to the API server's
+    /// The time at which the member's boot ConfigMap was sealed (see <see cref="BootLive.IsSealed"/>), according to the API server's
     /// clock. Null if the ConfigMap is not sealed or the time is unknown.
     /// </param>
     public static PodLive Read(V1Pod pod, DateTime? sealedAt)
@@ -72,7 +72,7 @@ internal static class EtcdPod
             container?.RestartCount ?? 0,
             EtcdObjects.HasVoterRole(pod.Metadata),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            DataLost: !isReady && sealedAt is { } sealTime && ReportsDataLoss(pod, container, sealTime),
+            IsDataLost: !isReady && sealedAt is { } sealTime && ReportsDataLoss(pod, container, sealTime),
             terminationMessage
         )
         {
@@ -81,14 +81,14 @@ internal static class EtcdPod
             DesiredHash = pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             Image = GetImage(pod.Spec),
             HasPeerCertificates = HasPeerCertificates(pod.Spec),
-            Trusted = TrustSet.Parse(pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation)),
+            TrustedKeys = TrustSet.Parse(pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation)),
             ServesTls = GetClientTlsMode(pod.Spec) != TlsMode.Disabled,
             Problem = containerError,
             WasOomKilled = FindLastTermination(container) is { Reason: "OOMKilled" },
             IsStarting = !isReady && container?.State?.Running is not null,
             TerminationTimeout = GetTerminationTimeout(pod),
             Node = nodeName,
-            NodeNotReadyReason = DescribeUnscheduled(pod),
+            NodeNotReadyReason = DescribeSchedulingFailure(pod),
             SchedulingCauses = ReadSchedulingCauses(pod),
             WaitingReason = FindWaitingReason(pod, container),
             // A new node does not help a pod that only its volume keeps from being scheduled.
@@ -211,12 +211,12 @@ internal static class EtcdPod
     public static bool CannotStart(V1ContainerStatus? container) =>
         container?.State?.Waiting is { Reason: { } reason } && StartErrorReasons.Contains(reason);
 
-    public static string? DescribeNotStarted(V1Pod pod)
+    public static string? FindStartDelayReason(V1Pod pod)
     {
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
         if (statuses.FirstOrDefault(CannotStart) is { } failedContainer)
         {
-            return DescribeNotStarted(pod, failedContainer);
+            return FindStartDelayReason(pod, failedContainer);
         }
 
         var hasPodStarted = ParsePhase(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0;
@@ -231,10 +231,10 @@ internal static class EtcdPod
             return "the kubelet has not started the pod yet";
         }
 
-        return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? DescribeNotStarted(pod, nextContainer) : null;
+        return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? FindStartDelayReason(pod, nextContainer) : null;
     }
 
-    private static string DescribeNotStarted(V1Pod pod, V1ContainerStatus container)
+    private static string FindStartDelayReason(V1Pod pod, V1ContainerStatus container)
     {
         var image = string.IsNullOrEmpty(container.Image) ? GetImage(pod, container.Name) : container.Image;
         return $"its container has not started: {DescribeWaiting(container.State.Waiting, image)}";
@@ -249,7 +249,7 @@ internal static class EtcdPod
     /// Returns the scheduler's message for an unscheduled pod, or null if the scheduler reports no problem. The message is truncated,
     /// because it can list many reasons.
     /// </summary>
-    public static string? DescribeUnscheduled(V1Pod pod)
+    public static string? DescribeSchedulingFailure(V1Pod pod)
     {
         if (FindSchedulingFailure(pod) is not { } condition)
         {

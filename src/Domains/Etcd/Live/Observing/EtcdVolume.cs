@@ -11,7 +11,7 @@ public static class EtcdVolume
     /// </summary>
     /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
     /// <param name="original">The storage settings with which the PVC was created.</param>
-    public static bool CanKeep(ClaimLive? claim, MemberStorage original, MemberStorage desired)
+    public static bool CanKeepVolume(ClaimLive? claim, MemberStorage original, MemberStorage desired)
     {
         if (original is MemberStorage.Persistent originalVolume && desired is MemberStorage.Persistent desiredVolume)
         {

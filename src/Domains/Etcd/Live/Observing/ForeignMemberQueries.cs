@@ -25,12 +25,12 @@ internal sealed class ForeignMemberQueries(
 )
 {
     /// <param name="request">The import that the manifest requests, or null if the manifest requests no import.</param>
-    /// <param name="isNew">True if the cluster has no Kubernetes objects yet.</param>
+    /// <param name="isNewCluster">True if the cluster has no Kubernetes objects yet.</param>
     /// <param name="ownMembership">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
-    public async Task<ImportObservation> QueryAsync(
+    public async Task<ImportObservation> ObserveImportAsync(
         EtcdRecord? record,
         RequestedImport? request,
-        bool isNew,
+        bool isNewCluster,
         MembershipLive? ownMembership,
         CancellationToken cancellationToken
     )
@@ -50,7 +50,7 @@ internal sealed class ForeignMemberQueries(
         }
 
         clientUrlsByMemberId.Clear();
-        var canStartImport = record is null ? isNew : record.Deleted is not null;
+        var canStartImport = record is null ? isNewCluster : record.Deleted is not null;
         if (request is null || !canStartImport)
         {
             return new(Import: null, MemberLists: []);
@@ -231,7 +231,7 @@ internal sealed class ForeignMemberQueries(
         new(new ImportLive([.. members.Select(CreateUnreachableMember)]) { Error = error }, MemberLists: []);
 
     private ForeignMemberLive CreateUnreachableMember(ForeignMember member) =>
-        new(member, ListClientUrls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(BeyondGrace: false));
+        new(member, ListClientUrls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(IsBeyondGrace: false));
 
     /// <summary>Returns a member's valid client URLs. A member can advertise arbitrary strings, so invalid URLs are ignored.</summary>
     private IEnumerable<string> ListClientUrls(ForeignMember member) =>

@@ -33,17 +33,17 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     {
         if (AuthStatusSupport.IsSafe(live))
         {
-            return await CallUsersAsync(live, users => users.ReadAsync(previous, cancellationToken));
+            return await QueryAuthOnVoterAsync(live, users => users.ReadAsync(previous, cancellationToken));
         }
 
         // Rebuilding a lost record cannot wait until all members are upgraded and responsive, because both can depend on the record.
         return live.Record is null && AuthStatusSupport.HasNewMember(live)
-            ? await CallUsersAsync(live, users => users.ReadWithoutStatusAsync(cancellationToken))
+            ? await QueryAuthOnVoterAsync(live, users => users.ReadWithoutStatusAsync(cancellationToken))
             : null;
     }
 
     /// <summary>Runs an authentication query on a healthy voter. Returns null if the query fails.</summary>
-    public Task<AuthLive?> CallUsersAsync(EtcdLive live, Func<IEtcdUsers, Task<AuthLive>> query) =>
+    public Task<AuthLive?> QueryAuthOnVoterAsync(EtcdLive live, Func<IEtcdUsers, Task<AuthLive>> query) =>
         QueryHealthyVoterAsync<AuthLive?>(live, async voter => await query(voter.Users), fallback: null);
 
     /// <inheritdoc cref="EtcdLive.HasHistory"/>
@@ -154,7 +154,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     )
     {
         var indexesLeaderFirst = ListReachableMembers(responseByIndex)
-            .Where(member => member.Status.LinearizableRead)
+            .Where(member => member.Status.ServesLinearizableReads)
             .OrderByDescending(member => member.Status.LeaderId == member.Status.MemberId)
             .ThenBy(member => member.Index)
             .Select(member => member.Index)
@@ -162,7 +162,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         var memberLists = await Task.WhenAll(
             indexesLeaderFirst.Select(index => GetMembershipAtAsync(names.GetClientUrl(index), cancellationToken))
         );
-        return MemberListComparison.Compare([.. indexesLeaderFirst.Zip(memberLists)]);
+        return MemberListComparison.ChooseAuthoritativeList([.. indexesLeaderFirst.Zip(memberLists)]);
     }
 
     private static IEnumerable<ReachableMember> ListReachableMembers(ImmutableDictionary<int, EndpointLive> responseByIndex)
@@ -245,7 +245,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
 
         var (hasQuorum, needsUser) = await ProbeQuorumAsync(url, cancellationToken);
-        return new EndpointLive.Reachable(status with { LinearizableRead = hasQuorum, NeedsUser = needsUser });
+        return new EndpointLive.Reachable(status with { ServesLinearizableReads = hasQuorum, NeedsUser = needsUser });
     }
 
     private async Task<(bool HasQuorum, bool NeedsUser)> ProbeQuorumAsync(string url, CancellationToken cancellationToken)

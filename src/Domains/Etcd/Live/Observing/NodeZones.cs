@@ -11,17 +11,17 @@ internal sealed class NodeZones(NodeStates nodes, TimeProvider time)
     private readonly ConcurrentDictionary<string, (string? Zone, long ReadAt)> _zoneByNodeName = new(StringComparer.Ordinal);
 
     /// <summary>Returns the zone of a node, or null if the node has no zone label or has never been readable.</summary>
-    public async Task<string?> FindAsync(string node, CancellationToken cancellationToken)
+    public async Task<string?> GetZoneAsync(string nodeName, CancellationToken cancellationToken)
     {
-        if (_zoneByNodeName.TryGetValue(node, out var cached) && time.GetElapsedTime(cached.ReadAt) < MaxAge)
+        if (_zoneByNodeName.TryGetValue(nodeName, out var cached) && time.GetElapsedTime(cached.ReadAt) < MaxAge)
         {
             return cached.Zone;
         }
 
         ForgetUnusedNodes();
         var lastKnownZone = cached.Zone;
-        var zone = await nodes.ReadZoneAsync(node, cancellationToken) ?? lastKnownZone;
-        _zoneByNodeName[node] = (zone, time.GetTimestamp());
+        var zone = await nodes.ReadZoneAsync(nodeName, cancellationToken) ?? lastKnownZone;
+        _zoneByNodeName[nodeName] = (zone, time.GetTimestamp());
         return zone;
     }
 

@@ -12,7 +12,7 @@ internal static class PasswordSecret
     private const int MaxBytes = 72;
 
     /// <summary>Returns the password, or the reason why the Secret has no usable one. The reason contains no Secret data.</summary>
-    public static (string? Password, string? Error) Read(V1Secret? secret, EtcdPassword source)
+    public static (string? Password, string? Error) ReadPassword(V1Secret? secret, EtcdPassword source)
     {
         if (secret is null)
         {

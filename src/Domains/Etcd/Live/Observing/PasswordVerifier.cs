@@ -27,10 +27,10 @@ internal sealed class PasswordVerifier
     /// Returns the state with the location of each password that matches its Secret, and with the Secrets that are unusable. A password
     /// that cannot be compared is not reported as different, so the operator keeps that password.
     /// </summary>
-    /// <param name="state">The result of <see cref="IEtcdUsers.ReadAsync"/>, which is the same instance until etcd's users change.</param>
+    /// <param name="liveAuth">The result of <see cref="IEtcdUsers.ReadAsync"/>, which is the same instance until etcd's users change.</param>
     /// <param name="readSecret">Reads a Secret by name. The second argument is the result to use if the API server is unavailable.</param>
     public async Task<AuthLive> VerifyAsync(
-        AuthLive state,
+        AuthLive liveAuth,
         EtcdAuth? desired,
         IEtcdUsers etcd,
         Func<string, V1Secret?, Task<(V1Secret? Secret, string? Error)>> readSecret,
@@ -38,10 +38,10 @@ internal sealed class PasswordVerifier
         CancellationToken cancellationToken
     )
     {
-        if (!ReferenceEquals(state, _authAtLastLogins))
+        if (!ReferenceEquals(liveAuth, _authAtLastLogins))
         {
             _lastLoginByUser.Clear();
-            _authAtLastLogins = state;
+            _authAtLastLogins = liveAuth;
         }
 
         var usersWithPassword = desired?.Users.Where(user => user.Password is not null).ToArray() ?? [];
@@ -55,14 +55,14 @@ internal sealed class PasswordVerifier
         _secretByName = secretByName;
         foreach (var user in usersWithPassword)
         {
-            state = await VerifyUserAsync(state, user.Name, user.Password!, etcd, now, cancellationToken);
+            liveAuth = await VerifyUserAsync(liveAuth, user.Name, user.Password!, etcd, now, cancellationToken);
         }
 
-        return state;
+        return liveAuth;
     }
 
     private async Task<AuthLive> VerifyUserAsync(
-        AuthLive state,
+        AuthLive liveAuth,
         string userName,
         EtcdPassword passwordSource,
         IEtcdUsers etcd,
@@ -71,46 +71,46 @@ internal sealed class PasswordVerifier
     )
     {
         var (secret, readError) = _secretByName[passwordSource.Secret];
-        var (password, secretError) = PasswordSecret.Read(secret, passwordSource);
+        var (password, secretError) = PasswordSecret.ReadPassword(secret, passwordSource);
         if (secretError is not null)
         {
-            state = WithPasswordError(state, new(passwordSource, readError ?? secretError));
+            liveAuth = WithPasswordError(liveAuth, new(passwordSource, readError ?? secretError));
         }
 
-        if (state.FindUser(userName) is not { Password: not null } user)
+        if (liveAuth.FindUser(userName) is not { Password: not null } user)
         {
-            return state;
+            return liveAuth;
         }
 
         // etcd rejects every login while authentication is disabled.
-        if (state.IsOn && password is not null)
+        if (liveAuth.IsEnabled && password is not null)
         {
             var (isRejected, loginError) = await LogInAsync(userName, password, etcd, now, cancellationToken);
             if (isRejected)
             {
-                return state;
+                return liveAuth;
             }
 
             if (loginError is not null)
             {
-                state = WithPasswordError(state, new(passwordSource, loginError, IsLoginError: true));
+                liveAuth = WithPasswordError(liveAuth, new(passwordSource, loginError, IsLoginError: true));
             }
         }
 
-        return WithPasswordSource(state, user, passwordSource);
+        return WithPasswordSource(liveAuth, user, passwordSource);
     }
 
-    private static AuthLive WithPasswordError(AuthLive state, PasswordError error) =>
-        state with
+    private static AuthLive WithPasswordError(AuthLive liveAuth, PasswordError error) =>
+        liveAuth with
         {
-            PasswordFaults = state.PasswordFaults.Add(error),
+            PasswordErrors = liveAuth.PasswordErrors.Add(error),
         };
 
-    private static AuthLive WithPasswordSource(AuthLive state, EtcdUser userToUpdate, EtcdPassword passwordSource)
+    private static AuthLive WithPasswordSource(AuthLive liveAuth, EtcdUser userToUpdate, EtcdPassword passwordSource)
     {
         var updatedUser = userToUpdate with { Password = passwordSource };
-        var users = state.Granted.Users.Select(user => user == userToUpdate ? updatedUser : user);
-        return state with { Granted = state.Granted with { Users = [.. users] } };
+        var users = liveAuth.UsersAndRoles.Users.Select(user => user == userToUpdate ? updatedUser : user);
+        return liveAuth with { UsersAndRoles = liveAuth.UsersAndRoles with { Users = [.. users] } };
     }
 
     private async Task<(bool IsRejected, string? Error)> LogInAsync(

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal static class RetainedClaims
 {
-    public static EtcdLive SeparateVolumes(EtcdLive live)
+    public static EtcdLive SeparateVolumesFromMembers(EtcdLive live)
     {
         var (retainedVolumes, membersWithoutRetainedVolumes) = PartitionMembers(live.Members, live.Record?.Retained, live.RetainedVolumes);
         var (formerVolumes, currentMembers) = PartitionMembers(membersWithoutRetainedVolumes, live.Record?.Former, live.FormerVolumes);

@@ -11,7 +11,7 @@ internal sealed class SlowQueryCache<T>
 
     private (T Result, long FinishedAt)? _cached;
 
-    public async Task<T> GetAsync(Func<Task<T>> query, TimeProvider time)
+    public async Task<T> GetOrQueryAsync(Func<Task<T>> query, TimeProvider time)
     {
         if (_cached is { } cached && time.GetElapsedTime(cached.FinishedAt) < Lifetime)
         {

@@ -65,8 +65,8 @@ public sealed record ForeignMemberLive(ForeignMember Member, string Url, Endpoin
 
     /// <summary>Whether the member responds with its expected ID and serves linearizable reads.</summary>
     [JsonIgnore]
-    public bool IsHealthy => Status is { LinearizableRead: true, IsLearner: false } status && status.MemberId == Id;
+    public bool IsHealthy => Status is { ServesLinearizableReads: true, IsLearner: false } status && status.MemberId == Id;
 
     [JsonIgnore]
-    public bool IsUnresponsiveForLong => Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
+    public bool IsUnresponsiveForLong => Endpoint is EndpointLive.Unreachable { IsBeyondGrace: true };
 }

@@ -29,7 +29,7 @@ public static class EtcdRecordJson
 
     private const int MaxClusterSize = 7;
 
-    public static string Write(EtcdRecord record)
+    public static string Serialize(EtcdRecord record)
     {
         var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), EtcdJsonOptions.Record);
         var byteCount = Encoding.UTF8.GetByteCount(json);

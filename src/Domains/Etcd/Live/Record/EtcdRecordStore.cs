@@ -69,6 +69,6 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                 },
                 Annotations = PruneProtection.AddTo([new(WriterAnnotation, writer)]),
             },
-            Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Write(record) },
+            Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Serialize(record) },
         };
 }

@@ -16,10 +16,12 @@ public sealed record LogPosition([property: JsonPropertyName("Term")] ulong Term
     /// </summary>
     public static LogPosition? FromCluster(EtcdLive live)
     {
-        var disagreeingIndexes = live.OtherLists.Select(list => list.Index);
+        var disagreeingIndexes = live.DivergentMemberLists.Select(list => list.Index);
         var agreeingVoters = live.Voters.Where(voter => !disagreeingIndexes.Contains(voter.Index));
         var statuses = agreeingVoters.Select(MemberHealth.GetStatus);
-        var leaderStatus = statuses.FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId);
+        var leaderStatus = statuses.FirstOrDefault(status =>
+            status is { ServesLinearizableReads: true } && status.LeaderId == status.MemberId
+        );
         return leaderStatus is null ? null : FromStatus(leaderStatus);
     }
 

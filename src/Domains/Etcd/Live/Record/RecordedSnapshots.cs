@@ -68,9 +68,9 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// files cannot be deleted instead, because etcd images contain no tool for deleting files.
     /// </summary>
     /// <param name="lastSnapshot">The most recently stored snapshot, or null before the first snapshot.</param>
-    public static string GetNextFileName(KeptSnapshot? lastSnapshot, int count)
+    public static string GetNextFileName(KeptSnapshot? lastSnapshot, int slotCount)
     {
-        for (var slot = 1; slot < count; slot++)
+        for (var slot = 1; slot < slotCount; slot++)
         {
             if (lastSnapshot?.File == FormatFileName(slot))
             {

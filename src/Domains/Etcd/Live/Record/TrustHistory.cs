@@ -38,8 +38,8 @@ internal sealed record TrustHistory
         {
             WrittenAt = now,
             Rotation = authority.Rotation,
-            Replaced = authority.Replaced.IsEmpty ? null : authority.Replaced,
-            Retired = authority.Retired.IsEmpty ? null : [.. authority.Retired.Keys],
+            Replaced = authority.ReplacedAtByKeyId.IsEmpty ? null : authority.ReplacedAtByKeyId,
+            Retired = authority.RetiredKeys.IsEmpty ? null : [.. authority.RetiredKeys.Keys],
         };
 
     public static TrustHistory? Read(V1Secret secret) =>

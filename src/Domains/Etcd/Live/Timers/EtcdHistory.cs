@@ -54,7 +54,7 @@ internal sealed class EtcdHistory
     public ExternalSecrets? ExternalSecrets { get; set; }
 
     /// <summary>The URLs of the members that were queried in the last observation.</summary>
-    public HashSet<string> Urls { get; set; } = [];
+    public HashSet<string> QueriedUrls { get; set; } = [];
 
     /// <summary>
     /// Runs observations of a cluster one at a time. Otherwise, an observation that computes a plan could interfere with a concurrent
@@ -106,7 +106,7 @@ internal sealed class EtcdHistory
     /// Returns the size of the largest database that the members last reported. If no member has responded to this process, the quota is
     /// the best estimate, unless the cluster has no data yet.
     /// </summary>
-    public long EstimateDatabaseBytes(IEnumerable<EndpointLive> responses, EtcdRecord? record)
+    public long UpdateDatabaseSizeEstimate(IEnumerable<EndpointLive> responses, EtcdRecord? record)
     {
         var largestReportedBytes = responses.Max(response => (response as EndpointLive.Reachable)?.Status.DbSizeBytes);
         _databaseBytes = largestReportedBytes ?? _databaseBytes;
@@ -148,7 +148,7 @@ internal sealed class EtcdHistory
     /// Resets the member's unresponsiveness timer if the member's StatefulSet differs from the previous observation. A recreated or
     /// scaled-up member therefore gets the full grace period.
     /// </summary>
-    public void RecordTemplate(int index, StatefulSetLive? set)
+    public void ResetTimerIfStatefulSetChanged(int index, StatefulSetLive? set)
     {
         var currentTemplate = (set?.SpecHash, set?.IsScaledToZero);
         if (_templateByIndex.TryGetValue(index, out var previousTemplate) && previousTemplate != currentTemplate)
@@ -180,7 +180,7 @@ internal sealed class EtcdHistory
 
         return member with
         {
-            Endpoint = new EndpointLive.Unreachable(BeyondGrace: unresponsiveFor > grace),
+            Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: unresponsiveFor > grace),
         };
     }
 
@@ -192,7 +192,7 @@ internal sealed class EtcdHistory
         _templateByIndex.KeepOnly(indexes);
     }
 
-    public bool IsJoinDue(int failedJoinCount, Backoff retry, TimeProvider time)
+    public bool TrackWhetherJoinIsDue(int failedJoinCount, Backoff retry, TimeProvider time)
     {
         var sinceFailure = _failedJoinTimer.Measure(failedJoinCount, time);
         var backoffAttempt = failedJoinCount - EtcdRecord.JoinsBeforePause + 1;
@@ -208,7 +208,7 @@ internal sealed class EtcdHistory
 
     private static int? FindIndexOfPendingAddition(EtcdLive live)
     {
-        if (live is not { Settled: true, Record.Intent: EtcdIntent.Add addition })
+        if (live is not { IsSettled: true, Record.Intent: EtcdIntent.Add addition })
         {
             return null;
         }

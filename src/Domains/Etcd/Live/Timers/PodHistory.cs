@@ -15,32 +15,32 @@ internal sealed class PodHistory
 
     /// <summary>
     /// Returns true if the member's container started after the operator first observed the sealed boot ConfigMap (see
-    /// <see cref="BootLive.Sealed"/>). This method compares successive observations instead of timestamps, because node clocks are
+    /// <see cref="BootLive.IsSealed"/>). This method compares successive observations instead of timestamps, because node clocks are
     /// unreliable. Returns false for a container that existed at the first such observation, because that container may have started
     /// before the ConfigMap was sealed.
     /// </summary>
-    public bool TrackStartedSealed(int index, BootLive? boot, PodLive? pod)
+    public bool TrackWhetherStartedAfterSeal(int index, BootLive? boot, PodLive? pod)
     {
-        if (boot is not { Sealed: true })
+        if (boot is not { IsSealed: true })
         {
             _runsAtSeal.Remove(index);
             return false;
         }
 
-        _runsAtSeal.TryAdd(index, (pod?.Uid ?? "", pod?.Restarts ?? 0));
+        _runsAtSeal.TryAdd(index, (pod?.Uid ?? "", pod?.RestartCount ?? 0));
         var (uidAtSeal, restartsAtSeal) = _runsAtSeal[index];
         if (pod is null)
         {
             return false;
         }
 
-        return pod.Uid != uidAtSeal || pod.Restarts > restartsAtSeal;
+        return pod.Uid != uidAtSeal || pod.RestartCount > restartsAtSeal;
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
-    public bool TrackStarting(int index, PodLive pod, bool responds)
+    public bool TrackWhetherStillStarting(int index, PodLive pod, bool responds)
     {
-        var currentRun = (pod.Uid, pod.Restarts);
+        var currentRun = (pod.Uid, pod.RestartCount);
         if (responds || pod.Ready)
         {
             _startedRuns[index] = currentRun;
@@ -54,7 +54,7 @@ internal sealed class PodHistory
     /// Returns whether a member's pod is stuck terminating. The time is measured from the first observation of the terminating pod, so
     /// clock skew has no effect.
     /// </summary>
-    public bool IsStuck(int index, PodLive pod, TimeProvider time)
+    public bool IsStuckTerminating(int index, PodLive pod, TimeProvider time)
     {
         var terminatingPodUid = pod.TerminationTimeout is null ? null : pod.Uid;
         var terminatingFor = _terminatingTimer.Measure(index, terminatingPodUid, time);
@@ -68,23 +68,23 @@ internal sealed class PodHistory
     public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>
         _missingTimer.Measure(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time) >= settle;
 
-    public SnapshotLive? MarkIfStuck(string name, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
+    public SnapshotLive? MarkIfStuck(string podName, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
         var runningPodUid = isRunning ? pod!.Uid : null;
-        var runningFor = _runningTimer.Measure(name, runningPodUid, time);
+        var runningFor = _runningTimer.Measure(podName, runningPodUid, time);
         if (runningFor > limits.ToolPod)
         {
             return pod! with
             {
                 State = SnapshotState.Failed,
-                Error = $"pod {name} exceeded its time limit. For slow storage, raise spec.grace",
+                Error = $"pod {podName} exceeded its time limit. For slow storage, raise spec.grace",
             };
         }
 
         var waitingPodUid = isWaiting ? pod!.Uid : null;
-        var waitingFor = _waitingTimer.Measure(name, waitingPodUid, time);
+        var waitingFor = _waitingTimer.Measure(podName, waitingPodUid, time);
         if (pod is null || waitingFor is null)
         {
             return pod;

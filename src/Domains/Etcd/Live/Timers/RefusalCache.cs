@@ -22,7 +22,12 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
 
     /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
     public ClaimLive? WithExpansionError(ClaimLive? claim) =>
-        claim is not null && _expansions.FindActive(claim.Uid) is { } refusal ? claim with { ExpansionError = refusal.Reason } : claim;
+        claim is not null && _expansions.FindActiveBackoff(claim.Uid) is { } refusal
+            ? claim with
+            {
+                ExpansionError = refusal.Reason,
+            }
+            : claim;
 
     public void RecordDefragmentationError(int index, ClaimLive? claim, string reason) =>
         _defragmentations.RecordFailure(index, new(claim?.Capacity ?? claim?.Size, reason));
@@ -33,7 +38,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     /// </summary>
     public string? FindDefragmentationError(int index, ClaimLive? claim)
     {
-        if (_defragmentations.FindActive(index)?.Reason is not { } failure)
+        if (_defragmentations.FindActiveBackoff(index)?.Reason is not { } failure)
         {
             return null;
         }
@@ -85,7 +90,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     /// Returns the rejection of the client Service by Kubernetes. Returns null if the Service was not rejected or a retry is due.
     /// </summary>
     public RefusedService? FindServiceRefusal() =>
-        _serviceHash is { } hash && _serviceRefusals.FindActive(hash) is { } refusal ? new(hash, refusal.Reason) : null;
+        _serviceHash is { } hash && _serviceRefusals.FindActiveBackoff(hash) is { } refusal ? new(hash, refusal.Reason) : null;
 
     public void RecordSetRefusal(int index)
     {
@@ -95,11 +100,11 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    public bool IsSetRefused(int index, StatefulSetLive? set)
+    public bool TrackWhetherSetIsRefused(int index, StatefulSetLive? statefulSet)
     {
         lock (_lock)
         {
-            if (set is not null)
+            if (statefulSet is not null)
             {
                 _indexesWithRefusedSet.Remove(index);
             }

@@ -8,10 +8,10 @@ internal sealed class SettleTimer
     private readonly ConditionTimer _stabilityTimer = new();
 
     /// <returns>The time until the cluster counts as stable, or null if the cluster is already stable.</returns>
-    public TimeSpan? MeasureTimeToSettle(EtcdLive live, TimeSpan settle, TimeProvider time)
+    public TimeSpan? MeasureTimeToSettle(EtcdLive live, TimeSpan settleTime, TimeProvider time)
     {
         var unchangedFor = _stabilityTimer.Measure(ComputeFingerprint(live), time);
-        var remainingTime = settle - unchangedFor;
+        var remainingTime = settleTime - unchangedFor;
         return remainingTime > TimeSpan.Zero ? remainingTime : null;
     }
 
@@ -23,7 +23,9 @@ internal sealed class SettleTimer
         var memberRoles = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(FormatIdAndRole) ?? ["unknown"];
         var memberHealth = live.Members.Select(member => FormatHealth($"{member.Index}", member.Endpoint));
         var foreignVoterHealth = live.ForeignVoters.Select(voter => FormatHealth($"{voter.Id:x}", voter.Endpoint));
-        var divergentLists = live.OtherLists.Select(divergentList => $"{divergentList.Index}:{FormatMemberIds(divergentList.List)}");
+        var divergentLists = live.DivergentMemberLists.Select(divergentList =>
+            $"{divergentList.Index}:{FormatMemberIds(divergentList.List)}"
+        );
         return string.Join(
             " | ",
             $"{live.Membership?.ClusterId:x} {string.Join(',', memberRoles)}",
@@ -38,7 +40,7 @@ internal sealed class SettleTimer
         endpoint switch
         {
             EndpointLive.Reachable { Status: var status } =>
-                $"{memberId}:{status.ClusterId:x}/{status.MemberId:x} {FormatLeadership(status)} {status.LinearizableRead}",
+                $"{memberId}:{status.ClusterId:x}/{status.MemberId:x} {FormatLeadership(status)} {status.ServesLinearizableReads}",
             EndpointLive.Closed => $"{memberId}:{endpoint}",
             _ => $"{memberId}:silent",
         };

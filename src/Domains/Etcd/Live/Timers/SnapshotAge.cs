@@ -18,7 +18,7 @@ internal sealed class SnapshotAge
     private DateTimeOffset? _ageStart;
 
     /// <param name="takenAt">The time at which the snapshot was taken. Null if there is no snapshot or the time is unknown.</param>
-    public bool IsOld(DateTimeOffset? takenAt, TimeProvider time)
+    public bool TrackWhetherTooOld(DateTimeOffset? takenAt, TimeProvider time)
     {
         var now = time.GetUtcNow();
         if (takenAt != _takenAt)

@@ -80,7 +80,7 @@ internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? N
     /// </summary>
     public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
         pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false }
-            ? new(pod.Uid, pod.Restarts, nodeReadySince) { IsStarting = pod.IsStarting }
+            ? new(pod.Uid, pod.RestartCount, nodeReadySince) { IsStarting = pod.IsStarting }
             : null;
 
     /// <summary>

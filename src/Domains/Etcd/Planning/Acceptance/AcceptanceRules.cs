@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AcceptanceRules
 {
-    public static Decision<EtcdStep>? AcceptDesired(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideManifestAcceptance(EtcdPlanningContext context)
     {
         var isRunning = context.Record is { ClusterId: not null, Hibernates: false };
         var hasNewManifest = context.Record.Accepted != context.Desired.Source && context.Desired.IsFromGit;
@@ -27,7 +27,7 @@ internal static class AcceptanceRules
         }
 
         // Reject the whole manifest. Otherwise a commit could be half applied, such as a new size without the new version.
-        if (VersionChangeRules.FindRefusal(context) is not null)
+        if (VersionChangeRules.DecideManifestRefusal(context) is not null)
         {
             return null;
         }
@@ -41,13 +41,13 @@ internal static class AcceptanceRules
 
         var acceptableDesired = context.Desired with { Source = acceptableManifest };
         return context.ReviewHold is { } hold
-            ? ReviewRules.PostponeChange(context, hold)
+            ? ReviewRules.DecidePostponement(context, hold)
             : DecideAcceptanceWrite(context with { Desired = acceptableDesired }, isComplete);
     }
 
     public static string DescribeDeferredFields(EtcdPlanningContext context)
     {
-        if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null)
+        if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.DecideManifestRefusal(context) is not null)
         {
             return "";
         }
@@ -81,11 +81,11 @@ internal static class AcceptanceRules
 
     private static bool IsConfigurationRejected(EtcdPlanningContext context) =>
         context.Live.Members.Any(member => member.IsSetRefused)
-        || ObjectRules.ApplyNetworkPolicy(context) is Decision<EtcdStep>.Blocked
-        || CertificateRules.IssueCertificates(context) is Decision<EtcdStep>.Blocked;
+        || ObjectRules.DecideNetworkPolicy(context) is Decision<EtcdStep>.Blocked
+        || CertificateRules.DecideCertificateIssuance(context) is Decision<EtcdStep>.Blocked;
 
     private static bool HasStuckMember(EtcdPlanningContext context) =>
-        context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) && ObjectRules.RestoreMember(context) is null;
+        context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) && ObjectRules.DecideMemberObjectRestore(context) is null;
 
     /// <summary>
     /// Returns true if the members report conflicting etcd member lists. Also returns true if their Raft log is behind the position stored
@@ -98,7 +98,7 @@ internal static class AcceptanceRules
             return false;
         }
 
-        var hasConflictingLists = context.Live.OtherLists.Any(report => report.List is not null);
+        var hasConflictingLists = context.Live.DivergentMemberLists.Any(report => report.List is not null);
         return hasConflictingLists || IsLogBehindRecord(context);
     }
 
@@ -109,7 +109,7 @@ internal static class AcceptanceRules
     public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
     {
         var requestedSpec = context.Desired.Spec;
-        var spec = CanAcceptVersion(context) ? requestedSpec : WithVersion(context, GetVersionWhileDeferred(context));
+        var spec = CanAcceptVersion(context) ? requestedSpec : GetDesiredSpecWithVersion(context, GetVersionWhileDeferred(context));
         if (!CanAcceptStorage(context))
         {
             spec = spec with { Storage = GetStorageWhileDeferred(context) };
@@ -182,7 +182,7 @@ internal static class AcceptanceRules
         return lastVersions is [var commonVersion] ? commonVersion : null;
     }
 
-    public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
+    public static EtcdSpec GetDesiredSpecWithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
         var requestedSpec = context.Desired.Spec;
         var isPreviousVersion = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
@@ -199,7 +199,7 @@ internal static class AcceptanceRules
             };
         }
 
-        var supportedFlags = EtcdFlags.FilterSupported(spec.Version, spec.Options.ExtraFlags);
+        var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, spec.Options.ExtraFlags);
         if (supportedFlags.Count == spec.Options.ExtraFlags.Count)
         {
             return spec;
@@ -277,7 +277,7 @@ internal static class AcceptanceRules
             // too.
             FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
             Reconnects = 0,
-            IsPartlyApplied = DriftRules.NeedsRollout(context),
+            IsPartlyApplied = DriftRules.NeedsRolloutInReportMode(context),
             HasStarted = context.Record.HasStarted && IsHalfApplied(context),
             Intent = intent,
             SnapshotDue = IsSnapshotDue(context, intent),
@@ -285,7 +285,7 @@ internal static class AcceptanceRules
         };
         var commit = PlanText.ShortenCommit(context.Desired.Source.Commit);
         var outcome = isComplete ? "accepted" : "partially accepted";
-        return WriteRecord(context, record, $"the manifest from commit {commit} was {outcome}{DescribeChanges(context)}");
+        return DecideRecordWrite(context, record, $"the manifest from commit {commit} was {outcome}{DescribeChanges(context)}");
     }
 
     /// <summary>

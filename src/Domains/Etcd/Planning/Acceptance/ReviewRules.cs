@@ -14,7 +14,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ReviewRules
 {
-    public static Blocked? BlockIfRiskier(EtcdPlanningContext context) => context.ReviewHold is { } hold ? new(hold.Blocker) : null;
+    public static Blocked? DecideRiskierPlanBlocker(EtcdPlanningContext context) =>
+        context.ReviewHold is { } hold ? new(hold.Blocker) : null;
 
     public static ReviewHold? DecideHold(EtcdPlanningContext context) =>
         ReviewHold.Decide(FindReviewedPlan(context), () => ComputePlanWithoutReview(context));
@@ -56,7 +57,7 @@ internal static class ReviewRules
     /// Stores the postponed change in the cluster record before any other step runs, so that the change is still postponed after an
     /// operator restart.
     /// </summary>
-    public static Decision<EtcdStep>? PostponeChange(EtcdPlanningContext context, ReviewHold hold)
+    public static Decision<EtcdStep>? DecidePostponement(EtcdPlanningContext context, ReviewHold hold)
     {
         if (context.Record.Held is { } heldChange && heldChange.Spec == context.Desired.Spec && HasSameCommit(heldChange, context.Desired))
         {
@@ -68,6 +69,6 @@ internal static class ReviewRules
             $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: "
             + hold.Regressions;
         var record = context.Record with { Held = new(context.Desired.Spec, hold.Reviewed) { Commit = commit } };
-        return WriteRecord(context, record, reason);
+        return DecideRecordWrite(context, record, reason);
     }
 }

@@ -23,7 +23,7 @@ internal static class RunningSpec
             Size = Math.Clamp(members.Count(member => member.Entry is { IsLearner: false }), 1, MaxSize),
             Storage = InferStorage(members, context.Desired.Spec.Storage),
             Tls = InferTls(members, context.Desired.Spec.Tls),
-            Auth = context.Live.Auth is { IsOn: true } ? context.Desired.Spec.Auth : null,
+            Auth = context.Live.Auth is { IsEnabled: true } ? context.Desired.Spec.Auth : null,
         };
 
     /// <summary>
@@ -48,7 +48,10 @@ internal static class RunningSpec
         var runningSpec = requestedSpec with
         {
             Version = version,
-            Options = requestedSpec.Options with { ExtraFlags = EtcdFlags.FilterSupported(version, requestedSpec.Options.ExtraFlags) },
+            Options = requestedSpec.Options with
+            {
+                ExtraFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(version, requestedSpec.Options.ExtraFlags),
+            },
         };
         var image = oldestMember.Pod?.Image ?? oldestMember.StatefulSet?.Image;
         if (image is null)
@@ -90,5 +93,5 @@ internal static class RunningSpec
     }
 
     public static TlsMode GetStrictestTlsMode(MemberLive[] members) =>
-        members.Max(member => member.StatefulSet?.Clients ?? TlsMode.Disabled);
+        members.Max(member => member.StatefulSet?.ClientTlsMode ?? TlsMode.Disabled);
 }

@@ -21,7 +21,7 @@ internal static class KeptSnapshots
 
     /// <param name="alternativeFix">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
     /// <param name="updateRecord">Updates the cluster record, to which the verified snapshot has already been added.</param>
-    public static Decision<EtcdStep> TakeAndRecord(
+    public static Decision<EtcdStep> DecideSnapshotProgress(
         EtcdPlanningContext context,
         EtcdStep.TakeSnapshot step,
         string description,
@@ -34,12 +34,12 @@ internal static class KeptSnapshots
         var claimName = context.Names.SnapshotClaim;
         if (toolPod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
-            return ForceDeleteStuckPod(livePod) ?? toolPod.DeleteAndWait() ?? new Progress($"PVC {claimName} to be deleted");
+            return DecideStuckPodDeletion(livePod) ?? toolPod.DecideDeletionAndWait() ?? new Progress($"PVC {claimName} to be deleted");
         }
 
         if (livePod is null)
         {
-            return StartSnapshot(context, step);
+            return DecideSnapshotStart(context, step);
         }
 
         if (HasLostClaim(context))
@@ -48,7 +48,7 @@ internal static class KeptSnapshots
         }
 
         // Retries of a backup that cannot start can occupy the pod indefinitely. The same cause would prevent this snapshot.
-        var isBackupStuck = toolPod.State == ToolPodState.CannotStart && RequestedSnapshotRules.OwnsPod(context);
+        var isBackupStuck = toolPod.State == ToolPodState.CannotStart && RequestedSnapshotRules.OwnsSnapshotPod(context);
         if (livePod.File != step.File && !isBackupStuck)
         {
             return DecideForOtherSnapshot(context, livePod);
@@ -57,14 +57,14 @@ internal static class KeptSnapshots
         if (toolPod.State == ToolPodState.Verified)
         {
             var record = updateRecord(WithNewSnapshot(context, livePod, step.Version));
-            return WriteRecord(context, record, $"{description} was saved as {record.Snapshot!.File} on PVC {claimName}");
+            return DecideRecordWrite(context, record, $"{description} was saved as {record.Snapshot!.File} on PVC {claimName}");
         }
 
         if (toolPod.State == ToolPodState.Running)
         {
             return livePod.WaitingReason is { } reason
                 ? new Progress($"{description}: {reason}")
-                : toolPod.WaitFor($"{description} to be saved and verified");
+                : toolPod.DecideWaitFor($"{description} to be saved and verified");
         }
 
         return DecideAfterSnapshotFailure(context, toolPod, description, alternativeFix);
@@ -77,7 +77,7 @@ internal static class KeptSnapshots
         string alternativeFix
     )
     {
-        if (ReplaceClaim(context) is { } replacement)
+        if (DecideClaimReplacement(context) is { } replacement)
         {
             return replacement;
         }
@@ -104,12 +104,12 @@ internal static class KeptSnapshots
     public static bool HasLostClaim(EtcdPlanningContext context) =>
         context.Live.SnapshotClaim is null && ToolPod.ForSnapshot(context).State == ToolPodState.CannotStart;
 
-    public static Act? ForceDeleteStuckPod(SnapshotLive? pod) =>
+    public static Act? DecideStuckPodDeletion(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
     private static Decision<EtcdStep> DecideForOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
-        RequestedSnapshotRules.OwnsPod(context)
-            ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
+        RequestedSnapshotRules.OwnsSnapshotPod(context)
+            ? RequestedSnapshotRules.DecideRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
 
     /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>
@@ -129,13 +129,13 @@ internal static class KeptSnapshots
     /// Starts a snapshot. If the new snapshot will overwrite an older one, the older snapshot is first removed from the cluster record. The
     /// older snapshot is lost even if the new snapshot fails.
     /// </summary>
-    public static Decision<EtcdStep> StartSnapshot(EtcdPlanningContext context, EtcdStep.TakeSnapshot step)
+    public static Decision<EtcdStep> DecideSnapshotStart(EtcdPlanningContext context, EtcdStep.TakeSnapshot step)
     {
         var earlierSnapshots = context.Record.Earlier?.Files ?? [];
         var record = context.Record with { Earlier = ExcludeFile(earlierSnapshots, step.Location) };
         var overwritesSnapshot = earlierSnapshots.Any(snapshot => snapshot.File == step.Location);
         return overwritesSnapshot
-            ? WriteRecord(context, record, $"{step.Location} on PVC {context.Names.SnapshotClaim} will be overwritten")
+            ? DecideRecordWrite(context, record, $"{step.Location} on PVC {context.Names.SnapshotClaim} will be overwritten")
             : new Act(step);
     }
 
@@ -145,11 +145,11 @@ internal static class KeptSnapshots
         {
             Purpose = verifiedPod is { Location: not null, File: { } file } ? Path.GetFileNameWithoutExtension(file) : null,
             Claim = context.Live.SnapshotClaim?.Uid,
-            TakenAt = verifiedPod.Taken,
+            TakenAt = verifiedPod.TakenAt,
             Bytes = context.Live.Members.Min(member => MemberHealth.GetStatus(member)?.DbSizeBytes),
-            Object = verifiedPod.Object,
+            Object = verifiedPod.ObjectName,
             Store = verifiedPod.Store,
-            TestRestore = verifiedPod.Served,
+            TestRestore = verifiedPod.TestRestore,
         };
         var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
         return context.Record with { Snapshot = newSnapshot, Earlier = ExcludeFile(existingSnapshots, newSnapshot.File) };
@@ -158,7 +158,7 @@ internal static class KeptSnapshots
     /// <summary>
     /// Returns the recorded details of the snapshot that a manifest names, or null if no cluster record lists that snapshot.
     /// </summary>
-    public static KeptSnapshot? Find(EtcdPlanningContext context, EtcdRestore source)
+    public static KeptSnapshot? FindRecordedSnapshot(EtcdPlanningContext context, EtcdRestore source)
     {
         if (source.Etcd is not null)
         {
@@ -167,7 +167,7 @@ internal static class KeptSnapshots
 
         if (source.Claim is not null && source.Claim != context.Names.SnapshotClaim)
         {
-            return context.Live.KeptElsewhere;
+            return context.Live.SnapshotInOtherCluster;
         }
 
         var claim = context.Live.SnapshotClaim;
@@ -183,7 +183,7 @@ internal static class KeptSnapshots
         return remainingSnapshots.Length == 0 ? null : new([.. remainingSnapshots]);
     }
 
-    public static Act? ReplaceClaim(EtcdPlanningContext context) =>
+    public static Act? DecideClaimReplacement(EtcdPlanningContext context) =>
         context.Live.SnapshotClaim is { } claim && context.IsApproved(context.Digests.HashSnapshotVolumeReset(claim.Uid))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))
             : null;

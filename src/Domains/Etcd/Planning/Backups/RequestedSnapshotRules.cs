@@ -18,7 +18,7 @@ internal static class RequestedSnapshotRules
     public static bool IsRequested(EtcdPlanningContext context) =>
         context.Live.RequestedSnapshot is { } file && !HasResult(context.Record, file);
 
-    public static bool OwnsPod(EtcdPlanningContext context) =>
+    public static bool OwnsSnapshotPod(EtcdPlanningContext context) =>
         IsRequested(context) && context.Live.Snapshot?.File == context.Live.RequestedSnapshot;
 
     public static bool HasResult(EtcdRecord record, string file) =>
@@ -26,7 +26,7 @@ internal static class RequestedSnapshotRules
             ? record.Scheduled?.AttemptedAt == startedAt
             : record.LastRequestResult?.File == file;
 
-    public static Decision<EtcdStep>? TakeRequestedSnapshot(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRequestedSnapshot(EtcdPlanningContext context)
     {
         if (context.Record.ClusterId is null)
         {
@@ -59,13 +59,13 @@ internal static class RequestedSnapshotRules
     {
         if (pod.Terminating)
         {
-            return KeptSnapshots.ForceDeleteStuckPod(pod);
+            return KeptSnapshots.DecideStuckPodDeletion(pod);
         }
 
         var isClaimLost = context.Live.SnapshotClaim is { Terminating: true } || KeptSnapshots.HasLostClaim(context);
         if (isClaimLost)
         {
-            return ToolPod.ForSnapshot(context).Delete();
+            return ToolPod.ForSnapshot(context).DecideDeletion();
         }
 
         return pod.File == requestedFile
@@ -78,7 +78,7 @@ internal static class RequestedSnapshotRules
     /// etcd process on a full copy of the data.
     /// </summary>
     private static Act? DecideFinishedPodDeletion(EtcdPlanningContext context) =>
-        context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.ForSnapshot(context).Delete() : null;
+        context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.ForSnapshot(context).DecideDeletion() : null;
 
     /// <summary>
     /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the PVC would not be
@@ -86,7 +86,7 @@ internal static class RequestedSnapshotRules
     /// </summary>
     private static Act? DecideClaimReplacement(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Error: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
-            ? KeptSnapshots.ReplaceClaim(context)
+            ? KeptSnapshots.DecideClaimReplacement(context)
             : null;
 
     /// <summary>Starts the snapshot. The preferred source is a healthy follower that is not about to restart.</summary>
@@ -99,7 +99,7 @@ internal static class RequestedSnapshotRules
             .FirstOrDefault();
         var step = KeptSnapshots.CreateSnapshotStep(context, file, member);
         var isClaimTerminating = context.Live.SnapshotClaim is { Terminating: true };
-        return step is not null && !isClaimTerminating ? KeptSnapshots.StartSnapshot(context, step) : null;
+        return step is not null && !isClaimTerminating ? KeptSnapshots.DecideSnapshotStart(context, step) : null;
     }
 
     /// <summary>
@@ -107,7 +107,7 @@ internal static class RequestedSnapshotRules
     /// the pod is kept for as long as it can make progress.
     /// </summary>
     private static Decision<EtcdStep>? DecideOtherSnapshotPodDeletion(EtcdPlanningContext context, SnapshotLive pod) =>
-        SnapshotRules.TakeRequiredSnapshot(context) switch
+        SnapshotRules.DecideRequiredSnapshot(context) switch
         {
             Act action => action,
             Progress => null,
@@ -131,7 +131,7 @@ internal static class RequestedSnapshotRules
         // Deleting the pod would cancel the request for a new node.
         if (pod is { State: SnapshotState.InProgress, IsProvisioning: true })
         {
-            return pod.CannotStart ? KeptSnapshots.ReplaceClaim(context) : null;
+            return pod.CannotStart ? KeptSnapshots.DecideClaimReplacement(context) : null;
         }
 
         var toolPod = ToolPod.ForSnapshot(context);
@@ -141,7 +141,7 @@ internal static class RequestedSnapshotRules
             return null;
         }
 
-        return KeptSnapshots.ReplaceClaim(context) ?? DecideResultWrite(context, context.Record, file, error);
+        return KeptSnapshots.DecideClaimReplacement(context) ?? DecideResultWrite(context, context.Record, file, error);
     }
 
     private static ScheduledSnapshot CreateFailedBackupResult(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
@@ -165,13 +165,13 @@ internal static class RequestedSnapshotRules
                 ? new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null)
                 : CreateFailedBackupResult(context, startedAt, error);
             var backupReason = error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}";
-            return WriteRecord(context, record with { Scheduled = backupResult }, backupReason);
+            return DecideRecordWrite(context, record with { Scheduled = backupResult }, backupReason);
         }
 
         var isSavedUnderOtherName = error is null && newestFile != file;
         var storedFile = isSavedUnderOtherName ? newestFile : null;
         var newRecord = record with { LastRequestResult = new(file, error) { Path = storedFile } };
         var reason = error is null ? $"on-demand {savedMessage}" : $"on-demand snapshot {file} failed: {error}";
-        return WriteRecord(context, newRecord, reason);
+        return DecideRecordWrite(context, newRecord, reason);
     }
 }

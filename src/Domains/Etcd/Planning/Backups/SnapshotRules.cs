@@ -15,11 +15,11 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class SnapshotRules
 {
-    public static Decision<EtcdStep>? CleanUpSnapshot(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideSnapshotCleanup(EtcdPlanningContext context)
     {
         if (!context.Record.SnapshotDue)
         {
-            return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.ForSnapshot(context).Delete();
+            return RequestedSnapshotRules.OwnsSnapshotPod(context) ? null : ToolPod.ForSnapshot(context).DecideDeletion();
         }
 
         if (context.Intent is not null)
@@ -28,7 +28,7 @@ internal static class SnapshotRules
         }
 
         var isObsolete = !context.Voters.Any(context.IsOutdated) || IsVersionReverted(context);
-        return isObsolete ? WriteRecord(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed") : null;
+        return isObsolete ? DecideRecordWrite(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed") : null;
     }
 
     public static EtcdRecord ClearSnapshotDue(EtcdRecord record) => record with { SnapshotDue = false };
@@ -39,7 +39,7 @@ internal static class SnapshotRules
         return runningVersions.Length > 0 && runningVersions.Min() == context.Accepted.Spec.Version;
     }
 
-    public static Decision<EtcdStep>? TakeRequiredSnapshot(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRequiredSnapshot(EtcdPlanningContext context)
     {
         if (!context.Record.SnapshotDue)
         {
@@ -64,10 +64,10 @@ internal static class SnapshotRules
         }
 
         var description = $"the snapshot required before switching to etcd {spec.Version}";
-        return KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
+        return KeptSnapshots.DecideSnapshotProgress(context, step, description, "or revert spec.version", ClearSnapshotDue);
     }
 
-    public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context)
+    public static Act? DecideRetakeBeforeVersionChange(EtcdPlanningContext context)
     {
         var spec = context.Accepted.Spec;
         if (spec.Storage is not MemberStorage.Persistent || context.Record.SnapshotDue || context.Record.HasStarted)
@@ -76,14 +76,14 @@ internal static class SnapshotRules
         }
 
         var doAllRunOtherVersion = context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != spec.Version);
-        return doAllRunOtherVersion ? RetakeIfStale(context) : null;
+        return doAllRunOtherVersion ? DecideStaleSnapshotRetake(context) : null;
     }
 
     /// <summary>
     /// Retakes a snapshot that became stale while the next step was waiting, for example for a maintenance window. A stale snapshot lacks
     /// recent writes. Returns null if the snapshot is recent.
     /// </summary>
-    public static Act? RetakeIfStale(EtcdPlanningContext context)
+    public static Act? DecideStaleSnapshotRetake(EtcdPlanningContext context)
     {
         if (!context.Live.IsSnapshotOld)
         {
@@ -93,7 +93,7 @@ internal static class SnapshotRules
         // Delete the pod of the old snapshot first, or the planner would mistake it for the pod of the new snapshot.
         if (ToolPod.ForSnapshot(context) is { State: ToolPodState.Verified } pod)
         {
-            return pod.Delete();
+            return pod.DecideDeletion();
         }
 
         const string Reason = "the last snapshot is stale, so a new snapshot will be taken just before the change";
@@ -109,7 +109,7 @@ internal static class SnapshotRules
     private static Blocked? DecideImageTestBlocker(EtcdPlanningContext context, EtcdSpec spec, SnapshotLive pod)
     {
         var hasFailed = pod.State == SnapshotState.Failed || pod.CannotStart;
-        if (pod.IsNotServed && hasFailed)
+        if (pod.HasTestServerFailed && hasFailed)
         {
             return new(
                 EtcdBlockers.VersionDoesNotStart,
@@ -120,7 +120,7 @@ internal static class SnapshotRules
             );
         }
 
-        if (pod.Served?.Content is { Version: var imageVersion } && imageVersion != spec.Version)
+        if (pod.TestRestore?.Content is { Version: var imageVersion } && imageVersion != spec.Version)
         {
             return new(
                 EtcdBlockers.VersionMismatch,

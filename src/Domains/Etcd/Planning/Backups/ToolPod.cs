@@ -20,7 +20,7 @@ internal sealed class ToolPod(
     EtcdPlanningContext context,
     string kind,
     string name,
-    SnapshotLive? live,
+    SnapshotLive? livePod,
     Func<string, EtcdStep> createDeletionStep
 )
 {
@@ -31,7 +31,7 @@ internal sealed class ToolPod(
         new(context, "restore", context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));
 
     public ToolPodState State =>
-        live switch
+        livePod switch
         {
             null => ToolPodState.Absent,
             { Terminating: true } => ToolPodState.Terminating,
@@ -45,8 +45,8 @@ internal sealed class ToolPod(
     public string? Error =>
         State switch
         {
-            ToolPodState.Failed => MemberDiagnostics.FindFatalLine(live!.Error) ?? $"the {kind} pod failed",
-            ToolPodState.CannotStart => live!.WaitingReason,
+            ToolPodState.Failed => MemberDiagnostics.FindFatalLine(livePod!.Error) ?? $"the {kind} pod failed",
+            ToolPodState.CannotStart => livePod!.WaitingReason,
             _ => null,
         };
 
@@ -55,21 +55,22 @@ internal sealed class ToolPod(
     /// </summary>
     public bool IsVolumeUnreachable =>
         State == ToolPodState.CannotStart
-        && live!.SchedulingCauses.HasFlag(SchedulingCauses.Volume)
-        && !live.SchedulingCauses.HasFlag(SchedulingCauses.InsufficientResources);
+        && livePod!.SchedulingCauses.HasFlag(SchedulingCauses.Volume)
+        && !livePod.SchedulingCauses.HasFlag(SchedulingCauses.InsufficientResources);
 
     /// <summary>Deletes the pod. Returns null if the pod is absent or already terminating.</summary>
-    public Act? Delete() => live is { Terminating: false } ? new(createDeletionStep(live.Uid)) : null;
+    public Act? DecideDeletion() => livePod is { Terminating: false } ? new(createDeletionStep(livePod.Uid)) : null;
 
     /// <summary>Deletes the pod and waits for it to terminate. Returns null once the pod is gone.</summary>
-    public Decision<EtcdStep>? DeleteAndWait() => State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : Delete();
+    public Decision<EtcdStep>? DecideDeletionAndWait() =>
+        State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : DecideDeletion();
 
     /// <summary>Waits for the pod. The message names the running container, so that users can see which phase is slow.</summary>
-    public Progress WaitFor(string goal) =>
-        live switch
+    public Progress DecideWaitFor(string goal) =>
+        livePod switch
         {
             { WaitingReason: { } reason } => new($"{goal}: {reason}"),
-            { Running: (var container, var startedAt) } => new(
+            { RunningContainer: (var container, var startedAt) } => new(
                 $"{goal} (for progress, see the log for container {container} in pod {name}, running since "
                     + $"{RestoreRequest.FormatTime(startedAt)})"
             ),

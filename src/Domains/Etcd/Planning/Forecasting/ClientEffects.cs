@@ -56,13 +56,13 @@ internal static class ClientEffects
         }
 
         var changesPermissions =
-            action is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.RemoveUser or EtcdStep.SwitchAuthentication { On: true };
+            action is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.RemoveUser or EtcdStep.SwitchAuthentication { IsEnabled: true };
         return changesPermissions && step.ClientImpact.Length > 0 ? step with { Risk = RiskClass.Outage } : step;
     }
 
     private static PlannedStep AnnotatePolicyStep(PlannedStep step, string? previousPeers, string? desiredPeers)
     {
-        var refusedClients = AllowedClients.FindRefused(previousPeers, desiredPeers);
+        var refusedClients = AllowedClients.ListRefusedClients(previousPeers, desiredPeers);
         return refusedClients.IsEmpty
             ? step with
             {

@@ -40,7 +40,7 @@ public static class EtcdForecast
             live => EtcdPlanner.Decide(desired, live, hashes).Decision,
             (live, step) => SimulateStep(desired, model, live, step),
             live => SimulateWait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
-            QuorumFigures.Compare,
+            QuorumFigures.ListFiguresAroundStep,
             isSuspended: desired.Spec.Suspend
         );
         forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
@@ -51,7 +51,7 @@ public static class EtcdForecast
             desired.Source.Commit,
             EtcdPlanSummary.DescribeChanges(desired, start, forecast.Actions),
             steps,
-            EtcdPlanSummary.CountMembers(start, forecast.Actions),
+            EtcdPlanSummary.CountAffectedMembers(start, forecast.Actions),
             ListAssumptions(desired, start, forecast),
             forecast.Verdict,
             forecast.Stop
@@ -94,15 +94,15 @@ public static class EtcdForecast
             yield break;
         }
 
-        var wasWellSpread = MemberPlacement.FindCrowded([.. start.Voters]) is null;
-        if (wasWellSpread && MemberPlacement.FindCrowded([.. forecast.End.Voters]) is { } location)
+        var wasWellSpread = MemberPlacement.FindCrowdedLocation([.. start.Voters]) is null;
+        if (wasWellSpread && MemberPlacement.FindCrowdedLocation([.. forecast.End.Voters]) is { } location)
         {
             yield return $"after this change, the cluster loses quorum if {location.Kind} {location.Name} fails";
         }
     }
 
     internal static EtcdLive SimulateStep(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
-        HistoryChoice.MaskDiscarded(desired, model.ApplyTo(live, step));
+        HistoryChoice.MaskDiscardedMembers(desired, model.ApplyTo(live, step));
 
     /// <summary>
     /// Returns the cluster state after Kubernetes and etcd have made progress without the operator. Returns the input instance if no change
@@ -111,7 +111,7 @@ public static class EtcdForecast
     internal static EtcdLive SimulateProgress(EtcdDesired desired, EtcdModel model, EtcdLive live)
     {
         var nextState = model.Advance(live);
-        return ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscarded(desired, nextState);
+        return ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscardedMembers(desired, nextState);
     }
 
     /// <param name="initialAuth">The users and roles of the manifest that the operator had accepted when the plan began.</param>
@@ -128,7 +128,7 @@ public static class EtcdForecast
         var hasProgressed = !ReferenceEquals(nextState, live);
 
         // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
-        var becomesSettled = nextState.Settled && !live.Settled;
+        var becomesSettled = nextState.IsSettled && !live.IsSettled;
         var isIdle = !hasProgressed || becomesSettled;
         var canElectLeader = isIdle && live.Record?.Discarded is null;
         var electedState = canElectLeader ? model.RegainQuorum(live, initialAuth) : null;
@@ -142,7 +142,7 @@ public static class EtcdForecast
 
     /// <summary>The approval names the unresponsive members, and declares them lost.</summary>
     private static bool IsRecoveryApproved(EtcdDesired desired, EtcdLive live) =>
-        LostQuorumRules.StartApprovedRecovery(EtcdPlanner.CreateContext(desired, live)) is not null;
+        LostQuorumRules.DecideApprovedRecovery(EtcdPlanner.CreateContext(desired, live)) is not null;
 
     /// <summary>
     /// Simulates the expiry of the grace period for unresponsive members, so that the plan includes the repair of a member that cannot
@@ -220,7 +220,7 @@ public static class EtcdForecast
     {
         var liveWithRecord = start with { Record = start.Record ?? end.Record };
         var context = EtcdPlanner.CreateContext(desired, liveWithRecord);
-        return KeptSnapshots.Find(context, source)?.Bytes is not null;
+        return KeptSnapshots.FindRecordedSnapshot(context, source)?.Bytes is not null;
     }
 
     private static IEnumerable<string> ListRecoveryAssumptions(EtcdLive start)
@@ -234,7 +234,7 @@ public static class EtcdForecast
     }
 
     private static bool IsExpectedToRecover(MemberLive member) =>
-        member is { Entry: not null, Pod.DataLost: false }
+        member is { Entry: not null, Pod.IsDataLost: false }
         && MemberHealth.IsUnresponsive(member)
         && !MemberHealth.IsUnresponsiveForLong(member);
 
@@ -259,7 +259,7 @@ public static class EtcdForecast
             && previousTls.ExternalSecret != tls.ExternalSecret
             && start.Certificates?.Authority is not null;
         return changesExternalSecret
-            || actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { Anew: true });
+            || actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { ReplacesExistingCa: true });
     }
 
     private static IEnumerable<string> ListVersionAssumptions(EtcdLive start, ImmutableArray<EtcdStep> actions)

@@ -38,7 +38,7 @@ internal static class EtcdPlanSummary
         return [$"all data will be replaced with {restoreSource.Describe(claimName)}", .. specChanges];
     }
 
-    public static PlanSummary CountMembers(EtcdLive start, ImmutableArray<EtcdStep> actions)
+    public static PlanSummary CountAffectedMembers(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
         var addedCount = actions.Count(step => step is EtcdStep.AddLearner or EtcdStep.StartSeed);
         var restartedCount = actions.OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
@@ -78,7 +78,7 @@ internal static class EtcdPlanSummary
             .. MentionIf(!previous.Storage.Equals(desired.Storage), "storage changes"),
             .. MentionIf(!previous.Resources.Equals(desired.Resources), "resources change"),
             .. MentionIf(!previous.Options.Equals(desired.Options), "options change"),
-            .. PodChanges.Describe(previous.Pods, desired.Pods),
+            .. PodChanges.DescribeChangedSettings(previous.Pods, desired.Pods),
             .. MentionIf(previous.Tls != desired.Tls, "TLS settings change"),
             .. MentionIf(previous.Clients != desired.Clients, "network policy changes"),
             .. MentionIf(previous.ClientService != desired.ClientService, "client Service changes"),

@@ -21,10 +21,10 @@ internal static class UnappliedManifest
             return forecast;
         }
 
-        var (verdict, stopCause) = VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
+        var (verdict, stopCause) = VersionChangeRules.DecideManifestRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
         {
             { } refusal => (PlanVerdict.Refused, refusal.Cause),
-            null when isHibernating => (PlanVerdict.Suspended, HibernationRules.ChangeDeferred),
+            null when isHibernating => (PlanVerdict.Suspended, HibernationRules.DeferredChangeBlocker),
             null => (PlanVerdict.Waits, forecast.Stop),
         };
         return forecast with { Verdict = verdict, Stop = stopCause };

@@ -16,7 +16,7 @@ internal static class ForeignMemberRules
     /// Waits or blocks if the etcd member list is unavailable during an import. The imported cluster's original members also hold the data,
     /// so the later rules must not conclude that the data is lost.
     /// </summary>
-    public static Decision<EtcdStep>? BlockIfUnreachable(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForUnreachableImport(EtcdPlanningContext context)
     {
         var import = context.Record.Import;
         if (import is null || context.Live.Membership is not null)
@@ -49,7 +49,7 @@ internal static class ForeignMemberRules
             .. unresponsiveOriginals.Select(member => member.Member.Name),
         ];
         var isWithinGrace = unresponsiveNames.Length > 0 && !isPastGrace;
-        if (!context.Live.Settled || isWithinGrace)
+        if (!context.Live.IsSettled || isWithinGrace)
         {
             return new Progress("a linearizable read of the member list");
         }
@@ -78,7 +78,7 @@ internal static class ForeignMemberRules
     /// not remove that member, a quorum of all known members must confirm the removal. One member's list is not enough, because a member
     /// started with <c>--force-new-cluster</c> lists only itself.
     /// </summary>
-    public static Decision<EtcdStep>? RecordDepartures(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideDepartureRecording(EtcdPlanningContext context)
     {
         var import = context.Record.Import;
         if (import is null || context.Live.Membership is null)
@@ -98,7 +98,7 @@ internal static class ForeignMemberRules
         var digest = context.Digests.HashImportWithout(context.Record.Incarnation, departedMembers.Select(member => member.Id));
         if (confirmedCount < quorum && !context.IsApproved(digest))
         {
-            return context.Live.Settled
+            return context.Live.IsSettled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
                     $"the etcd member list no longer includes {departedNames}, but only {confirmedCount} of {knownCount} known members "
@@ -112,18 +112,18 @@ internal static class ForeignMemberRules
         if (remainingMembers.Length == 0)
         {
             var completedRecord = context.Record with { Import = null };
-            return WriteRecord(context, completedRecord, $"{departedNames} left the cluster, and the import is complete");
+            return DecideRecordWrite(context, completedRecord, $"{departedNames} left the cluster, and the import is complete");
         }
 
         var remainingImport = import with { Members = [.. remainingMembers], Leaving = null };
-        return WriteRecord(context, context.Record with { Import = remainingImport }, $"{departedNames} left the cluster");
+        return DecideRecordWrite(context, context.Record with { Import = remainingImport }, $"{departedNames} left the cluster");
     }
 
     /// <summary>
     /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are
     /// removed first. The leader is removed last, after it has transferred leadership to one of the operator's members.
     /// </summary>
-    public static Decision<EtcdStep>? RemoveNextMember(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideNextRemoval(EtcdPlanningContext context)
     {
         var import = context.Record.Import;
         if (import is null || context.ForeignVoters.IsEmpty || context.Size == 0)
@@ -141,17 +141,17 @@ internal static class ForeignMemberRules
         {
             var reason = $"original member {nextMember.Member.Name} will be removed";
             var record = context.Record with { Import = import with { Leaving = nextMember.Id } };
-            return RunIfSafe(context, removal, new EtcdStep.WriteRecord(record, reason));
+            return DecideGatedStep(context, removal, new EtcdStep.WriteRecord(record, reason));
         }
 
         var isLeader = nextMember.Id == context.ForeignLeader?.Id;
         if (isLeader && context.ChooseNextLeader(context.Voters) is { Entry: { } leaderEntry } nextLeader)
         {
             var leaderMove = new EtcdStep.TakeLeadership(nextMember.Member, nextMember.Url, nextLeader.Index, leaderEntry.Id);
-            return RunIfSafe(context, removal, preparation: leaderMove);
+            return DecideGatedStep(context, removal, preparation: leaderMove);
         }
 
-        return RunIfSafe(context, removal);
+        return DecideGatedStep(context, removal);
     }
 
     public static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>

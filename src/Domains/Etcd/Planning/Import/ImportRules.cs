@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class ImportRules
 {
-    public static Decision<EtcdStep> StartImport(EtcdPlanningContext context, ExternalEtcd source, EtcdRecord record)
+    public static Decision<EtcdStep> DecideImportStart(EtcdPlanningContext context, ExternalEtcd source, EtcdRecord record)
     {
         if (context.Live.Import is not { IsQueriedAfterMerge: false } import)
         {
@@ -60,7 +60,7 @@ internal static class ImportRules
             );
         }
 
-        if (!context.Live.Settled)
+        if (!context.Live.IsSettled)
         {
             return new Progress($"the source cluster at {source.Endpoint} to stabilize");
         }
@@ -151,7 +151,7 @@ internal static class ImportRules
 
         var quota = context.Accepted.ComputeQuota(context.Desired.Spec);
         var quotaBlocker = import
-            .Members.Select(member => QuotaCheck.CheckSize(member.Member.Name, member.Status!.DbSizeBytes, quota))
+            .Members.Select(member => QuotaCheck.FindSizeBlocker(member.Member.Name, member.Status!.DbSizeBytes, quota))
             .OfType<Blocker>()
             .FirstOrDefault();
         return quotaBlocker is null ? null : new(quotaBlocker.Reason, quotaBlocker.Remediation);
@@ -164,7 +164,7 @@ internal static class ImportRules
     /// Blocks an import that the manifest does not request. Otherwise anyone who can edit the cluster's record ConfigMap could take over an
     /// unrelated etcd cluster. Also blocks the import if another operator has started to manage the source cluster.
     /// </summary>
-    public static Decision<EtcdStep>? CheckRunningImport(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRunningImportBlocker(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import)
         {
@@ -174,7 +174,7 @@ internal static class ImportRules
         if (IsUnrequested(context.Desired, context.Record))
         {
             // Record the departure of original members even while the import is blocked. The import is complete when the last one has left.
-            return ForeignMemberRules.RecordDepartures(context) is Act action
+            return ForeignMemberRules.DecideDepartureRecording(context) is Act action
                 ? action
                 : CreateUnrequestedImportBlocker(context, import.From);
         }
@@ -229,7 +229,7 @@ internal static class ImportRules
     /// Rejects a manifest that adds <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. A cluster
     /// that was created by an import may keep the field.
     /// </summary>
-    public static Refused? RejectExistingCluster(EtcdPlanningContext context)
+    public static Refused? DecideExistingClusterRefusal(EtcdPlanningContext context)
     {
         if (context.Desired.Spec.ImportFrom is not { } source)
         {
@@ -262,21 +262,21 @@ internal static class ImportRules
     /// stopped member that remained in the etcd member list would make quorum harder to reach.
     /// </summary>
     /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
-    public static Decision<EtcdStep>? RevertImport(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideImportRevert(EtcdPlanningContext context) =>
         DecideImportDirectionWrite(context, isReverting: true, "reverting the import because a tombstone was added")
         ?? DecideJoinCancellation(context);
 
     private static Decision<EtcdStep>? DecideJoinCancellation(EtcdPlanningContext context) =>
         context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var index }, CanCancelIntent: true }
-            ? ClearIntent(context, $"{context.GetName(index)} will not join: the import is being reverted")
+            ? DecideIntentRemoval(context, $"{context.GetName(index)} will not join: the import is being reverted")
             : null;
 
-    public static Decision<EtcdStep>? ResumeImport(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideImportResumption(EtcdPlanningContext context) =>
         DecideImportDirectionWrite(context, isReverting: false, "resuming the import because the tombstone was removed");
 
     private static Decision<EtcdStep>? DecideImportDirectionWrite(EtcdPlanningContext context, bool isReverting, string reason) =>
         context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsCanceled != isReverting
-            ? WriteRecord(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
+            ? DecideRecordWrite(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
             : null;
 
     public static string? DescribeProgress(EtcdPlanningContext context)

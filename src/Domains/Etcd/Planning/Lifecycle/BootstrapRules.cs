@@ -19,15 +19,15 @@ internal static class BootstrapRules
 {
     private const int SeedIndex = 0;
 
-    public static Blocked? BlockMissingNamespace(EtcdPlanningContext context) =>
-        context.Live is { Record: null, NamespaceMissing: true }
+    public static Blocked? DecideMissingNamespaceBlocker(EtcdPlanningContext context) =>
+        context.Live is { Record: null, IsNamespaceMissing: true }
             ? new(RefusedWrite.CreateMissingNamespaceBlocker(context.Live.Cluster.Namespace))
             : null;
 
-    public static Decision<EtcdStep>? CreateNewCluster(EtcdPlanningContext context) =>
-        context.Live.Record is not null ? null : StartBootstrap(context, "creating a new cluster");
+    public static Decision<EtcdStep>? DecideClusterCreation(EtcdPlanningContext context) =>
+        context.Live.Record is not null ? null : DecideBootstrapStart(context, "creating a new cluster");
 
-    public static Decision<EtcdStep> StartBootstrap(EtcdPlanningContext context, string reason)
+    public static Decision<EtcdStep> DecideBootstrapStart(EtcdPlanningContext context, string reason)
     {
         if (context.Live.PodCheck?.Rejection is { } rejection)
         {
@@ -45,7 +45,7 @@ internal static class BootstrapRules
             context.Live.Record?.Former
         );
         return context.Desired.Spec.ImportFrom is { } source
-            ? ImportRules.StartImport(context, source, newRecord)
+            ? ImportRules.DecideImportStart(context, source, newRecord)
             : new Act(new EtcdStep.WriteRecord(newRecord, $"{reason}. The first member is {context.GetName(seedIndex)}"));
     }
 
@@ -78,14 +78,14 @@ internal static class BootstrapRules
         };
     }
 
-    public static Decision<EtcdStep>? ContinueBootstrap(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideBootstrapProgress(EtcdPlanningContext context)
     {
         if (context.Record.ClusterId is not null)
         {
             return null;
         }
 
-        if (ImportRules.RejectExistingCluster(context) is { } refusal)
+        if (ImportRules.DecideExistingClusterRefusal(context) is { } refusal)
         {
             return refusal;
         }
@@ -111,13 +111,13 @@ internal static class BootstrapRules
             : DecideOutdatedSeedDeletion(context, seed, bootstrap);
         return seedUpdate
             ?? DecideSeedRestore(context, seed, bootstrap)
-            ?? ToolPod.ForRestore(context).DeleteAndWait()
+            ?? ToolPod.ForRestore(context).DecideDeletionAndWait()
             ?? DecideSeedStartup(context, seed, bootstrap);
     }
 
     /// <summary>A newer manifest might fix a blocked bootstrap, so also report why that manifest is rejected.</summary>
     private static Decision<EtcdStep> WithManifestRejection(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
-        decision is Blocked blocked && VersionChangeRules.FindRefusal(context) is { Cause: var rejection }
+        decision is Blocked blocked && VersionChangeRules.DecideManifestRefusal(context) is { Cause: var rejection }
             ? new Refused(rejection with { Reason = $"{blocked.Cause.Reason}. The latest manifest was rejected: {rejection.Reason}" })
             : decision;
 
@@ -137,14 +137,21 @@ internal static class BootstrapRules
 
         if (IsRestoreWithdrawn(bootstrap, context.Accepted.Spec))
         {
-            return RestoreRules.DiscardRestore(context, seed.Index)
-                ?? WriteIntent(context, bootstrap with { From = null }, "spec.restore was removed, so the cluster will start empty");
+            return RestoreRules.DecideRestoreCleanup(context, seed.Index)
+                ?? DecideIntentWrite(context, bootstrap with { From = null }, "spec.restore was removed, so the cluster will start empty");
         }
 
         var alternativeFix = bootstrap.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore";
         var reason = $"{source.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.GetClaimName(seed.Index)}";
-        var decisionOnceRestored = WriteIntent(context, bootstrap with { IsRestored = true }, reason);
-        return RestoreRules.RestoreSnapshot(context, seed.Index, context.Record.Incarnation, source, alternativeFix, decisionOnceRestored);
+        var decisionOnceRestored = DecideIntentWrite(context, bootstrap with { IsRestored = true }, reason);
+        return RestoreRules.DecideRestoreProgress(
+            context,
+            seed.Index,
+            context.Record.Incarnation,
+            source,
+            alternativeFix,
+            decisionOnceRestored
+        );
     }
 
     /// <summary>A cluster that replaces an existing cluster keeps its approved snapshot, even if the manifest no longer names it.</summary>
@@ -154,14 +161,14 @@ internal static class BootstrapRules
     {
         if (seed.StatefulSet is { Terminating: true })
         {
-            return AwaitRecreation(context, seed);
+            return DecideRecreationWait(context, seed);
         }
 
         var isVolumeGone = seed is { StatefulSet: null, Claim: null or { Terminating: true } };
         if (isVolumeGone && bootstrap.IsRestored)
         {
             var reason = $"{context.GetName(seed.Index)}'s volume was deleted, so the snapshot will be restored again";
-            return WriteIntent(context, bootstrap with { IsRestored = false }, reason);
+            return DecideIntentWrite(context, bootstrap with { IsRestored = false }, reason);
         }
 
         if (seed.StatefulSet is null || seed.Boot is null)
@@ -192,15 +199,15 @@ internal static class BootstrapRules
     )
     {
         var hasOneMember = context.Live.Membership is { Entries.Length: 1 };
-        if (MemberHealth.GetStatus(seed) is { LinearizableRead: true, ClusterId: not 0 } status && hasOneMember)
+        if (MemberHealth.GetStatus(seed) is { ServesLinearizableReads: true, ClusterId: not 0 } status && hasOneMember)
         {
             var hasAuth = AuthenticationRules.MayBeEnabled(context, bootstrap);
             var record = context.Record with { ClusterId = status.ClusterId, Intent = null, Voters = 1, HasAuth = hasAuth };
-            return WriteRecord(context, record, $"{context.GetName(seed.Index)} has bootstrapped cluster {status.ClusterId:x}");
+            return DecideRecordWrite(context, record, $"{context.GetName(seed.Index)} has bootstrapped cluster {status.ClusterId:x}");
         }
 
         return seed.Endpoint is EndpointLive.Closed
-            ? SafetyRules.BlockIfLockedOut(context)!
+            ? SafetyRules.DecideLockoutBlocker(context)!
             : new Progress(
                 $"the first member, {context.GetName(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"
             );
@@ -214,7 +221,7 @@ internal static class BootstrapRules
     private static bool MayHaveStarted(MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
         var isRunning = !MemberHealth.IsUnresponsive(seed) || seed.Pod is { Ready: true };
-        var hasFormedCluster = seed.Boot is { Sealed: true } && bootstrap.From is null;
+        var hasFormedCluster = seed.Boot is { IsSealed: true } && bootstrap.From is null;
         var showsSignsOfStart = bootstrap.HasRun || isRunning || hasFormedCluster;
         return showsSignsOfStart && !NeedsNewRestore(seed, bootstrap);
     }
@@ -231,7 +238,7 @@ internal static class BootstrapRules
     /// the bootstrap, such as a missing Secret or image. Accepting it is safe, because the cluster has no data to lose before its ID is
     /// recorded. If a restore is replacing an earlier cluster, the manifest must pass the same checks as for a running cluster.
     /// </summary>
-    public static Decision<EtcdStep>? AcceptDuringBootstrap(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideAcceptanceDuringBootstrap(EtcdPlanningContext context)
     {
         if (context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap })
         {
@@ -248,7 +255,7 @@ internal static class BootstrapRules
         var manifestName = $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)}";
         if (!MayHaveStarted(seed, bootstrap))
         {
-            return WriteRecord(
+            return DecideRecordWrite(
                 context,
                 WithNewestManifest(context, seed, bootstrap),
                 $"{manifestName} will be used to bootstrap the cluster"
@@ -262,17 +269,17 @@ internal static class BootstrapRules
         }
 
         var record = context.Record with { Accepted = acceptableManifest, Intent = bootstrap with { EmptyClaim = null, HasRun = true } };
-        return WriteRecord(context, record, $"{manifestName} was accepted, although the first member is still unreachable");
+        return DecideRecordWrite(context, record, $"{manifestName} was accepted, although the first member is still unreachable");
     }
 
     private static bool IsManifestRejected(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap)
     {
-        if (ImportRules.RejectExistingCluster(context) is not null)
+        if (ImportRules.DecideExistingClusterRefusal(context) is not null)
         {
             return true;
         }
 
-        return bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is not null;
+        return bootstrap.IsSuccessor && VersionChangeRules.DecideManifestRefusal(context) is not null;
     }
 
     private static EtcdRecord WithNewestManifest(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
@@ -358,11 +365,11 @@ internal static class BootstrapRules
     /// member may be running with settings that make it unreachable for the operator.
     /// </summary>
     private static bool IsUnsealedAndUnresponsive(MemberLive seed) =>
-        MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
+        MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { IsSealed: true };
 
     private static Decision<EtcdStep>? DecideUnreachableSeedRestart(EtcdPlanningContext context, MemberLive seed) =>
         IsUnsealedAndUnresponsive(seed) && context.IsOutdated(seed)
-            ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
+            ? ObjectRules.DecideObjectDeletion(context, seed, withClaim: false, "must be restarted")
             : null;
 
     /// <summary>
@@ -379,7 +386,7 @@ internal static class BootstrapRules
         var hasObjects = seed.StatefulSet is not null || seed.Boot is not null;
         var precedesRestore = hasObjects && bootstrap is { From: not null, IsRestored: false };
         return context.IsOutdated(seed) || hasEmptyClaim || precedesRestore
-            ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == bootstrap.EmptyClaim, "must be recreated")
+            ? ObjectRules.DecideObjectDeletion(context, seed, withClaim: seed.Claim?.Uid == bootstrap.EmptyClaim, "must be recreated")
             : null;
     }
 }

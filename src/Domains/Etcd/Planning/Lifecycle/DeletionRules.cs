@@ -13,16 +13,16 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class DeletionRules
 {
-    public static Converged? SkipTombstonedCreation(EtcdPlanningContext context) =>
+    public static Converged? DecideForTombstoneWithoutCluster(EtcdPlanningContext context) =>
         context.Live.Record is null && context.Desired.Tombstone is not null ? new() : null;
 
-    public static Decision<EtcdStep>? HandleTombstone(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForTombstone(EtcdPlanningContext context)
     {
         if (context.Desired.Tombstone is not { } tombstone)
         {
             return context.Record.Deleted switch
             {
-                null => ImportRules.ResumeImport(context),
+                null => ImportRules.DecideImportResumption(context),
                 { IsRecreated: true } => DecideClusterRecreation(context),
                 _ => DecideDeletionUndo(context),
             };
@@ -50,13 +50,13 @@ internal static class DeletionRules
         var haveAllMembersLeft = context is { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null };
         if (ImportRules.IsReverting(context) && !haveAllMembersLeft)
         {
-            return ImportRules.RevertImport(context);
+            return ImportRules.DecideImportRevert(context);
         }
 
         // The volumes can be kept only after the data has moved to intact PVCs. A recorded rescue cannot end without the etcd member list,
         // so in that case only the pods that still hold data delay the deletion.
         var isRescuing = context.Live.Membership is null
-            ? context.Live.Members.Any(VolumeHealth.IsEndangered)
+            ? context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod)
             : RescueRules.IsInProgress(context);
         if (context.Record is { Deleted: null, Import: null } && !context.Desired.Spec.DeleteVolumes && isRescuing)
         {
@@ -93,23 +93,30 @@ internal static class DeletionRules
         var scope = volumeOwners.Length > 0 ? "and its volumes for deletion" : "for deletion. The volumes will be kept";
         var reason = $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster {scope}";
         var purpose = context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping;
-        return WriteRecord(context, record, reason, purpose);
+        return DecideRecordWrite(context, record, reason, purpose);
     }
 
     private static Decision<EtcdStep> DecideClusterRecreation(EtcdPlanningContext context)
     {
         if (!context.Desired.IsFromGit)
         {
-            return BlockUnreadApproval(context, "the cluster lost its data and is being recreated");
+            return CreateUnreadApprovalBlocker(context, "the cluster lost its data and is being recreated");
         }
 
         if (!LossRules.IsDiscardApproved(context))
         {
-            return WriteRecord(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
+            return DecideRecordWrite(
+                context,
+                context.Record with
+                {
+                    Deleted = null,
+                },
+                "the approval to recreate the cluster is no longer in Git"
+            );
         }
 
         return DecideNextObjectDeletion(context, ListExistingMembers(context), withVolumes: true)
-            ?? BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster lost its data");
+            ?? BootstrapRules.DecideBootstrapStart(context, "creating a new cluster because the previous cluster lost its data");
     }
 
     private static MemberLive[] ListExistingMembers(EtcdPlanningContext context)
@@ -124,15 +131,15 @@ internal static class DeletionRules
     {
         if (context.Live.Shared is { ClientServiceHash: not null } or { DisruptionBudgetHash: not null })
         {
-            return new Act(new EtcdStep.DeleteShared(Peers: false));
+            return new Act(new EtcdStep.DeleteShared(DeletesPeerObjects: false));
         }
 
         var memberDeletion =
-            ToolPod.ForSnapshot(context).Delete()
-            ?? ToolPod.ForRestore(context).DeleteAndWait()
-            ?? ObjectRules.DeleteObjects(context, members, withVolumes);
+            ToolPod.ForSnapshot(context).DecideDeletion()
+            ?? ToolPod.ForRestore(context).DecideDeletionAndWait()
+            ?? ObjectRules.DecideObjectDeletion(context, members, withVolumes);
         return memberDeletion is null && context.Live.Shared.PeerServiceHash is not null
-            ? new Act(new EtcdStep.DeleteShared(Peers: true))
+            ? new Act(new EtcdStep.DeleteShared(DeletesPeerObjects: true))
             : memberDeletion;
     }
 
@@ -146,7 +153,7 @@ internal static class DeletionRules
         var wasNeverBootstrapped = context.Record is { ClusterId: null, Intent: null, Former: null };
         if (!context.Live.Members.Any(MemberHealth.HasObjects) || wasNeverBootstrapped)
         {
-            return BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster was deleted");
+            return BootstrapRules.DecideBootstrapStart(context, "creating a new cluster because the previous cluster was deleted");
         }
 
         // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
@@ -155,8 +162,12 @@ internal static class DeletionRules
             Deleted = null,
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
         };
-        return VersionChangeRules.FindRefusal(context)
-            ?? WriteRecord(context, record, "the tombstone annotation was removed, so the cluster will restart from its existing volumes");
+        return VersionChangeRules.DecideManifestRefusal(context)
+            ?? DecideRecordWrite(
+                context,
+                record,
+                "the tombstone annotation was removed, so the cluster will restart from its existing volumes"
+            );
     }
 
     private static IEnumerable<string> MergeNames(IEnumerable<string>? recordedNames, IEnumerable<string> addedNames) =>

@@ -13,10 +13,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class HibernationRules
 {
-    public static Blocker ChangeDeferred =>
+    public static Blocker DeferredChangeBlocker =>
         new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false");
 
-    public static Decision<EtcdStep>? HandleHibernation(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideHibernation(EtcdPlanningContext context)
     {
         if (!context.Record.Hibernates)
         {
@@ -29,21 +29,22 @@ internal static class HibernationRules
         }
 
         const string Reason = "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data";
-        return context.Live.Members.Any(VolumeHealth.IsEndangered)
-            ? WriteRecord(context, context.Record with { Hibernates = false }, Reason)
+        return context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod)
+            ? DecideRecordWrite(context, context.Record with { Hibernates = false }, Reason)
             : DecideMemberShutdown(context);
     }
 
     private static Decision<EtcdStep> DecideMemberShutdown(EtcdPlanningContext context)
     {
         var members = context.Live.Members.OrderByDescending(member => member.Index);
-        var deletion = ToolPod.ForSnapshot(context).Delete() ?? ObjectRules.DeleteObjects(context, members, withClaims: false);
+        var deletion =
+            ToolPod.ForSnapshot(context).DecideDeletion() ?? ObjectRules.DecideObjectDeletion(context, members, withClaims: false);
         if (deletion is not null)
         {
             return deletion;
         }
 
-        if (VersionChangeRules.FindRefusal(context) is { } refusal)
+        if (VersionChangeRules.DecideManifestRefusal(context) is { } refusal)
         {
             return refusal;
         }
@@ -62,7 +63,7 @@ internal static class HibernationRules
                 + "replaces the other members. Otherwise, the status lists the recovery options"
         );
 
-    public static Progress? AwaitHibernation(EtcdPlanningContext context) =>
+    public static Progress? DecideHibernationWait(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to elect a leader and report their versions before hibernation")
             : null;
@@ -85,7 +86,7 @@ internal static class HibernationRules
     /// <summary>Ends hibernation, unless a field of the manifest is rejected. A rejected manifest is ignored completely.</summary>
     private static Decision<EtcdStep> DecideWakeUp(EtcdPlanningContext context)
     {
-        if (VersionChangeRules.FindRefusal(context) is { } refusal)
+        if (VersionChangeRules.DecideManifestRefusal(context) is { } refusal)
         {
             return refusal;
         }
@@ -101,7 +102,7 @@ internal static class HibernationRules
             // Clear spec.hibernate too, or a restarted operator would hibernate the cluster again while the manifest in Git is unusable.
             Accepted = context.Record.Accepted?.WithPartialSpec(context.Accepted.Spec with { Hibernate = false }),
         };
-        return WriteRecord(context, record, "hibernation has ended, and the members will restart from their existing volumes");
+        return DecideRecordWrite(context, record, "hibernation has ended, and the members will restart from their existing volumes");
     }
 
     /// <summary>
@@ -119,9 +120,9 @@ internal static class HibernationRules
         {
             const string Reason = "the members will be stopped for hibernation, and their volumes will be kept";
             var record = context.Record with { Hibernates = true };
-            return AddedSettingRules.BlockStop(context, context.Live.Members)
-                ?? SnapshotRules.RetakeIfStale(context)
-                ?? WriteRecord(context, record, Reason, RecordPurpose.Hibernation);
+            return AddedSettingRules.DecideStopBlocker(context, context.Live.Members)
+                ?? SnapshotRules.DecideStaleSnapshotRetake(context)
+                ?? DecideRecordWrite(context, record, Reason, RecordPurpose.Hibernation);
         }
 
         var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
@@ -130,7 +131,7 @@ internal static class HibernationRules
             return null;
         }
 
-        return KeptSnapshots.TakeAndRecord(
+        return KeptSnapshots.DecideSnapshotProgress(
             context,
             step,
             description: "the pre-hibernation snapshot",

@@ -29,20 +29,20 @@ internal static class RetentionRules
     /// <summary>
     /// Deletes the retained volumes. This rule is reached only if all voters are healthy and the cluster has the desired size.
     /// </summary>
-    public static Decision<EtcdStep>? DeleteRetainedVolumes(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRetainedVolumeDeletion(EtcdPlanningContext context)
     {
         if (context.Record.Retained is null || context.Intent is not null || ImportRules.IsReverting(context))
         {
             return null;
         }
 
-        if (!context.Live.Settled)
+        if (!context.Live.IsSettled)
         {
             return new Progress("the cluster to stabilize before deleting the replaced members' volumes");
         }
 
         return context.Live.RetainedVolumes.FirstOrDefault() is { } volume
-            ? DeleteClaim(context, volume.Index, volume.Claim)
-            : WriteRecord(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
+            ? DecideClaimDeletion(context, volume.Index, volume.Claim)
+            : DecideRecordWrite(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
     }
 }

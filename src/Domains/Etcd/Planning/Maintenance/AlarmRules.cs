@@ -23,7 +23,7 @@ internal static class AlarmRules
     /// </summary>
     private const double MaxUsageToDefragment = 0.75;
 
-    public static Act? DisarmOrphanedAlarm(EtcdPlanningContext context)
+    public static Act? DecideOrphanedAlarmDisarming(EtcdPlanningContext context)
     {
         var orphanedAlarm = context.Live.Alarms.FirstOrDefault(alarm =>
             alarm != MemberAlarm.CorruptSomewhere && HasMemberLeft(context, alarm.MemberId)
@@ -38,7 +38,7 @@ internal static class AlarmRules
     /// Replaces a corrupt member, using the same procedure as for a member that has lost its data. The other members must form a quorum and
     /// have identical data. If their data differs, the operator cannot determine which data is correct.
     /// </summary>
-    public static Decision<EtcdStep>? ReplaceCorruptMember(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideCorruptMemberReplacement(EtcdPlanningContext context)
     {
         var corruptMembers = context.Voters.Where(IsCorrupt).ToArray();
         if (context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt } || DescribeCorruptMember(context) is null)
@@ -94,7 +94,7 @@ internal static class AlarmRules
         if (quorumAgrees)
         {
             const string Cause = "has corrupt data (the other members have matching data hashes)";
-            return RepairRules.ReplaceMember(context, corruptMember, RemovalReason.Corrupt, Cause);
+            return RepairRules.DecideMemberReplacement(context, corruptMember, RemovalReason.Corrupt, Cause);
         }
 
         return DecideRefusedHashBlocker(context, intactVoters, [corruptMember])
@@ -117,7 +117,12 @@ internal static class AlarmRules
 
         if (votersWithHash.Except(largestGroup).FirstOrDefault() is { } outlier)
         {
-            return RepairRules.ReplaceMember(context, outlier, RemovalReason.Corrupt, "has different data from the majority of members");
+            return RepairRules.DecideMemberReplacement(
+                context,
+                outlier,
+                RemovalReason.Corrupt,
+                "has different data from the majority of members"
+            );
         }
 
         if (DecideRefusedHashBlocker(context, voters, corruptMembers: []) is { } blocker)
@@ -166,27 +171,27 @@ internal static class AlarmRules
     /// Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk. etcd usually raises the alarm only for the member
     /// that received the write, so the other members must be defragmented first as well.
     /// </summary>
-    public static Act? DisarmNoSpaceAlarm(EtcdPlanningContext context)
+    public static Act? DecideNoSpaceDisarming(EtcdPlanningContext context)
     {
-        var isAnyVoterStillFull = context.Voters.Any(member => IsFull(member) && !HasSpace(context, member));
+        var isAnyVoterStillFull = context.Voters.Any(member => HasNoSpaceAlarm(member) && !HasSpace(context, member));
         if (isAnyVoterStillFull || MaintenanceRules.CanReclaimSpace(context))
         {
             return null;
         }
 
-        return context.Voters.FirstOrDefault(IsFull) is { } alarmedVoter
+        return context.Voters.FirstOrDefault(HasNoSpaceAlarm) is { } alarmedVoter
             ? new(new EtcdStep.DisarmAlarm(new(alarmedVoter.Entry!.Id, MemberAlarm.NoSpace), alarmedVoter.Index))
             : null;
     }
 
-    public static Blocked? BlockIfQuotaFull(EtcdPlanningContext context)
+    public static Blocked? DecideFullQuotaBlocker(EtcdPlanningContext context)
     {
-        if (MaintenanceRules.BlockFailedDefragmentation(context) is { } blocker)
+        if (MaintenanceRules.DecideFailedDefragmentationBlocker(context) is { } blocker)
         {
             return blocker;
         }
 
-        var fullVoters = context.Voters.Where(IsFull).ToArray();
+        var fullVoters = context.Voters.Where(HasNoSpaceAlarm).ToArray();
         if (fullVoters.Length == 0)
         {
             return null;
@@ -209,7 +214,7 @@ internal static class AlarmRules
     /// Rejects a quota reduction if the existing data would fill the new quota. The first member to restart with that quota would stop all
     /// writes.
     /// </summary>
-    public static Refused? RejectQuotaReduction(EtcdPlanningContext context)
+    public static Refused? DecideQuotaReductionRefusal(EtcdPlanningContext context)
     {
         var newQuota = context.Accepted.ComputeQuota(context.Desired.Spec);
         var currentQuota = GetEffectiveQuota(context);
@@ -225,7 +230,7 @@ internal static class AlarmRules
             return null;
         }
 
-        var blocker = QuotaCheck.CheckSize(context.GetName(largestMember!.Index), status.DbSizeBytes, newQuota, MaxUsageToDisarm);
+        var blocker = QuotaCheck.FindSizeBlocker(context.GetName(largestMember!.Index), status.DbSizeBytes, newQuota, MaxUsageToDisarm);
         if (blocker is null)
         {
             return null;
@@ -258,13 +263,13 @@ internal static class AlarmRules
 
     public static bool IsUnknownMemberCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
 
-    public static bool IsFull(MemberLive member) => HasAlarm(member, MemberAlarm.NoSpace);
+    public static bool HasNoSpaceAlarm(MemberLive member) => HasAlarm(member, MemberAlarm.NoSpace);
 
     public static bool HasSpace(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.GetStatus(member) is { } status && status.DbSizeBytes < GetEffectiveQuota(context) * MaxUsageToDisarm;
 
     /// <summary>Returns whether defragmentation would leave the member's database well below the quota.</summary>
-    public static bool WouldHaveSpace(EtcdPlanningContext context, MemberLive member) =>
+    public static bool WouldDefragmentationHelp(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.GetStatus(member) is { } status
         && context.Live.GetBytesInUse(status) < GetEffectiveQuota(context) * MaxUsageToDefragment;
 

@@ -22,9 +22,9 @@ internal static class MaintenanceRules
     /// Frees space during a NOSPACE alarm by compacting and then defragmenting. Both actions run immediately, because etcd is already
     /// rejecting writes. Returns null if neither action would help.
     /// </summary>
-    public static Decision<EtcdStep>? ReclaimSpace(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideSpaceReclamation(EtcdPlanningContext context)
     {
-        if (!context.Voters.Any(AlarmRules.IsFull))
+        if (!context.Voters.Any(AlarmRules.HasNoSpaceAlarm))
         {
             return null;
         }
@@ -40,7 +40,7 @@ internal static class MaintenanceRules
         }
 
         return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } voter
-            ? RunIfSafe(context, new EtcdStep.Defragment(voter.Index))
+            ? DecideGatedStep(context, new EtcdStep.Defragment(voter.Index))
             : null;
     }
 
@@ -48,19 +48,21 @@ internal static class MaintenanceRules
     /// Frees database space while a member change is still in progress. A member can take days to join, and etcd rejects writes until space
     /// is freed.
     /// </summary>
-    public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => ReclaimSpace(context) as Act;
+    public static Act? DecideReclamationDuringMemberChange(EtcdPlanningContext context) => DecideSpaceReclamation(context) as Act;
 
     public static bool CanReclaimSpace(EtcdPlanningContext context) =>
-        context.Voters.Any(AlarmRules.IsFull) && context.Voters.Any(member => NeedsDefragmentation(context, member));
+        context.Voters.Any(AlarmRules.HasNoSpaceAlarm) && context.Voters.Any(member => NeedsDefragmentation(context, member));
 
     private static bool NeedsDefragmentation(EtcdPlanningContext context, MemberLive member) =>
-        member.DefragmentationError is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);
+        member.DefragmentationError is null
+        && !AlarmRules.HasSpace(context, member)
+        && AlarmRules.WouldDefragmentationHelp(context, member);
 
-    public static Blocked? BlockFailedDefragmentation(EtcdPlanningContext context)
+    public static Blocked? DecideFailedDefragmentationBlocker(EtcdPlanningContext context)
     {
         var failedVoters = context
             .Voters.Where(member => member.DefragmentationError is not null)
-            .Where(member => AlarmRules.IsFull(member) && AlarmRules.WouldHaveSpace(context, member))
+            .Where(member => AlarmRules.HasNoSpaceAlarm(member) && AlarmRules.WouldDefragmentationHelp(context, member))
             .ToArray();
         if (failedVoters.Length == 0)
         {
@@ -81,15 +83,15 @@ internal static class MaintenanceRules
     /// Defragments members one at a time, according to the maintenance schedule in the manifest. Before the leader is defragmented,
     /// leadership moves to another voter if a healthy one exists.
     /// </summary>
-    public static Decision<EtcdStep>? AdvanceScheduledMaintenance(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideScheduledMaintenance(EtcdPlanningContext context)
     {
         if (context.Record.Defragmenting is { } index && !IsMemberUnresponsive(context, index))
         {
             var reason = $"defragmentation of {context.GetName(index)} has ended";
-            return WriteRecord(context, context.Record with { Defragmenting = null }, reason);
+            return DecideRecordWrite(context, context.Record with { Defragmenting = null }, reason);
         }
 
-        var dueAt = context.Live.MaintenanceDue;
+        var dueAt = context.Live.MaintenanceDueAt;
         if (dueAt is null || context.Intent is not null || IsSnapshotRunning(context))
         {
             return null;
@@ -99,7 +101,7 @@ internal static class MaintenanceRules
         if (nextVoter is null)
         {
             var record = context.Record with { LastMaintenance = dueAt, Defragmented = null };
-            return WriteRecord(context, record, "no more members need defragmentation in this maintenance run");
+            return DecideRecordWrite(context, record, "no more members need defragmentation in this maintenance run");
         }
 
         return DecideLeaderMoveOrDefragmentation(context, nextVoter);
@@ -114,10 +116,10 @@ internal static class MaintenanceRules
         if (voter.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader)
         {
             var moveLeader = new EtcdStep.MoveLeader(voter.Index, voter.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id);
-            return RunIfSafe(context, moveLeader with { IsMaintenance = true });
+            return DecideGatedStep(context, moveLeader with { IsMaintenance = true });
         }
 
-        return RunIfSafe(context, new EtcdStep.Defragment(voter.Index));
+        return DecideGatedStep(context, new EtcdStep.Defragment(voter.Index));
     }
 
     /// <summary>
@@ -125,7 +127,7 @@ internal static class MaintenanceRules
     /// locks and serves no clients until the snapshot is saved.
     /// </summary>
     private static bool IsSnapshotRunning(EtcdPlanningContext context) =>
-        context.Live.Snapshot is { State: SnapshotState.InProgress, Taken: null, CannotStart: false, Terminating: false };
+        context.Live.Snapshot is { State: SnapshotState.InProgress, TakenAt: null, CannotStart: false, Terminating: false };
 
     private static MemberLive? ChooseNextVoter(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
         context

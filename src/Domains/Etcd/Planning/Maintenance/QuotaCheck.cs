@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Decides whether a database fits a quota, for restores, imports and quota reductions.</summary>
 internal static class QuotaCheck
 {
-    /// <param name="source">The member or snapshot that has the data.</param>
-    public static Blocker? CheckSize(string source, long bytes, long quota, double usableShare = 1)
+    /// <param name="sourceName">The member or snapshot that has the data.</param>
+    public static Blocker? FindSizeBlocker(string sourceName, long bytes, long quota, double usableShare = 1)
     {
         if (bytes < quota * usableShare)
         {
@@ -19,7 +19,7 @@ internal static class QuotaCheck
         var bytesWithHeadroom = bytes + (bytes / 4);
         return new(
             EtcdBlockers.QuotaTooSmall,
-            $"{source} stores {storedMebibytes}Mi, but the new quota is {quotaMebibytes}Mi, so etcd would reject writes",
+            $"{sourceName} stores {storedMebibytes}Mi, but the new quota is {quotaMebibytes}Mi, so etcd would reject writes",
             $"Set options.quotaBackendBytes to at least {EtcdVolumeSizing.Format(bytesWithHeadroom)}, "
                 + "and raise storage.size if necessary"
         );
@@ -28,16 +28,16 @@ internal static class QuotaCheck
     /// <summary>
     /// Returns null if the snapshot fits, or if its size is still unknown. The restore pod reports the size in that case.
     /// </summary>
-    public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null)
+    public static Blocker? FindRestoreBlocker(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null)
     {
-        var snapshotBytes = measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes;
+        var snapshotBytes = measuredBytes ?? KeptSnapshots.FindRecordedSnapshot(context, source)?.Bytes;
         if (snapshotBytes is null)
         {
             return null;
         }
 
         var quota = EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source));
-        return CheckSize(source.Describe(context.Names.SnapshotClaim), snapshotBytes.Value, quota);
+        return FindSizeBlocker(source.Describe(context.Names.SnapshotClaim), snapshotBytes.Value, quota);
     }
 
     /// <summary>
@@ -46,5 +46,5 @@ internal static class QuotaCheck
     public static bool HasFittedQuota(EtcdPlanningContext context, EtcdRestore source) =>
         context.Live.Record is { FitsQuota: true }
         && (source.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim
-        && KeptSnapshots.Find(context, source) is not null;
+        && KeptSnapshots.FindRecordedSnapshot(context, source) is not null;
 }

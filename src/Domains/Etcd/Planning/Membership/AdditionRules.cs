@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AdditionRules
 {
-    public static Decision<EtcdStep>? ContinueAddition(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideAdditionProgress(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Add { Index: var index })
         {
@@ -25,8 +25,8 @@ internal static class AdditionRules
         return member.Entry switch
         {
             null when MemberHealth.HasObjects(member) => DecideJoinAbort(context, member, DroppedCause, RemovalReason.Departed),
-            null => RunIfSafe(context, new EtcdStep.AddLearner(index)),
-            { IsLearner: false } => WriteRecord(context, joinedRecord, $"{context.GetName(index)} is now a voting member"),
+            null => DecideGatedStep(context, new EtcdStep.AddLearner(index)),
+            { IsLearner: false } => DecideRecordWrite(context, joinedRecord, $"{context.GetName(index)} is now a voting member"),
             var entry => DecideLearnerProgress(context, member, entry),
         };
     }
@@ -54,7 +54,7 @@ internal static class AdditionRules
         }
 
         return HasCaughtUp(context, learner)
-            ? RunIfSafe(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id))
+            ? DecideGatedStep(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id))
             : new Progress($"{context.GetName(learner.Index)} to catch up with the leader");
     }
 
@@ -62,14 +62,14 @@ internal static class AdditionRules
     {
         if (learner.StatefulSet is { Terminating: true })
         {
-            return AwaitRecreation(context, learner);
+            return DecideRecreationWait(context, learner);
         }
 
         var lacksObjects = learner.StatefulSet is null || learner.Boot is null;
         if (!entry.Started && lacksObjects)
         {
             var isReplacement = context.Voters.Length >= RescueRules.GetTargetSize(context);
-            var replacedMember = isReplacement ? MemberPlacement.ChooseReplaced(context) : null;
+            var replacedMember = isReplacement ? MemberPlacement.ChooseMemberToReplace(context) : null;
             var memberList = context.Live.Membership?.Entries ?? [];
             return new Act(new EtcdStep.StartMember(learner.Index, memberList) { Replaces = replacedMember?.Index });
         }
@@ -133,7 +133,7 @@ internal static class AdditionRules
         || UsesOutdatedManifest(context, learner)
         || IsLearnerSurplus(context)
         || IsNewerManifestWaiting(context)
-        || RollingRestartRules.IsDueBeforeGrowth(context)
+        || RollingRestartRules.IsRestartDueBeforeScaleUp(context)
         // The operator cannot defragment members while a learner exists.
         || MaintenanceRules.CanReclaimSpace(context);
 
@@ -155,7 +155,7 @@ internal static class AdditionRules
     private static bool IsNewerManifestWaiting(EtcdPlanningContext context)
     {
         var contextWithoutAddition = context with { Live = context.Live with { Record = context.Record with { Intent = null } } };
-        var decision = AcceptanceRules.AcceptDesired(contextWithoutAddition);
+        var decision = AcceptanceRules.DecideManifestAcceptance(contextWithoutAddition);
         return decision is Act { Step: EtcdStep.WriteRecord write } && write.Record.Accepted == context.Desired.Source;
     }
 
@@ -175,6 +175,6 @@ internal static class AdditionRules
             Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
             FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
         };
-        return WriteRecord(context, record, $"{context.GetName(learner.Index)} will be removed because it {cause}");
+        return DecideRecordWrite(context, record, $"{context.GetName(learner.Index)} will be removed because it {cause}");
     }
 }

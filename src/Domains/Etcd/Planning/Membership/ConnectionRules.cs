@@ -16,7 +16,7 @@ internal static class ConnectionRules
 {
     private const int MaxListedConnections = 5;
 
-    public static Decision<EtcdStep>? ReconnectVoters(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideVoterReconnection(EtcdPlanningContext context)
     {
         var isAdditionPending = context.Intent is EtcdIntent.Add && context.CanCancelIntent;
         var outage = context.Live.MissingConnections;
@@ -114,7 +114,7 @@ internal static class ConnectionRules
             $"{context.GetName(follower.Index)} will be restarted to restore peer connections: "
             + DescribeDisconnects(context, missingConnections);
         var announcement = new EtcdStep.WriteRecord(record, reason) { Purpose = RecordPurpose.PlannedDisruption };
-        return RunIfSafe(context, RollingRestartRules.CreateUpdateStep(context, follower), announcement);
+        return DecideGatedStep(context, RollingRestartRules.CreateUpdateStep(context, follower), announcement);
     }
 
     private static string DescribeDisconnects(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> missingConnections)

@@ -18,7 +18,7 @@ internal static class DepartureRules
     /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so the operator must not add,
     /// restart or remove members based on it.
     /// </summary>
-    public static Decision<EtcdStep>? CheckDepartures(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideForUnconfirmedDepartures(EtcdPlanningContext context) =>
         context
             .Live.Members.Where(member => IsUnlisted(context, member))
             .Select(member => DecideForUnconfirmedDeparture(context, member))
@@ -27,7 +27,7 @@ internal static class DepartureRules
     private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.IsUnlisted(member) && !context.IsDiscarded(member);
 
-    public static Decision<EtcdStep>? CleanUpDepartedMember(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideDepartedMemberCleanup(EtcdPlanningContext context)
     {
         if (context.Intent is not null)
         {
@@ -42,7 +42,7 @@ internal static class DepartureRules
 
         var reason =
             $"{context.GetName(departedMember.Index)} is no longer in the etcd member list, so its remaining resources will be deleted";
-        return WriteIntent(context, new EtcdIntent.Remove(departedMember.Index, MemberId: 0, RemovalReason.Departed), reason);
+        return DecideIntentWrite(context, new EtcdIntent.Remove(departedMember.Index, MemberId: 0, RemovalReason.Departed), reason);
     }
 
     /// <returns>A decision to wait, to block or to discard diverged data. Null if the member's removal is confirmed.</returns>
@@ -71,14 +71,14 @@ internal static class DepartureRules
 
         var name = context.GetName(departedMember.Index);
         var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
-        if (!context.Live.Settled || IsAnyVoterStarting(context))
+        if (!context.Live.IsSettled || IsAnyVoterStarting(context))
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
 
         if (HistoryRules.IsChosen(context, unresponsiveSide))
         {
-            return HistoryRules.RecordChoice(context, unresponsiveSide);
+            return HistoryRules.DecideChoiceRecording(context, unresponsiveSide);
         }
 
         var suggestions = new[] { SuggestApprovingRemoval(context, departedMember), SuggestKeepingOtherSide(context, unresponsiveSide) };
@@ -102,7 +102,7 @@ internal static class DepartureRules
     public static ConfirmationCounts CountConfirmations(EtcdPlanningContext context, int? excludedIndex = null)
     {
         var members = context.Live.Members.Where(member => member.Index != excludedIndex && !context.IsDiscarded(member)).ToArray();
-        var dissentingIndexes = context.Live.OtherLists.Select(report => report.Index);
+        var dissentingIndexes = context.Live.DivergentMemberLists.Select(report => report.Index);
         var confirmedCount = members.Count(member => MemberHealth.IsHealthyVoter(member) && !dissentingIndexes.Contains(member.Index));
         if (context.Record.Import is not { } import)
         {
@@ -127,7 +127,7 @@ internal static class DepartureRules
         context
             .Voters.Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .Where(status => status.LinearizableRead)
+            .Where(status => status.ServesLinearizableReads)
             .Select(LogPosition.FromStatus)
             .MaxBy(position => position.Index);
 
@@ -152,7 +152,7 @@ internal static class DepartureRules
 
     private static Remedy? SuggestKeepingOtherSide(EtcdPlanningContext context, HistoryChoice.Side unresponsiveSide)
     {
-        if (unresponsiveSide.Others.Members.Count == 0)
+        if (unresponsiveSide.DiscardedHistory.Members.Count == 0)
         {
             return null;
         }
@@ -160,7 +160,7 @@ internal static class DepartureRules
         return $"If the responding members were started with --force-new-cluster or from outdated volumes, "
             + $"{DescribeApproval(context, HistoryRules.CreateApproval(context, unresponsiveSide))}. "
             + $"This keeps the history of "
-            + $"{context.JoinNames(unresponsiveSide.Followers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
+            + $"{context.JoinNames(unresponsiveSide.KeptMembers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
     }
 
     private static string ComputeDigest(EtcdPlanningContext context, MemberLive departedMember) =>

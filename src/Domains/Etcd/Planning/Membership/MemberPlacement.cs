@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class MemberPlacement
 {
     /// <summary>Chooses the candidate in the most crowded zone and node. Among equals, the first candidate leaves.</summary>
-    public static MemberLive? ChooseDeparting(EtcdPlanningContext context, IEnumerable<MemberLive> candidates) =>
+    public static MemberLive? ChooseMemberToRemove(EtcdPlanningContext context, IEnumerable<MemberLive> candidates) =>
         candidates
             .OrderByDescending(candidate => CountNeighbors(context, candidate, GetZone))
             .ThenByDescending(candidate => CountNeighbors(context, candidate, GetNode))
@@ -27,16 +27,16 @@ internal static class MemberPlacement
     private static string? GetNode(MemberLive member) => member.Location.Node;
 
     /// <summary>Chooses the next member that needs a successor, or null if none does. Among equals, the leader is last.</summary>
-    public static MemberLive? ChooseReplaced(EtcdPlanningContext context, IEnumerable<MemberLive>? candidates = null)
+    public static MemberLive? ChooseMemberToReplace(EtcdPlanningContext context, IEnumerable<MemberLive>? candidates = null)
     {
         candidates ??= context.Record.Rescue is null
             ? context.Voters.Where(context.IsOutdated).Reverse()
-            : context.Voters.Where(VolumeHealth.IsEndangered);
-        return ChooseDeparting(context, candidates.OrderBy(member => member.Index == context.Leader?.Index));
+            : context.Voters.Where(VolumeHealth.WouldLoseDataWithPod);
+        return ChooseMemberToRemove(context, candidates.OrderBy(member => member.Index == context.Leader?.Index));
     }
 
     /// <summary>Returns a node or zone whose failure would end the quorum, or null if none is known.</summary>
-    public static CrowdedLocation? FindCrowded(ImmutableArray<MemberLive> voters) =>
+    public static CrowdedLocation? FindCrowdedLocation(ImmutableArray<MemberLive> voters) =>
         FindCrowdedLocationOfKind(voters, "node", GetNode) ?? FindCrowdedLocationOfKind(voters, "zone", GetZone);
 
     private static CrowdedLocation? FindCrowdedLocationOfKind(

@@ -6,10 +6,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Computes the quorum-related numbers that a plan shows for the cluster before and after each step.</summary>
 internal static class QuorumFigures
 {
-    public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)
+    public static ImmutableArray<PlanFigure> ListFiguresAroundStep(EtcdLive liveBefore, EtcdLive liveAfter)
     {
-        var oldCounts = CountVoters(before);
-        var newCounts = CountVoters(after);
+        var oldCounts = CountVoters(liveBefore);
+        var newCounts = CountVoters(liveAfter);
         return
         [
             new("voters", oldCounts.Voters, newCounts.Voters),

@@ -112,7 +112,7 @@ internal static class QuorumGateChecks
         {
             return Pass(
                 EtcdBlockers.VotersRespond,
-                $"{context.HealthyCount} of {Plural.Format(context.VoterCount, "voting member")} responding"
+                $"{context.HealthyVoterCount} of {Plural.Format(context.VoterCount, "voting member")} responding"
             );
         }
 
@@ -198,7 +198,7 @@ internal static class QuorumGateChecks
             return Pass(EtcdBlockers.Settled, "promoting a learner does not require a stabilization period");
         }
 
-        if (context.Live.Settled)
+        if (context.Live.IsSettled)
         {
             return Pass(EtcdBlockers.Settled, "membership, leader and health are stable");
         }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class RemovalRules
 {
-    public static Decision<EtcdStep>? ContinueRemoval(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRemovalProgress(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Remove removal)
         {
@@ -39,15 +39,19 @@ internal static class RemovalRules
             _ => context.Record.Voters,
         };
         var record = context.Record with { Intent = null, Voters = voterCount };
-        return ObjectRules.DeleteObjects(context, member, shouldDeleteClaim, "belongs to a member that was removed from etcd")
-            ?? WriteRecord(context, record, $"{context.GetName(member.Index)} has been removed");
+        return ObjectRules.DecideObjectDeletion(context, member, shouldDeleteClaim, "belongs to a member that was removed from etcd")
+            ?? DecideRecordWrite(context, record, $"{context.GetName(member.Index)} has been removed");
     }
 
     private static Decision<EtcdStep> DecideRemovalFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
         // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
         return DecideRemovalHold(context, member, removal.Reason)
-            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), FindPreparationStep(context, member, removal));
+            ?? DecideGatedStep(
+                context,
+                new EtcdStep.RemoveMember(member.Index, removal.MemberId),
+                FindPreparationStep(context, member, removal)
+            );
     }
 
     private static Decision<EtcdStep>? DecideRemovalHold(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
@@ -61,7 +65,7 @@ internal static class RemovalRules
         if (reason == RemovalReason.Lost && CanResumeJoin(context, member))
         {
             var message = $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster";
-            return WriteIntent(context, new EtcdIntent.Add(member.Index), message);
+            return DecideIntentWrite(context, new EtcdIntent.Add(member.Index), message);
         }
 
         return FindCancelCause(context, member, reason) is { } cause ? DecideRemovalCancellation(context, member, cause) : null;
@@ -84,12 +88,12 @@ internal static class RemovalRules
         !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null;
 
     private static bool IsRescueDue(EtcdPlanningContext context, MemberLive member) =>
-        VolumeHealth.IsEndangered(member) && RescueRules.IsRemovalDue(context);
+        VolumeHealth.WouldLoseDataWithPod(member) && RescueRules.IsRemovalDue(context);
 
     /// <summary>Takes the member out of the client Service and transfers leadership. Returns null once both are done.</summary>
     private static EtcdStep? FindPreparationStep(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
-        if (member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true })
+        if (member.StatefulSet is { HasVoterRole: true } || member.Pod is { HasVoterRole: true })
         {
             return new EtcdStep.RemoveFromClientService(member.Index);
         }
@@ -155,6 +159,6 @@ internal static class RemovalRules
     private static Decision<EtcdStep> DecideRemovalCancellation(EtcdPlanningContext context, MemberLive member, string reason)
     {
         var record = RetentionRules.WithoutRetainedVolume(context.Record, member.Index) with { Intent = null };
-        return WriteRecord(context, record, $"keeping {context.GetName(member.Index)} because {reason}");
+        return DecideRecordWrite(context, record, $"keeping {context.GetName(member.Index)} because {reason}");
     }
 }

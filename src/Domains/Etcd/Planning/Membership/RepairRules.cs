@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<EtcdStep>? AdoptLearner(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideLearnerAdoption(EtcdPlanningContext context)
     {
         var untrackedLearner = context.Learners.FirstOrDefault(learner => learner.Index != context.Intent?.Index);
         if (untrackedLearner is null || !context.CanCancelIntent)
@@ -21,19 +21,19 @@ internal static class RepairRules
         }
 
         var reason = $"etcd lists {context.GetName(untrackedLearner.Index)} as a learner, so the operator will finish adding this member";
-        return WriteIntent(context, new EtcdIntent.Add(untrackedLearner.Index), reason);
+        return DecideIntentWrite(context, new EtcdIntent.Add(untrackedLearner.Index), reason);
     }
 
-    public static Decision<EtcdStep>? ReplaceWiped(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideWipedMemberReplacement(EtcdPlanningContext context) =>
         context.Voters.FirstOrDefault(MemberHealth.IsWiped) is { } wipedVoter
-            ? ReplaceMember(context, wipedVoter, RemovalReason.Wiped, "has lost its data")
+            ? DecideMemberReplacement(context, wipedVoter, RemovalReason.Wiped, "has lost its data")
             : null;
 
     // The operator replaces an unresponsive member automatically only if all other members respond. Several unresponsive members suggest a
     // temporary network problem. A member that the operator just restarted is not replaced, because a new member with the same settings
     // would also fail. A member with a ready pod is not replaced either, because the member still has its data and is unreachable only for
     // the operator. If Kubernetes cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
-    public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideLostMemberReplacement(EtcdPlanningContext context)
     {
         var unrunnableVoters = context.UnrunnableVoters;
         if (unrunnableVoters.Length > 0)
@@ -55,7 +55,7 @@ internal static class RepairRules
         }
 
         var cause = $"did not respond within the grace period{MemberDiagnostics.DescribeCauses([voter])}";
-        return ReplaceMember(context, voter, RemovalReason.Lost, cause);
+        return DecideMemberReplacement(context, voter, RemovalReason.Lost, cause);
     }
 
     private static Decision<EtcdStep>? DecideApprovedReplacement(EtcdPlanningContext context, MemberLive[] unrunnableVoters)
@@ -67,11 +67,16 @@ internal static class RepairRules
         }
 
         var cause = UnrunnableMemberRules.LacksNode(approvedVoter) ? "has permanently lost its node" : "is permanently unable to start";
-        return ReplaceMember(context, approvedVoter, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
+        return DecideMemberReplacement(context, approvedVoter, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
     }
 
     /// <summary>Starts a replacement. For a member that Kubernetes cannot run, the caller must have checked the approval.</summary>
-    public static Decision<EtcdStep>? ReplaceMember(EtcdPlanningContext context, MemberLive member, RemovalReason reason, string cause)
+    public static Decision<EtcdStep>? DecideMemberReplacement(
+        EtcdPlanningContext context,
+        MemberLive member,
+        RemovalReason reason,
+        string cause
+    )
     {
         // Finish one removal before starting the next. The cluster record holds only one removal. If each new removal overwrote the
         // previous one, no removal would complete.
@@ -93,10 +98,10 @@ internal static class RepairRules
         };
         var record = RetentionRules.WithRetainedVolume(context.Record, member) with { Intent = intent };
         var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(member.Index)} {cause} and will be replaced");
-        return RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, entry.Id), announcement);
+        return DecideGatedStep(context, new EtcdStep.RemoveMember(member.Index, entry.Id), announcement);
     }
 
-    public static Decision<EtcdStep>? AwaitHealthyVoters(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideHealthyVoterWait(EtcdPlanningContext context)
     {
         var unhealthyVoters = context.UnhealthyVoters;
         if (unhealthyVoters.Length == 0)
@@ -104,7 +109,7 @@ internal static class RepairRules
             return null;
         }
 
-        if (UnrunnableMemberRules.FindBlocker(context) is { } blocker)
+        if (UnrunnableMemberRules.DecideUnrunnableVoterBlocker(context) is { } blocker)
         {
             return blocker;
         }
@@ -119,11 +124,11 @@ internal static class RepairRules
         }
 
         return MemberHealth.GetState(unhealthyVoters[0]) == MemberState.Unreachable
-            ? BlockUnreachable(context, unhealthyVoters)
+            ? CreateUnreachableBlocker(context, unhealthyVoters)
             : new Progress($"{context.JoinNames(unhealthyVoters)} to respond again");
     }
 
-    public static Decision<EtcdStep>.Blocked BlockUnreachable(EtcdPlanningContext context, MemberLive[] members)
+    public static Decision<EtcdStep>.Blocked CreateUnreachableBlocker(EtcdPlanningContext context, MemberLive[] members)
     {
         var podNoun = members.Length == 1 ? "pod" : "pods";
         var podList = string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"));
@@ -137,8 +142,8 @@ internal static class RepairRules
 
     private static string SuggestRestart(EtcdPlanningContext context, MemberLive[] members)
     {
-        var areVolumesIntact = members.All(member => member.Claim is not null && !VolumeHealth.IsEndangered(member));
-        return areVolumesIntact || HasOtherCopies(context)
+        var areVolumesIntact = members.All(member => member.Claim is not null && !VolumeHealth.WouldLoseDataWithPod(member));
+        return areVolumesIntact || HasHealthyDataCopies(context)
             ? "If a member has actually failed, delete its pod"
             : "Keep the pods, because they may have the only copy of the data";
     }

@@ -15,12 +15,12 @@ internal static class RescueRules
     private const int MaxVoters = 7;
 
     public static bool IsInProgress(EtcdPlanningContext context) =>
-        context.Record.Rescue is not null || context.Live.Members.Any(VolumeHealth.IsEndangered);
+        context.Record.Rescue is not null || context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod);
 
     /// <summary>Records the rescue and takes its snapshot. This rule changes no member and never waits, so it runs early.</summary>
-    public static Decision<EtcdStep>? PrepareRescue(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRescuePreparation(EtcdPlanningContext context)
     {
-        var endangeredVoters = context.Voters.Where(VolumeHealth.IsEndangered).ToArray();
+        var endangeredVoters = context.Voters.Where(VolumeHealth.WouldLoseDataWithPod).ToArray();
         if (context.Record.Rescue is not { } rescue)
         {
             return endangeredVoters.Length == 0 ? null : DecideRescueStart(context, endangeredVoters);
@@ -29,7 +29,7 @@ internal static class RescueRules
         var isComplete = endangeredVoters.Length == 0 && context.Voters.Length >= Math.Min(GetTargetSize(context), context.Size);
         if (isComplete && context is { Intent: null, Live.Membership: not null })
         {
-            return WriteRecord(context, context.Record with { Rescue = null }, "all members have intact PVCs again");
+            return DecideRecordWrite(context, context.Record with { Rescue = null }, "all members have intact PVCs again");
         }
 
         // With fewer than three voters, removing a member first would leave only one copy of the data.
@@ -37,7 +37,7 @@ internal static class RescueRules
         if (mustRemoveFirst)
         {
             var record = context.Record with { Rescue = rescue with { RemovesFirst = true } };
-            return WriteRecord(context, record, "no node can run an extra member, so each old member is removed first");
+            return DecideRecordWrite(context, record, "no node can run an extra member, so each old member is removed first");
         }
 
         return DecideRescueSnapshot(context, rescue) as Act;
@@ -48,10 +48,10 @@ internal static class RescueRules
         var targetVoterCount = Math.Max(context.Voters.Length, Math.Min(context.Record.Voters, context.Size));
         var rescue = new VolumeRescue(targetVoterCount, $"volume-rescue-{endangeredVoters[0].Index}.db");
         var record = context.Record with { Rescue = rescue };
-        return WriteRecord(context, record, $"{context.JoinNames(endangeredVoters)} must move to new PVCs");
+        return DecideRecordWrite(context, record, $"{context.JoinNames(endangeredVoters)} must move to new PVCs");
     }
 
-    public static Decision<EtcdStep>? ReplaceEndangered(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideEndangeredMemberReplacement(EtcdPlanningContext context)
     {
         if (context.Record.Rescue is not { } rescue)
         {
@@ -67,13 +67,13 @@ internal static class RescueRules
         if (context.Intent is EtcdIntent.Update { Index: var index })
         {
             return context.FindMember(index) is { } member && MemberHealth.IsHealthyVoter(member)
-                ? ClearIntent(context, "restarts are paused until all members have intact PVCs")
+                ? DecideIntentRemoval(context, "restarts are paused until all members have intact PVCs")
                 : null;
         }
 
-        if (RepairRules.AwaitHealthyVoters(context) is { } wait)
+        if (RepairRules.DecideHealthyVoterWait(context) is { } wait)
         {
-            return VolumeRules.ExpandVolume(context) ?? wait;
+            return VolumeRules.DecideVolumeExpansion(context) ?? wait;
         }
 
         return DecideNextMemberChange(context);
@@ -81,7 +81,7 @@ internal static class RescueRules
 
     private static Decision<EtcdStep> DecideNextMemberChange(EtcdPlanningContext context)
     {
-        var departingMember = MemberPlacement.ChooseReplaced(context);
+        var departingMember = MemberPlacement.ChooseMemberToReplace(context);
         if (departingMember is null || !IsRemovalDue(context))
         {
             return DecideReplacementAddition(context);
@@ -91,8 +91,8 @@ internal static class RescueRules
         var intent = new EtcdIntent.Remove(departingMember.Index, departingMember.Entry!.Id, RemovalReason.Endangered) { IsRepair = true };
         var record = RetentionRules.WithRetainedVolume(context.Record, departingMember) with { FailedJoins = 0 };
         var reason = $"{context.GetName(departingMember.Index)} will be removed, because its PVC is not intact";
-        var announcement = AnnounceIntent(record, intent, reason);
-        return RunIfSafe(context, new EtcdStep.RemoveMember(departingMember.Index, intent.MemberId), announcement);
+        var announcement = CreateIntentAnnouncement(record, intent, reason);
+        return DecideGatedStep(context, new EtcdStep.RemoveMember(departingMember.Index, intent.MemberId), announcement);
     }
 
     /// <summary>Returns whether the rescue needs no further voter before it removes the next member.</summary>
@@ -106,7 +106,7 @@ internal static class RescueRules
     private static Decision<EtcdStep> DecideReplacementAddition(EtcdPlanningContext context)
     {
         // Members trust a new CA only after a restart, and no member restarts during a rescue.
-        if (CertificateRules.CheckNewMember(context) is Progress && context.Voters.Any(context.IsOutdated))
+        if (CertificateRules.DecideNewMemberCertificateHold(context) is Progress && context.Voters.Any(context.IsOutdated))
         {
             return new Blocked(
                 EtcdBlockers.AuthorityUnusable,
@@ -117,7 +117,7 @@ internal static class RescueRules
 
         var keepsPreviousVersion = !context.Record.HasStarted && ScalingRules.CanJoinWithPreviousVersion(context);
         var addition = keepsPreviousVersion ? Addition.Repair : Addition.Growth;
-        return ScalingRules.AddMember(context, addition);
+        return ScalingRules.DecideMemberAddition(context, addition);
     }
 
     /// <summary>
@@ -136,13 +136,13 @@ internal static class RescueRules
         var isRescuePod = context.Live.Snapshot?.File == rescue.Snapshot;
         if (rescue.HasSnapshotEnded)
         {
-            return isRescuePod ? pod.Delete() : null;
+            return isRescuePod ? pod.DecideDeletion() : null;
         }
 
         // A pod prevents the deletion of the snapshot PVC. Once that PVC is gone, the snapshot is saved to a new PVC.
         if (context.Live.SnapshotClaim is { } claim && VolumeHealth.FindProblem(claim) is not null)
         {
-            return claim.Terminating ? pod.Delete() : null;
+            return claim.Terminating ? pod.DecideDeletion() : null;
         }
 
         var endedRescue = rescue with { HasSnapshotEnded = true };
@@ -152,7 +152,7 @@ internal static class RescueRules
         if (error is not null)
         {
             var reason = $"the members are replaced without a snapshot: {error}";
-            return WriteRecord(context, context.Record with { Rescue = endedRescue }, reason);
+            return DecideRecordWrite(context, context.Record with { Rescue = endedRescue }, reason);
         }
 
         return DecideSnapshotSaving(context, pod, endedRescue);
@@ -172,13 +172,13 @@ internal static class RescueRules
 
         // A pod that cannot start needs no action from a user, because the rescue continues when the snapshot is overdue.
         const string Description = "the snapshot before the replacements";
-        var decision = KeptSnapshots.TakeAndRecord(
+        var decision = KeptSnapshots.DecideSnapshotProgress(
             context,
             step,
             Description,
             alternativeFix: "",
             record => record with { Rescue = endedRescue }
         );
-        return decision is Blocked ? pod.WaitFor(Description) : decision;
+        return decision is Blocked ? pod.DecideWaitFor(Description) : decision;
     }
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Scales the cluster to the accepted size, one member at a time.</summary>
 internal static class ScalingRules
 {
-    public static Decision<EtcdStep>? ScaleUp(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideScaleUp(EtcdPlanningContext context)
     {
         if (context.Voters.Length >= context.Size)
         {
@@ -19,17 +19,17 @@ internal static class ScalingRules
 
         if (!WouldNewMemberBringPendingChange(context))
         {
-            return AddMember(context, Addition.Growth);
+            return DecideMemberAddition(context, Addition.Growth);
         }
 
         if (context.DefersRollout)
         {
-            return AddMember(context, Addition.Repair);
+            return DecideMemberAddition(context, Addition.Repair);
         }
 
         // Members with ephemeral storage are updated by replacing them, so the first updated member begins the rollout.
         var addition = context.Accepted.Spec.Storage is MemberStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
-        return AddMember(context, addition);
+        return DecideMemberAddition(context, addition);
     }
 
     /// <summary>
@@ -71,9 +71,9 @@ internal static class ScalingRules
             && versions.All(version => version is { } runningVersion && !previousVersion.HasNewerMinorThan(runningVersion));
     }
 
-    public static Decision<EtcdStep> AddMember(EtcdPlanningContext context, Addition addition)
+    public static Decision<EtcdStep> DecideMemberAddition(EtcdPlanningContext context, Addition addition)
     {
-        if (CertificateRules.CheckNewMember(context) is { } refusal)
+        if (CertificateRules.DecideNewMemberCertificateHold(context) is { } refusal)
         {
             return refusal;
         }
@@ -102,21 +102,21 @@ internal static class ScalingRules
         };
         var purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption;
         var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(index)} will be added") { Purpose = purpose };
-        return RunIfSafe(context, new EtcdStep.AddLearner(index), announcement);
+        return DecideGatedStep(context, new EtcdStep.AddLearner(index), announcement);
     }
 
     /// <summary>
     /// Updates the voter count in the cluster record if member failures have already reduced the cluster to the requested size.
     /// </summary>
-    public static Decision<EtcdStep>? RecordReachedSize(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideReachedSizeRecording(EtcdPlanningContext context)
     {
         var isIdle = context.Record is { Intent: null, Import: null };
         var hasShrunk = context.Voters.Length == context.Size && context.Record.Voters > context.Size;
         var reason = $"the cluster already has the desired size of {context.Size}";
-        return isIdle && hasShrunk ? WriteRecord(context, context.Record with { Voters = context.Size }, reason) : null;
+        return isIdle && hasShrunk ? DecideRecordWrite(context, context.Record with { Voters = context.Size }, reason) : null;
     }
 
-    public static Decision<EtcdStep>? ScaleDown(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideScaleDown(EtcdPlanningContext context)
     {
         if (context.Voters.Length <= context.Size)
         {
@@ -124,19 +124,20 @@ internal static class ScalingRules
         }
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
-        var departing = context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseDeparting(context, context.Voters.Reverse())!;
+        var departingMember =
+            context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseMemberToRemove(context, context.Voters.Reverse())!;
         var mayRecover =
-            !MemberHealth.IsUp(departing) && MemberHealth.GetState(departing) is MemberState.Responding or MemberState.Starting;
+            !MemberHealth.IsUp(departingMember) && MemberHealth.GetState(departingMember) is MemberState.Responding or MemberState.Starting;
         return mayRecover
-            ? new Progress($"{context.GetName(departing.Index)} to respond or for the grace period to expire")
-            : RemoveMember(context, departing, isRepair: false);
+            ? new Progress($"{context.GetName(departingMember.Index)} to respond or for the grace period to expire")
+            : DecideMemberRemoval(context, departingMember, isRepair: false);
     }
 
-    public static Decision<EtcdStep> RemoveMember(EtcdPlanningContext context, MemberLive departing, bool isRepair)
+    public static Decision<EtcdStep> DecideMemberRemoval(EtcdPlanningContext context, MemberLive departingMember, bool isRepair)
     {
-        var intent = new EtcdIntent.Remove(departing.Index, departing.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
-        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(departing.Index)} will be removed");
-        return RunIfSafe(context, new EtcdStep.RemoveMember(departing.Index, intent.MemberId), announcement);
+        var intent = new EtcdIntent.Remove(departingMember.Index, departingMember.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
+        var announcement = CreateIntentAnnouncement(context.Record, intent, $"{context.GetName(departingMember.Index)} will be removed");
+        return DecideGatedStep(context, new EtcdStep.RemoveMember(departingMember.Index, intent.MemberId), announcement);
     }
 }
 

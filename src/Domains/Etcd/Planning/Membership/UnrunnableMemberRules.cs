@@ -25,7 +25,7 @@ internal static class UnrunnableMemberRules
 
     public static bool LacksNode(MemberLive member) => MemberHealth.GetState(member) is MemberState.Unscheduled or MemberState.NodeLost;
 
-    public static Blocked? FindBlocker(EtcdPlanningContext context)
+    public static Blocked? DecideUnrunnableVoterBlocker(EtcdPlanningContext context)
     {
         var members = context.UnrunnableVoters;
         if (members.Length == 0)
@@ -93,5 +93,5 @@ internal static class UnrunnableMemberRules
     /// the operator could not read the Node object.
     /// </summary>
     private static string? ComputeNodeDigest(MemberLive member) =>
-        member.Pod is { Node: { } node, Outage: { } outage } ? EtcdApprovals.HashNodeLoss(node, outage) : null;
+        member.Pod is { Node: { } node, OutageId: { } outage } ? EtcdApprovals.HashNodeLoss(node, outage) : null;
 }

@@ -13,7 +13,7 @@ internal static class AddedSettingRules
     private static readonly string[] DestructiveVariables = ["ETCD_FORCE_NEW_CLUSTER", "ETCD_DATA_DIR", "ETCD_WAL_DIR", "ETCD_CONFIG_FILE"];
 
     /// <summary>Blocks the deletion of StatefulSets whose PVCs must be kept.</summary>
-    public static Blocked? BlockStop(EtcdPlanningContext context, params IEnumerable<MemberLive> members)
+    public static Blocked? DecideStopBlocker(EtcdPlanningContext context, params IEnumerable<MemberLive> members)
     {
         var membersAtRisk = members.Where(member => member is { StatefulSet.DeletesClaim: true, Claim.Terminating: false }).ToArray();
         if (membersAtRisk.Length == 0)
@@ -29,7 +29,7 @@ internal static class AddedSettingRules
         );
     }
 
-    public static Blocked? BlockStart(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+    public static Blocked? DecideStartBlocker(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
         (decision as Act)?.Step switch
         {
             EtcdStep.UpdateMember restart => DecideRestartBlocker(context, restart.Index),

@@ -15,7 +15,7 @@ internal static class DriftRules
 {
     private const string MatchesGitReason = "the cluster matches Git. From now on, drift is reported but not corrected";
 
-    public static Act? RevertDrift(EtcdPlanningContext context)
+    public static Act? DecideDriftRevert(EtcdPlanningContext context)
     {
         if (context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is not { Target: var objectName })
         {
@@ -33,13 +33,13 @@ internal static class DriftRules
 
     /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>
-        context.Desired.KeepsChanges(context.Live) && context.Intent is null or EtcdIntent.Update;
+        context.Desired.KeepsManualEdits(context.Live) && context.Intent is null or EtcdIntent.Update;
 
     /// <summary>
     /// In <c>report</c> mode, allows only routine maintenance and reports the first withheld step. This rule does not block new commits.
     /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
     /// </summary>
-    public static Decision<EtcdStep>? ApplyReportMode(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideInReportMode(EtcdPlanningContext context)
     {
         if (!IsReportOnly(context))
         {
@@ -49,7 +49,7 @@ internal static class DriftRules
         var isRestarting = context.Intent is not null || HasTrustChanged(context);
         var (decision, _, withheldStep) = SelectionMode
             .ForReportMode(isRestarting)
-            .Select(context, PlannerRules.ListAfter(ReconcileBlockers.ReportOnly.Id));
+            .SelectDecision(context, PlannerRules.ListRulesAfter(ReconcileBlockers.ReportOnly.Id));
         var concernsRestart = isRestarting && decision is not null;
         var takesPrecedence = decision is Act || concernsRestart;
         return takesPrecedence || withheldStep is null ? decision : CreateSkippedStepBlocker(context, withheldStep);
@@ -71,20 +71,20 @@ internal static class DriftRules
             "Set spec.mode to \"correct\", or manually undo the change that was made to the live cluster"
         );
 
-    public static Decision<EtcdStep>? RecordConvergence(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideConvergenceRecording(EtcdPlanningContext context) =>
         HasFinishedApplying(context) && IsManifestDecided(context)
-            ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGitReason)
+            ? DecideRecordWrite(context, context.Record with { IsPartlyApplied = false }, MatchesGitReason)
             : null;
 
     private static bool HasFinishedApplying(EtcdPlanningContext context) =>
         context.Record is { IsPartlyApplied: true, Intent: null }
-        && ObjectRules.ReportRefusedService(context) is null
-        && !PasswordRules.IsAnyPending(context);
+        && ObjectRules.DecideRefusedServiceBlocker(context) is null
+        && !PasswordRules.IsAnyPasswordPending(context);
 
     private static bool IsManifestDecided(EtcdPlanningContext context) =>
-        context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null;
+        context.Record.Accepted == context.Desired.Source || VersionChangeRules.DecideManifestRefusal(context) is not null;
 
-    public static bool NeedsRollout(EtcdPlanningContext context)
+    public static bool NeedsRolloutInReportMode(EtcdPlanningContext context)
     {
         if (context.Desired.Mode != DriftMode.Report)
         {

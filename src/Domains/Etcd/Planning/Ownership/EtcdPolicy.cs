@@ -22,7 +22,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
     /// <summary>
     /// Returns a copy of the live state in which objects that violate the policy are marked as rejected. The planner skips these objects.
     /// </summary>
-    public EtcdLive MarkRefused(EtcdHashes hashes)
+    public EtcdLive MarkRefusedObjects(EtcdHashes hashes)
     {
         var violations = EvaluateSpec(_effectiveTarget.Spec);
         var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
@@ -47,7 +47,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
 
         return markedLive with
         {
-            RefusedClientService = new(serviceHash, ReconcileBlockers.CreateNotAllowed(service, serviceViolation)),
+            RefusedClientService = new(serviceHash, ReconcileBlockers.CreateNotAllowedBlocker(service, serviceViolation)),
         };
     }
 
@@ -65,7 +65,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
         return violation is null ? drift : drift with { Reverts = false, Action = $"not reverted: {DescribeViolation(violation)}" };
     }
 
-    public PolicyViolations EvaluateAccepted() => EvaluateSpec(_effectiveTarget.Spec);
+    public PolicyViolations EvaluateAcceptedSpec() => EvaluateSpec(_effectiveTarget.Spec);
 
     public Finding? FindViolation(EtcdStep step)
     {

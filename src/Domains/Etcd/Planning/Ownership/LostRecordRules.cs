@@ -25,7 +25,7 @@ internal static class LostRecordRules
     /// Rebuilds the cluster record. An unfinished change can still resume, because its progress is always derived from the etcd member list
     /// and the Kubernetes objects.
     /// </summary>
-    public static Decision<EtcdStep>? RebuildLostRecord(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRecordRebuild(EtcdPlanningContext context)
     {
         var mustRebuild = context.Live.Record is null && context.Live.DeletedRecord?.FullRecord is null;
         var membership = context.Live.Membership;
@@ -41,12 +41,12 @@ internal static class LostRecordRules
             return null;
         }
 
-        if (!context.Live.Settled)
+        if (!context.Live.IsSettled)
         {
             return new Progress("the cluster to stabilize before rebuilding the operator's missing record (ConfigMap)");
         }
 
-        if (context.Live.DeletedRecord is null && context.Desired.StatusUnread is { } readError)
+        if (context.Live.DeletedRecord is null && context.Desired.StatusReadError is { } readError)
         {
             return new Progress($"access to the status branch, to look up the cluster's previous members: {readError}");
         }
@@ -99,11 +99,11 @@ internal static class LostRecordRules
     {
         if (context.Live.Auth is null && context.Voters.Any(CanReportAuthStatus))
         {
-            return SafetyRules.BlockIfLockedOut(context)
+            return SafetyRules.DecideLockoutBlocker(context)
                 ?? (Decision<EtcdStep>)new Progress("etcd's authentication status, which is needed to rebuild the operator's record");
         }
 
-        return WriteRecord(
+        return DecideRecordWrite(
             context,
             new EtcdRecord
             {
@@ -117,7 +117,7 @@ internal static class LostRecordRules
                 IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
 
                 // From now on the manifest controls authentication, even if a user enabled it manually.
-                HasAuth = context.Live.Auth is { IsOn: true },
+                HasAuth = context.Live.Auth is { IsEnabled: true },
             },
             $"rebuilding the missing record from the member list of cluster {membership.ClusterId:x} ({context.JoinNames(members)})"
         );
@@ -126,7 +126,7 @@ internal static class LostRecordRules
     private static bool CanReportAuthStatus(MemberLive member) =>
         MemberHealth.GetVersion(member) is { } version && EtcdReleases.Find(version) is { FirstWithAuth: not null };
 
-    public static Decision<EtcdStep>? HandleLeftovers(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForLeftoverMembers(EtcdPlanningContext context)
     {
         var members = context.Live.Record is null ? ListRemainingMembers(context) : [];
         if (members.Length == 0)
@@ -136,7 +136,7 @@ internal static class LostRecordRules
 
         if (context.Live.DeletedRecord?.FullRecord is { } lastRecord)
         {
-            return WriteRecord(
+            return DecideRecordWrite(
                 context,
                 lastRecord,
                 "restoring the missing record from the operator's last copy, which is still up to date"
@@ -192,7 +192,7 @@ internal static class LostRecordRules
             ?? context.Desired.KnownUid
             ?? context.Desired.NewIncarnation;
         return members.FirstOrDefault(member => member.StatefulSet is null) is { } stoppedMember
-            ? new Act(new EtcdStep.RestoreMember(stoppedMember.Index, VoterRole: false) { Incarnation = incarnation })
+            ? new Act(new EtcdStep.RestoreMember(stoppedMember.Index, HasVoterRole: false) { Incarnation = incarnation })
             : new Progress($"a quorum of {context.JoinNames(members)} to respond before rebuilding the operator's record (ConfigMap)");
     }
 
@@ -222,7 +222,7 @@ internal static class LostRecordRules
             return $"the etcd member list does not include {context.JoinNames(unlistedMembers)}";
         }
 
-        if (context.Live.OtherLists.Length > 0)
+        if (context.Live.DivergentMemberLists.Length > 0)
         {
             return "the members report different member lists";
         }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Creates and updates Kubernetes objects that are missing or outdated. These steps do not change membership.</summary>
 internal static class ObjectRules
 {
-    public static Decision<EtcdStep>? ApplySharedObjects(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideSharedObjects(EtcdPlanningContext context)
     {
         var liveObjects = context.Live.Shared;
         var desiredObjects = context.Hashes.Shared(context.Accepted, context.MinAvailable);
@@ -38,7 +38,7 @@ internal static class ObjectRules
     /// <summary>
     /// Reports that the client Service cannot be applied. This rule runs late, so that repairs and certificate renewals are not blocked.
     /// </summary>
-    public static Blocked? ReportRefusedService(EtcdPlanningContext context) =>
+    public static Blocked? DecideRefusedServiceBlocker(EtcdPlanningContext context) =>
         FindServiceRefusal(context) is { } refusal ? new(refusal.Reason) : null;
 
     private static RefusedService? FindServiceRefusal(EtcdPlanningContext context) =>
@@ -48,11 +48,11 @@ internal static class ObjectRules
             : null;
 
     /// <summary>Applies the NetworkPolicy before any member runs, so that the ports are never exposed, even briefly.</summary>
-    public static Decision<EtcdStep>? ApplyNetworkPolicy(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideNetworkPolicy(EtcdPlanningContext context)
     {
         if (context.Live.NetworkPolicy is not { } policy)
         {
-            return context.Accepted.Spec.Clients is null ? null : new Blocked(BlockUnmanagedPolicy());
+            return context.Accepted.Spec.Clients is null ? null : new Blocked(CreateUnmanagedPolicyBlocker());
         }
 
         // Keep the current NetworkPolicy if the cluster record shows an import that Git does not request. The members of both clusters may
@@ -63,7 +63,7 @@ internal static class ObjectRules
             : new Act(new EtcdStep.ApplyNetworkPolicy());
     }
 
-    public static Blocker BlockUnmanagedPolicy() =>
+    public static Blocker CreateUnmanagedPolicyBlocker() =>
         new(
             EtcdBlockers.NetworkPoliciesNotManaged,
             "spec.networkPolicy is set, but the operator is not configured to manage NetworkPolicies",
@@ -72,14 +72,14 @@ internal static class ObjectRules
 
     // Seal the boot ConfigMap as early as possible, so that the member can start only from its existing data. Otherwise a member that loses
     // its data could rejoin under its old ID without remembering its Raft votes.
-    public static Act? SealMember(EtcdPlanningContext context) =>
-        context.Live.Members.FirstOrDefault(candidate => candidate is { Boot.Sealed: false } && HasStartedOnce(candidate)) is { } member
+    public static Act? DecideMemberSealing(EtcdPlanningContext context) =>
+        context.Live.Members.FirstOrDefault(candidate => candidate is { Boot.IsSealed: false } && HasStartedOnce(candidate)) is { } member
             ? new(new EtcdStep.SealMember(member.Index))
             : null;
 
     private static bool HasStartedOnce(MemberLive member) => member.Entry is { Started: true } || !MemberHealth.IsUnresponsive(member);
 
-    public static Act? RestoreMember(EtcdPlanningContext context)
+    public static Act? DecideMemberObjectRestore(EtcdPlanningContext context)
     {
         var incompleteMember = context.Live.Members.FirstOrDefault(member => NeedsObjectsRestored(context, member));
         if (incompleteMember is null)
@@ -107,10 +107,15 @@ internal static class ObjectRules
     /// <param name="podDescription">
     /// A phrase that describes the pod, such as "is still running". The phrase appears in the error message if the pod has no StatefulSet.
     /// </param>
-    public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string podDescription)
+    public static Decision<EtcdStep>? DecideObjectDeletion(
+        EtcdPlanningContext context,
+        MemberLive member,
+        bool withClaim,
+        string podDescription
+    )
     {
         var hasLiveStatefulSet = member.StatefulSet is { Terminating: false };
-        if (hasLiveStatefulSet && !withClaim && AddedSettingRules.BlockStop(context, member) is { } blocker)
+        if (hasLiveStatefulSet && !withClaim && AddedSettingRules.DecideStopBlocker(context, member) is { } blocker)
         {
             return blocker;
         }
@@ -127,7 +132,7 @@ internal static class ObjectRules
         }
 
         var mustClaimDisappear = withClaim || member.Claim is { Terminating: true };
-        return mustClaimDisappear ? DeleteClaim(context, member.Index, member.Claim) : null;
+        return mustClaimDisappear ? DecideClaimDeletion(context, member.Index, member.Claim) : null;
     }
 
     private static Decision<EtcdStep> DecideUntilPodIsGone(EtcdPlanningContext context, MemberLive member, string podDescription)
@@ -147,7 +152,7 @@ internal static class ObjectRules
             return new Act(new EtcdStep.GiveUpPod(member.Index, pod.Uid));
         }
 
-        if (member.Pod?.StuckOn is { } nodeName)
+        if (member.Pod?.StuckOnNode is { } nodeName)
         {
             return new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
@@ -162,22 +167,22 @@ internal static class ObjectRules
     }
 
     private static bool IsPodGivenUp(EtcdPlanningContext context, MemberLive member) =>
-        member.Pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
+        member.Pod is { StuckOnNode: not null } or { NodeNotReadyReason: not null }
         && context.IsLeaving(member)
         && context.Intent is EtcdIntent.Remove { GivenUp: true };
 
     /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>
-    public static Decision<EtcdStep>? DeleteObjects(
+    public static Decision<EtcdStep>? DecideObjectDeletion(
         EtcdPlanningContext context,
         IEnumerable<MemberLive> members,
         bool withClaims,
         string podDescription = "is still running"
     ) =>
         members
-            .Select(member => DeleteObjects(context, member, withClaims, podDescription))
+            .Select(member => DecideObjectDeletion(context, member, withClaims, podDescription))
             .FirstOrDefault(decision => decision is not null);
 
-    public static Act? UpdateClientLabels(EtcdPlanningContext context)
+    public static Act? DecideClientLabels(EtcdPlanningContext context)
     {
         if (context.Voters.Where(CanServeClients).FirstOrDefault(LacksVoterLabel) is { } unlabeledVoter)
         {
@@ -189,9 +194,9 @@ internal static class ObjectRules
     }
 
     private static bool CanServeClients(MemberLive member) =>
-        MemberHealth.IsHealthyVoter(member) && member is { Boot.Sealed: true, StatefulSet.Terminating: false, Pod.Terminating: false };
+        MemberHealth.IsHealthyVoter(member) && member is { Boot.IsSealed: true, StatefulSet.Terminating: false, Pod.Terminating: false };
 
-    private static bool HasVoterLabel(MemberLive member) => member is { StatefulSet.VoterRole: true } or { Pod.VoterRole: true };
+    private static bool HasVoterLabel(MemberLive member) => member is { StatefulSet.HasVoterRole: true } or { Pod.HasVoterRole: true };
 
-    public static bool LacksVoterLabel(MemberLive member) => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false };
+    public static bool LacksVoterLabel(MemberLive member) => member is { StatefulSet.HasVoterRole: false } or { Pod.HasVoterRole: false };
 }

@@ -18,11 +18,11 @@ internal static class SafetyRules
     /// a second, empty cluster, and clients could reach either cluster. The check is skipped once a cluster record exists. This operator
     /// then owns the cluster's name and treats a Service with that name as an alias.
     /// </summary>
-    public static Refused? RejectOtherOperatorCluster(EtcdPlanningContext context)
+    public static Refused? DecideOtherOperatorRefusal(EtcdPlanningContext context)
     {
         var hasRecord = context.Live.Record is not null || context.Live.RecordError is not null;
-        var operatorName = context.Desired.WrittenFor;
-        var existingObject = context.Live.Namesake;
+        var operatorName = context.Desired.ThirdPartyOperatorName;
+        var existingObject = context.Live.SameNamedObject;
         if (hasRecord || operatorName is null || existingObject is null)
         {
             return null;
@@ -40,23 +40,23 @@ internal static class SafetyRules
         );
     }
 
-    public static Refused? RejectForeignObjects(EtcdPlanningContext context)
+    public static Refused? DecideForeignObjectRefusal(EtcdPlanningContext context)
     {
-        if (context.Live.Foreign.IsEmpty)
+        if (context.Live.ForeignObjects.IsEmpty)
         {
             return null;
         }
 
         return new(
             ReconcileBlockers.ForeignObjects,
-            $"objects with the same names already exist and have a different owner: {string.Join(", ", context.Live.Foreign)}",
+            $"objects with the same names already exist and have a different owner: {string.Join(", ", context.Live.ForeignObjects)}",
             $"{ReconcileBlockers.ForeignObjectsRemediation}. If one of this cluster's objects was relabeled, restore the labels "
                 + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name}. "
                 + "To migrate a cluster that another tool created, import or copy it into a new cluster (docs/etcd/migration.md)"
         );
     }
 
-    public static Blocked? BlockUnreadableRecord(EtcdPlanningContext context)
+    public static Blocked? DecideUnreadableRecordBlocker(EtcdPlanningContext context)
     {
         if (context.Live.RecordError is not { } error)
         {
@@ -71,7 +71,7 @@ internal static class SafetyRules
         );
     }
 
-    public static Refused? RejectForeignOwner(EtcdPlanningContext context)
+    public static Refused? DecideForeignOwnerRefusal(EtcdPlanningContext context)
     {
         var record = context.Live.Record;
         if (record is null || record.OwnerId == context.Desired.Owner.Value)
@@ -91,7 +91,7 @@ internal static class SafetyRules
     /// Blocks if another operator instance writes the same cluster record. The operator that detects the conflict stops writing, so it must
     /// first flag the conflict for the other operator. The record is the only object that both operators read.
     /// </summary>
-    public static Decision<EtcdStep>? BlockOnOtherWriter(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForOtherWriter(EtcdPlanningContext context)
     {
         if (context.Live.OtherWriter is not { } writer)
         {
@@ -122,7 +122,7 @@ internal static class SafetyRules
     /// a user can also suspend a change in progress. The cluster record keeps a copy of the value, in case the operator restarts while the
     /// manifest in Git is unusable.
     /// </summary>
-    public static Decision<EtcdStep>? HandleSuspension(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideSuspension(EtcdPlanningContext context)
     {
         var isSuspended = context.Desired.Spec.Suspend;
         var wasSuspended = context.Live.Record?.Suspended ?? false;
@@ -131,7 +131,7 @@ internal static class SafetyRules
             var reason = isSuspended
                 ? "pausing all changes because spec.suspend is true"
                 : "resuming changes because spec.suspend is no longer true";
-            return WriteRecord(context, record with { Suspended = isSuspended }, reason);
+            return DecideRecordWrite(context, record with { Suspended = isSuspended }, reason);
         }
 
         return isSuspended
@@ -139,7 +139,7 @@ internal static class SafetyRules
             : null;
     }
 
-    public static Blocked? BlockOutdatedRecord(EtcdPlanningContext context)
+    public static Blocked? DecideOutdatedRecordBlocker(EtcdPlanningContext context)
     {
         var unrecordedMembers = context.Live.Members.Where(member => member.Index >= context.Record.NextIndex).ToArray();
         if (unrecordedMembers.Length == 0)
@@ -155,7 +155,7 @@ internal static class SafetyRules
         );
     }
 
-    public static Blocked? BlockClusterIdMismatch(EtcdPlanningContext context)
+    public static Blocked? DecideClusterIdMismatchBlocker(EtcdPlanningContext context)
     {
         if (context.Record.ClusterId is not { } recordedId)
         {
@@ -185,7 +185,7 @@ internal static class SafetyRules
     /// this rule, anyone who can edit ConfigMaps could start members with an image or flags that bypass the policy. If no change is in
     /// progress, the rule that accepts new manifests overwrites the edit instead.
     /// </summary>
-    public static Decision<EtcdStep>? RevertRecordEdit(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRecordEditRevert(EtcdPlanningContext context)
     {
         var storedManifest = context.Record.Accepted;
         if (storedManifest is null || context.Intent is null)
@@ -202,12 +202,12 @@ internal static class SafetyRules
         var reason =
             "undoing a manual edit of the spec in the operator's record, which no longer matched "
             + $"{storedManifest.Path} at {storedManifest.Commit}";
-        return WriteRecord(context, context.Record with { Accepted = storedManifest with { Spec = gitSpec } }, reason);
+        return DecideRecordWrite(context, context.Record with { Accepted = storedManifest with { Spec = gitSpec } }, reason);
     }
 
     // An unknown member that never started has no data and only makes quorum harder to reach. A running member may have been added on
     // purpose.
-    public static Decision<EtcdStep>? HandleUnknownMembers(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForUnknownMembers(EtcdPlanningContext context)
     {
         var unknownEntries = context.Live.UnknownEntries;
         if (unknownEntries.IsEmpty)
@@ -218,7 +218,7 @@ internal static class SafetyRules
         var mayRemove = context.Desired.Mode == DriftMode.Correct && context.Record.ClusterId is not null;
         if (mayRemove && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstartedEntry)
         {
-            return RunIfSafe(context, new EtcdStep.RemoveUnknownMember(unstartedEntry.Id, unstartedEntry.PeerUrl));
+            return DecideGatedStep(context, new EtcdStep.RemoveUnknownMember(unstartedEntry.Id, unstartedEntry.PeerUrl));
         }
 
         return new Blocked(
@@ -233,7 +233,7 @@ internal static class SafetyRules
     /// Blocks if etcd authentication is enabled and the operator has no etcd user, because etcd then rejects membership changes. etcd
     /// checks permissions after the linearizable read, so an authentication error proves that the cluster has quorum.
     /// </summary>
-    public static Blocked? BlockIfLockedOut(EtcdPlanningContext context) =>
+    public static Blocked? DecideLockoutBlocker(EtcdPlanningContext context) =>
         context.Live.Members.Any(member => member.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
             ? new(
                 EtcdBlockers.AuthenticationEnabled,

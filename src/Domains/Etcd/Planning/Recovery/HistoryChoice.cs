@@ -10,11 +10,11 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class HistoryChoice
 {
     /// <summary>One of the diverged Raft histories that a user can choose to keep.</summary>
-    /// <param name="Followers">The members that share this history.</param>
-    /// <param name="Others">
+    /// <param name="KeptMembers">The members that share this history.</param>
+    /// <param name="DiscardedHistory">
     /// The members to discard if this history is kept. Also holds the IDs from this history's etcd member list.
     /// </param>
-    internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
+    internal sealed record Side(ImmutableArray<MemberLive> KeptMembers, DiscardedHistory DiscardedHistory);
 
     /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
     public static ImmutableArray<Side> ListSides(EtcdLive live)
@@ -22,7 +22,7 @@ internal static class HistoryChoice
         var groups = live
             .Members.Where(member => GetMemberList(live, member) is not null)
             .GroupBy(member => MemberListComparison.ComputeKey(GetMemberList(live, member)!), StringComparer.Ordinal);
-        return [.. groups.Select(keptMembers => CreateSide(live, [.. keptMembers])).OrderByDescending(side => side.Followers.Length)];
+        return [.. groups.Select(keptMembers => CreateSide(live, [.. keptMembers])).OrderByDescending(side => side.KeptMembers.Length)];
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ internal static class HistoryChoice
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         FindDiscardedHistory(desired, record) is { } discardedHistory && discardedHistory.Members.Any(volume => volume.BelongsTo(member));
 
-    public static EtcdLive MaskDiscarded(EtcdDesired desired, EtcdLive live)
+    public static EtcdLive MaskDiscardedMembers(EtcdDesired desired, EtcdLive live)
     {
         var discardedIndexes = live
             .Members.Where(member => IsDiscarded(desired, live.Record, member))
@@ -73,18 +73,18 @@ internal static class HistoryChoice
 
         var memberLists = live
             .Members.Where(member =>
-                !discardedIndexes.Contains(member.Index) && MemberHealth.GetStatus(member) is { LinearizableRead: true }
+                !discardedIndexes.Contains(member.Index) && MemberHealth.GetStatus(member) is { ServesLinearizableReads: true }
             )
             .OrderByDescending(ReportsItselfAsLeader)
             .ThenBy(member => member.Index)
             .Select(member => (member.Index, GetMemberList(live, member)));
-        var (membership, otherLists) = MemberListComparison.Compare([.. memberLists]);
-        var unreachableEndpoint = new EndpointLive.Unreachable(BeyondGrace: false);
+        var (membership, otherLists) = MemberListComparison.ChooseAuthoritativeList([.. memberLists]);
+        var unreachableEndpoint = new EndpointLive.Unreachable(IsBeyondGrace: false);
         var members = live.Members.Select(member =>
             discardedIndexes.Contains(member.Index) ? member with { Endpoint = unreachableEndpoint } : member
         );
         var maskedLive = live with { Members = [.. members] };
-        return MemberListComparison.WithAuthoritativeList(maskedLive, membership) with { OtherLists = otherLists };
+        return MemberListComparison.WithAuthoritativeList(maskedLive, membership) with { DivergentMemberLists = otherLists };
     }
 
     private static bool ReportsItselfAsLeader(MemberLive member) =>
@@ -114,12 +114,12 @@ internal static class HistoryChoice
     /// </summary>
     private static MembershipLive? GetMemberList(EtcdLive live, MemberLive member)
     {
-        if (MemberHealth.GetStatus(member) is not { LinearizableRead: true })
+        if (MemberHealth.GetStatus(member) is not { ServesLinearizableReads: true })
         {
             return null;
         }
 
-        var dissentingReport = live.OtherLists.FirstOrDefault(report => report.Index == member.Index);
+        var dissentingReport = live.DivergentMemberLists.FirstOrDefault(report => report.Index == member.Index);
         return dissentingReport is null ? live.Membership : dissentingReport.List;
     }
 

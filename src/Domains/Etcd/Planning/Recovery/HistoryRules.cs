@@ -21,7 +21,7 @@ internal static class HistoryRules
 
     private const string PodDescription = "belongs to a discarded member";
 
-    public static Decision<EtcdStep>? HandleSplitHistory(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForSplitHistory(EtcdPlanningContext context)
     {
         var membership = context.Live.Membership;
         if (context.Record.ClusterId is null || membership is null)
@@ -29,7 +29,10 @@ internal static class HistoryRules
             return null;
         }
 
-        var dissentingIndexes = context.Live.OtherLists.Where(report => report.List is not null).Select(report => report.Index).ToArray();
+        var dissentingIndexes = context
+            .Live.DivergentMemberLists.Where(report => report.List is not null)
+            .Select(report => report.Index)
+            .ToArray();
         var contradictingMembers = context
             .Live.Members.Where(member => RespondsWhileUnlisted(context, member, membership) || dissentingIndexes.Contains(member.Index))
             .ToArray();
@@ -40,15 +43,15 @@ internal static class HistoryRules
 
         // Wait for the cluster to stabilize. A removed member keeps responding briefly, and members see a membership change at slightly
         // different times.
-        if (!context.Live.Settled)
+        if (!context.Live.IsSettled)
         {
             return new Progress($"{context.JoinNames(contradictingMembers)} and the other members to agree on the member list");
         }
 
-        var sides = HistoryChoice.ListSides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
+        var sides = HistoryChoice.ListSides(context.Live).Where(side => side.DiscardedHistory.Members.Count > 0).ToArray();
         if (sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide)
         {
-            return RecordChoice(context, chosenSide);
+            return DecideChoiceRecording(context, chosenSide);
         }
 
         var respondingMembers = context.Live.Members.Where(member => !MemberHealth.IsUnresponsive(member));
@@ -78,35 +81,36 @@ internal static class HistoryRules
     }
 
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
+        $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.KeptMembers)}{DescribeLoss(context, side)}";
 
     public static BlockerFix CreateApproval(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new BlockerFix.Approve(ComputeDigest(context, side))
         {
-            Members = [.. side.Others.Members.Select(volume => context.GetName(volume.Index))],
+            Members = [.. side.DiscardedHistory.Members.Select(volume => context.GetName(volume.Index))],
         };
 
     public static string DescribeLoss(EtcdPlanningContext context, HistoryChoice.Side side)
     {
-        var discardedNames = side.Others.Members.Select(volume => context.GetName(volume.Index));
+        var discardedNames = side.DiscardedHistory.Members.Select(volume => context.GetName(volume.Index));
         return $" (the data on {string.Join(", ", discardedNames)} will be deleted)";
     }
 
     public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) => context.IsApproved(ComputeDigest(context, side));
 
-    public static Decision<EtcdStep> RecordChoice(EtcdPlanningContext context, HistoryChoice.Side side)
+    public static Decision<EtcdStep> DecideChoiceRecording(EtcdPlanningContext context, HistoryChoice.Side side)
     {
-        var shouldCancelIntent = context.CanCancelIntent || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
+        var shouldCancelIntent =
+            context.CanCancelIntent || side.DiscardedHistory.Members.Any(volume => volume.Index == context.Intent?.Index);
 
         // Reset the log position, because the kept history may be behind the discarded history.
         var record = context.Record with
         {
-            Discarded = side.Others,
+            Discarded = side.DiscardedHistory,
             LastLogPosition = null,
             Intent = shouldCancelIntent ? null : context.Intent,
         };
-        var reason = $"a user approved keeping the Raft history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
-        return WriteRecord(context, record, reason);
+        var reason = $"a user approved keeping the Raft history of {context.JoinNames(side.KeptMembers)}{DescribeLoss(context, side)}";
+        return DecideRecordWrite(context, record, reason);
     }
 
     /// <summary>
@@ -114,7 +118,7 @@ internal static class HistoryRules
     /// <c>--force-new-cluster</c> would notify its peers that they had been removed. A discarded member's volume is deleted once the
     /// remaining members agree that the member has left.
     /// </summary>
-    public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideHistoryDiscard(EtcdPlanningContext context)
     {
         if (HistoryChoice.FindDiscardedHistory(context.Desired, context.Record) is not { } discardedHistory)
         {
@@ -123,13 +127,13 @@ internal static class HistoryRules
 
         if (!context.Desired.IsFromGit)
         {
-            return BlockUnreadApproval(context, "one of the cluster's two Raft histories is being discarded");
+            return CreateUnreadApprovalBlocker(context, "one of the cluster's two Raft histories is being discarded");
         }
 
         var discardedMembers = context
             .Live.Members.Where(candidate => discardedHistory.Members.Any(volume => volume.BelongsTo(candidate)))
             .ToArray();
-        if (ObjectRules.DeleteObjects(context, discardedMembers, withClaims: false, PodDescription) is { } deletion)
+        if (ObjectRules.DecideObjectDeletion(context, discardedMembers, withClaims: false, PodDescription) is { } deletion)
         {
             return deletion;
         }
@@ -143,7 +147,7 @@ internal static class HistoryRules
     {
         if (discardedMembers.Length == 0)
         {
-            return WriteRecord(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
+            return DecideRecordWrite(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
         var member = discardedMembers.FirstOrDefault(candidate => candidate.Entry is not null);
@@ -151,7 +155,7 @@ internal static class HistoryRules
         {
             return discardedMembers.Any(context.IsLeaving)
                 ? null
-                : ObjectRules.DeleteObjects(context, discardedMembers[0], withClaim: true, PodDescription);
+                : ObjectRules.DecideObjectDeletion(context, discardedMembers[0], withClaim: true, PodDescription);
         }
 
         if (context.IsLeaving(member) || !context.CanCancelIntent)
@@ -162,11 +166,11 @@ internal static class HistoryRules
         var memberId = member.Entry!.Id;
         var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, memberId, RemovalReason.Discarded) };
         var reason = $"{context.GetName(member.Index)} will be removed because its Raft history was discarded";
-        return RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, memberId), new EtcdStep.WriteRecord(record, reason));
+        return DecideGatedStep(context, new EtcdStep.RemoveMember(member.Index, memberId), new EtcdStep.WriteRecord(record, reason));
     }
 
     /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
-    public static Decision<EtcdStep>? BlockOlderHistory(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForOlderHistory(EtcdPlanningContext context)
     {
         var recordedPosition = context.Record.LastLogPosition;
         var position = context.Position;
@@ -176,14 +180,21 @@ internal static class HistoryRules
         }
 
         var digest = context.Digests.HashOlderHistory(context.Record.Incarnation, context.Voters, recordedPosition);
-        if (!context.Live.Settled)
+        if (!context.Live.IsSettled)
         {
             return new Progress("the members to reach the last recorded Raft index");
         }
 
         if (context.IsApproved(digest))
         {
-            return WriteRecord(context, context.Record with { LastLogPosition = position }, "a user approved continuing with older data");
+            return DecideRecordWrite(
+                context,
+                context.Record with
+                {
+                    LastLogPosition = position,
+                },
+                "a user approved continuing with older data"
+            );
         }
 
         return new Blocked(
@@ -200,15 +211,15 @@ internal static class HistoryRules
     /// Updates the Raft log position in the cluster record. Every other write of the record also updates the position, so this rule is
     /// needed only after a long period without writes.
     /// </summary>
-    public static Decision<EtcdStep>? RecordLogPosition(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideLogPositionRecording(EtcdPlanningContext context)
     {
-        if (context.Intent is not null || !context.Live.Settled)
+        if (context.Intent is not null || !context.Live.IsSettled)
         {
             return null;
         }
 
         return context.CertainPosition is { } position && IsWorthRecording(position, context.Record.LastLogPosition)
-            ? WriteRecord(context, context.Record, $"the members reached Raft index {position.Index}")
+            ? DecideRecordWrite(context, context.Record, $"the members reached Raft index {position.Index}")
             : null;
     }
 
@@ -224,7 +235,7 @@ internal static class HistoryRules
     }
 
     private static string ComputeDigest(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        context.Digests.HashHistoryDiscard(context.Record.Incarnation, side.Others);
+        context.Digests.HashHistoryDiscard(context.Record.Incarnation, side.DiscardedHistory);
 
     /// <summary>
     /// Returns whether the cluster record shows that the operator is removing this member. A response from such a member does not mean that
@@ -237,8 +248,8 @@ internal static class HistoryRules
     private static string DescribeMemberHistory(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.GetStatus(member)!;
-        var dissentingReport = context.Live.OtherLists.FirstOrDefault(report => report.Index == member.Index);
-        var agreesWithCluster = dissentingReport is null && status.LinearizableRead;
+        var dissentingReport = context.Live.DivergentMemberLists.FirstOrDefault(report => report.Index == member.Index);
+        var agreesWithCluster = dissentingReport is null && status.ServesLinearizableReads;
         var memberList = agreesWithCluster ? membership : dissentingReport?.List;
         var listNote = memberList is null ? "reports no member list" : $"reports the member list [{JoinMemberNames(context, memberList)}]";
         var position = $"term {status.RaftTerm}, index {status.RaftIndex}";

@@ -17,7 +17,7 @@ internal static class LossRules
     /// Handles a cluster whose record ConfigMap, members and volumes are all gone. The operator knows that the cluster existed, either from
     /// the status branch in Git or from an earlier observation.
     /// </summary>
-    public static Decision<EtcdStep>? HandleLostCluster(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForLostCluster(EtcdPlanningContext context)
     {
         if (context.Live.Record is not null)
         {
@@ -27,7 +27,7 @@ internal static class LossRules
         var uid = context.Live.DeletedRecord?.Incarnation ?? context.Desired.KnownUid;
         if (uid is null)
         {
-            return context.Desired.StatusUnread is { } readError
+            return context.Desired.StatusReadError is { } readError
                 ? new Progress($"access to the status branch, to check whether this cluster existed before: {readError}")
                 : null;
         }
@@ -44,7 +44,7 @@ internal static class LossRules
     }
 
     /// <summary>Handles a cluster that still has its record ConfigMap but has lost all members and volumes.</summary>
-    public static Decision<EtcdStep> HandleLostMembers(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep> DecideForLostMembers(EtcdPlanningContext context) =>
         DecideRecoveryOrBlocker(
             context,
             context.Record.Incarnation,
@@ -58,7 +58,7 @@ internal static class LossRules
     /// Handles a cluster that can never regain quorum. Either no member has data, or too many members with ephemeral storage have lost
     /// their data. Returns null in all other cases, because a user can still recover the data from a remaining volume.
     /// </summary>
-    public static Decision<EtcdStep>? HandleLostData(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForLostData(EtcdPlanningContext context)
     {
         var members = context.Live.Members.Where(MemberHealth.HasObjects).ToArray();
         var dataHolders = members
@@ -93,7 +93,7 @@ internal static class LossRules
                 Intent = null,
                 Deleted = new([.. names], []) { IsRecreated = true },
             };
-            return WriteRecord(context, record, "the cluster has lost its data, and a replacement was approved");
+            return DecideRecordWrite(context, record, "the cluster has lost its data, and a replacement was approved");
         }
 
         if (context.Accepted.Spec.Storage is MemberStorage.Ephemeral)
@@ -107,7 +107,7 @@ internal static class LossRules
             );
         }
 
-        return LostQuorumRules.StartApprovedRecovery(context)
+        return LostQuorumRules.DecideApprovedRecovery(context)
             ?? new Blocked(
                 EtcdBlockers.NothingLeft,
                 $"no member of cluster {context.Record.ClusterId:x} has any data left: "
@@ -137,12 +137,12 @@ internal static class LossRules
         var digest = context.Desired.Spec.Restore is { } source ? context.Digests.HashLostClusterRestore(uid, source) : generalDigest;
         if (context.IsApproved(digest) || context.IsApproved(generalDigest))
         {
-            return BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster was lost");
+            return BootstrapRules.DecideBootstrapStart(context, "creating a new cluster because the previous cluster was lost");
         }
 
         var hasRecord = context.Live.Record is not null;
         var recoveryOptions = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
-        var recovery = hasRecord ? LostQuorumRules.StartApprovedRecovery(context) : null;
+        var recovery = hasRecord ? LostQuorumRules.DecideApprovedRecovery(context) : null;
         return recovery ?? new Blocked(rule, reason, $"{recoveryHint}.{recoveryOptions} {SuggestReplacement(context, digest)}");
     }
 

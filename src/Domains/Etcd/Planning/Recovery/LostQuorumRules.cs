@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class LostQuorumRules
 {
-    public static Decision<EtcdStep>? HandleUnknownMembership(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForUnknownMembership(EtcdPlanningContext context)
     {
         if (context.Live.Membership is not null)
         {
@@ -24,7 +24,7 @@ internal static class LostQuorumRules
 
         // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
         var unresponsiveMembers = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
-        var mayExpand = unresponsiveMembers.Length > 0 && StartApprovedRecovery(context) is null;
+        var mayExpand = unresponsiveMembers.Length > 0 && DecideApprovedRecovery(context) is null;
         if (mayExpand && DecideVolumeGrowth(context) is { } expansion)
         {
             return expansion;
@@ -34,17 +34,17 @@ internal static class LostQuorumRules
     }
 
     private static Decision<EtcdStep>? DecideVolumeGrowth(EtcdPlanningContext context) =>
-        VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context);
+        VolumeRules.DecideVolumeExpansion(context) ?? VolumeRules.DecideClaimTemplateUpdate(context);
 
     private static Decision<EtcdStep>? DecideForDataLoss(EtcdPlanningContext context) =>
-        context.Live.Members.IsEmpty ? LossRules.HandleLostMembers(context) : LossRules.HandleLostData(context);
+        context.Live.Members.IsEmpty ? LossRules.DecideForLostMembers(context) : LossRules.DecideForLostData(context);
 
     private static Decision<EtcdStep> DecideForMissingMemberList(EtcdPlanningContext context, MemberLive[] unresponsiveMembers)
     {
         var members = context.Live.Members;
 
         // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
-        if (context.Live.Settled && !members.Any(MemberHealth.IsUnresponsive))
+        if (context.Live.IsSettled && !members.Any(MemberHealth.IsUnresponsive))
         {
             return DecideForLostQuorum(
                 context,
@@ -56,7 +56,7 @@ internal static class LostQuorumRules
         {
             return unresponsiveMembers.Length == 0
                 ? new Progress("a linearizable read of the member list")
-                : RepairRules.BlockUnreachable(context, unresponsiveMembers);
+                : RepairRules.CreateUnreachableBlocker(context, unresponsiveMembers);
         }
 
         var verb = unresponsiveMembers.Length == 1 ? "has" : "have";
@@ -68,7 +68,7 @@ internal static class LostQuorumRules
     }
 
     private static Decision<EtcdStep> DecideForLostQuorum(EtcdPlanningContext context, string cause) =>
-        StartApprovedRecovery(context)
+        DecideApprovedRecovery(context)
         ?? new Blocked(
             EtcdBlockers.QuorumLost,
             $"cannot read the member list: {cause}",
@@ -77,14 +77,14 @@ internal static class LostQuorumRules
                 + FormatOptionsSuffix(context)
         );
 
-    public static Decision<EtcdStep>? StartApprovedRecovery(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideApprovedRecovery(EtcdPlanningContext context)
     {
         if (ListRecoveryOptions(context).FirstOrDefault(option => context.IsApproved(option.Digest)) is not { } approvedOption)
         {
             return null;
         }
 
-        return SuccessionRules.AnnounceRestore(
+        return SuccessionRules.DecideRestoreStart(
             context,
             new(context.Desired.NewIncarnation, context.Record.NextIndex, approvedOption.Digest, context.Accepted.Source)
             {
@@ -110,7 +110,7 @@ internal static class LostQuorumRules
     private static Remedy? DescribeOptions(EtcdPlanningContext context)
     {
         var options = ListRecoveryOptions(context).Select(option => DescribeOption(context, option.Description, option.Digest)).ToList();
-        if (RestoreRequest.FindRefusal(context) is { Cause.Approval: { } digest })
+        if (RestoreRequest.DecideRestoreRefusal(context) is { Cause.Approval: { } digest })
         {
             var source = RestoreRequest.DescribeSource(context, RestoreRequest.GetRequestedRestore(context)!);
             options.Add(DescribeOption(context, $"{source}, as specified in spec.restore", digest));

@@ -12,9 +12,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class PendingRestoreRules
 {
     /// <summary>Continues the restore. If the restore is blocked, work on the running cluster takes precedence.</summary>
-    public static Decision<EtcdStep>? RestoreOrMaintain(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRestoreOrMaintenance(EtcdPlanningContext context)
     {
-        var restoreDecision = SuccessionRules.AdvanceRestore(context);
+        var restoreDecision = SuccessionRules.DecideRestoreProgress(context);
         var maintenanceDecision = restoreDecision is Blocked ? SelectMaintenance(context, SelectionMode.Normal).Decision : null;
         return maintenanceDecision is Act or Progress ? maintenanceDecision : restoreDecision;
     }
@@ -33,8 +33,8 @@ internal static class PendingRestoreRules
             return default;
         }
 
-        var rules = PlannerRules.ListAfter(PlannerRules.Successor).Where(rule => !rule.HasAny(RuleTraits.RollsOut));
-        var selection = mode.Select(WithoutRestore(context, successor), rules);
+        var rules = PlannerRules.ListRulesAfter(PlannerRules.Successor).Where(rule => !rule.HasAnyTrait(RuleTraits.RollsOut));
+        var selection = mode.SelectDecision(WithoutRestore(context, successor), rules);
         return ReplacesCluster(selection.Decision, context.Record) ? default : selection;
     }
 

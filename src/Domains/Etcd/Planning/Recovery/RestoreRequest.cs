@@ -26,7 +26,7 @@ internal static class RestoreRequest
     /// Returns the reason that a requested restore is rejected. Returns null if no restore is requested or the restore may start. A restore
     /// requires an approval, because a user who adds <c>spec.restore</c> to a running cluster may have intended a new cluster.
     /// </summary>
-    public static Refused? FindRefusal(EtcdPlanningContext context)
+    public static Refused? DecideRestoreRefusal(EtcdPlanningContext context)
     {
         if (GetRequestedRestore(context) is not { } source)
         {
@@ -67,7 +67,7 @@ internal static class RestoreRequest
     /// </summary>
     private static string FormatUnlistedFileWarning(EtcdPlanningContext context, EtcdRestore source)
     {
-        if (!IsOnOwnClaim(context, source) || KeptSnapshots.Find(context, source) is not null)
+        if (!IsOnOwnClaim(context, source) || KeptSnapshots.FindRecordedSnapshot(context, source) is not null)
         {
             return "";
         }
@@ -125,19 +125,19 @@ internal static class RestoreRequest
         }
 
         return FindSnapshotVersionBlocker(context, source, desiredSpec)
-            ?? AuthenticationRules.RejectLockout(context, previousSpec, desiredSpec)?.Cause
-            ?? QuotaCheck.CheckRestore(context, source, desiredSpec)
+            ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)?.Cause
+            ?? QuotaCheck.FindRestoreBlocker(context, source, desiredSpec)
             ?? context.Live.PodCheck?.Rejection;
     }
 
     private static Blocker? FindSnapshotVersionBlocker(EtcdPlanningContext context, EtcdRestore source, EtcdSpec desiredSpec)
     {
-        if (KeptSnapshots.Find(context, source) is not { } snapshot)
+        if (KeptSnapshots.FindRecordedSnapshot(context, source) is not { } snapshot)
         {
             return null;
         }
 
-        if (EtcdVersionRules.CheckSnapshot(snapshot.Version, desiredSpec.Version) is not { } blocker)
+        if (EtcdVersionRules.FindSnapshotBlocker(snapshot.Version, desiredSpec.Version) is not { } blocker)
         {
             return null;
         }
@@ -153,12 +153,16 @@ internal static class RestoreRequest
 
     public static string DescribeSource(EtcdPlanningContext context, EtcdRestore source) =>
         source.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.Find(context, source) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
+        + (KeptSnapshots.FindRecordedSnapshot(context, source) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
 
     /// <summary>
     /// Returns the approval digest for a restore. Snapshot rotation reuses file names on the PVC, so the digest includes the purpose and
     /// time of the snapshot. These details are not needed for an object store, where names are never reused.
     /// </summary>
     public static string ComputeDigest(EtcdPlanningContext context, EtcdRestore source) =>
-        context.Digests.HashRestore(context.Record.Incarnation, source, source.Store is null ? KeptSnapshots.Find(context, source) : null);
+        context.Digests.HashRestore(
+            context.Record.Incarnation,
+            source,
+            source.Store is null ? KeptSnapshots.FindRecordedSnapshot(context, source) : null
+        );
 }

@@ -11,21 +11,21 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Restores a snapshot to the volume of a new cluster's first member, before that member has ever run.</summary>
 internal static class RestoreRules
 {
-    /// <param name="seed">The index of the new cluster's first member.</param>
+    /// <param name="seedIndex">The index of the new cluster's first member.</param>
     /// <param name="incarnation">The UID of the new cluster.</param>
-    public static Decision<EtcdStep> RestoreSnapshot(
+    public static Decision<EtcdStep> DecideRestoreProgress(
         EtcdPlanningContext context,
-        int seed,
+        int seedIndex,
         string incarnation,
         EtcdRestore source,
         string alternativeFix,
-        Decision<EtcdStep> onRestored
+        Decision<EtcdStep> decisionOnceRestored
     )
     {
         var pod = ToolPod.ForRestore(context);
-        var claim = context.FindMember(seed)?.Claim;
+        var claim = context.FindMember(seedIndex)?.Claim;
         var description = source.Describe(context.Names.SnapshotClaim);
-        var restoreStep = new EtcdStep.RestoreSnapshot(seed, incarnation, source);
+        var restoreStep = new EtcdStep.RestoreSnapshot(seedIndex, incarnation, source);
         if (pod.State == ToolPodState.Absent)
         {
             if (FindBlocker(context, source) is { } blocker)
@@ -40,27 +40,30 @@ internal static class RestoreRules
             }
 
             // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
-            return DeleteClaim(context, seed, claim) ?? new Act(restoreStep);
+            return DecideClaimDeletion(context, seedIndex, claim) ?? new Act(restoreStep);
         }
 
-        if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seed, source))
+        if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seedIndex, source))
         {
-            return pod.DeleteAndWait()!;
+            return pod.DecideDeletionAndWait()!;
         }
 
-        if (QuotaCheck.CheckRestore(context, source, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is { } quotaBlocker)
+        if (
+            QuotaCheck.FindRestoreBlocker(context, source, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is
+            { } quotaBlocker
+        )
         {
             return CreateBlockerWithAlternativeFix(quotaBlocker, alternativeFix);
         }
 
         return pod.State switch
         {
-            ToolPodState.Verified when claim is { Terminating: false } => onRestored,
-            ToolPodState.Verified => pod.Delete()!,
+            ToolPodState.Verified when claim is { Terminating: false } => decisionOnceRestored,
+            ToolPodState.Verified => pod.DecideDeletion()!,
 
             // The operator stopped after creating the pod and before creating the PVC.
             ToolPodState.Running or ToolPodState.CannotStart when claim is null => new Act(restoreStep),
-            ToolPodState.Running => pod.WaitFor($"{description} to be restored"),
+            ToolPodState.Running => pod.DecideWaitFor($"{description} to be restored"),
 
             // The request is an estimate that may exceed the capacity of every node, although the snapshot would fit.
             ToolPodState.CannotStart when context.Live.Restore is { IsScratchRequestTooLarge: true, Uid: var podUid } => new Act(
@@ -77,35 +80,36 @@ internal static class RestoreRules
         new(cause with { Remediation = $"{cause.Remediation}, {alternativeFix}" });
 
     /// <summary>Returns whether the existing restore pod must be replaced, because its snapshot or manifest is no longer current.</summary>
-    private static bool IsPodObsolete(EtcdPlanningContext context, int seed, EtcdRestore source)
+    private static bool IsPodObsolete(EtcdPlanningContext context, int seedIndex, EtcdRestore source)
     {
         var pod = context.Live.Restore!;
         var restoringManifest = GetRestoringManifest(context);
-        var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.FindMember(seed)?.Claim is null;
+        var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.FindMember(seedIndex)?.Claim is null;
 
         // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
         // able to read a snapshot that the old image could not.
-        var hasOtherImage = pod.RestoredBy is { } image && image != restoringManifest.Spec.Image;
+        var hasOtherImage = pod.RestoreImage is { } image && image != restoringManifest.Spec.Image;
         // Retry with a newer manifest, which may specify a different node, volume or credential.
         var isRetryDue = pod.Commit is { } commit && commit != restoringManifest.Commit && isStalled;
-        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seed, source) || hasOtherImage || isRetryDue;
+        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seedIndex, source) || hasOtherImage || isRetryDue;
     }
 
     private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
     {
-        if (KeptSnapshots.Find(context, source) is not { } snapshot)
+        if (KeptSnapshots.FindRecordedSnapshot(context, source) is not { } snapshot)
         {
             return null;
         }
 
         var spec = GetRestoringManifest(context).Spec;
-        return EtcdVersionRules.CheckSnapshot(snapshot.Version, spec.Version) ?? QuotaCheck.CheckRestore(context, source, spec);
+        return EtcdVersionRules.FindSnapshotBlocker(snapshot.Version, spec.Version) ?? QuotaCheck.FindRestoreBlocker(context, source, spec);
     }
 
     private static AcceptedSpec GetRestoringManifest(EtcdPlanningContext context) =>
         context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
     /// <summary>Deletes the pod and the volume of a canceled restore. Returns null once both are gone.</summary>
-    public static Decision<EtcdStep>? DiscardRestore(EtcdPlanningContext context, int seed) =>
-        ToolPod.ForRestore(context).DeleteAndWait() ?? DeleteClaim(context, seed, context.FindMember(seed)?.Claim);
+    public static Decision<EtcdStep>? DecideRestoreCleanup(EtcdPlanningContext context, int seedIndex) =>
+        ToolPod.ForRestore(context).DecideDeletionAndWait()
+        ?? DecideClaimDeletion(context, seedIndex, context.FindMember(seedIndex)?.Claim);
 }

@@ -21,19 +21,19 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class SuccessionRules
 {
-    public static Decision<EtcdStep>? AdvanceRestore(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRestoreProgress(EtcdPlanningContext context)
     {
         if (context.Record.Successor is not { } successor)
         {
-            return RestoreRequest.GetRequestedRestore(context) is { } source && RestoreRequest.FindRefusal(context) is null
-                ? AnnounceRestore(context, source)
+            return RestoreRequest.GetRequestedRestore(context) is { } source && RestoreRequest.DecideRestoreRefusal(context) is null
+                ? DecideRestoreStart(context, source)
                 : null;
         }
 
         if (FindCancelReason(context, successor) is { } reason)
         {
-            return RestoreRules.DiscardRestore(context, successor.Seed)
-                ?? WriteRecord(context, context.Record with { Successor = null }, $"canceling the restore because {reason}");
+            return RestoreRules.DecideRestoreCleanup(context, successor.Seed)
+                ?? DecideRecordWrite(context, context.Record with { Successor = null }, $"canceling the restore because {reason}");
         }
 
         if (successor.IsRestored)
@@ -50,9 +50,9 @@ internal static class SuccessionRules
             .Live.Members.Where(member => member.Index != successor.Seed && MemberHealth.HasObjects(member))
             .OrderByDescending(member => member.Index)
             .ToArray();
-        return ToolPod.ForRestore(context).DeleteAndWait()
-            ?? ToolPod.ForSnapshot(context).Delete()
-            ?? ObjectRules.DeleteObjects(context, oldMembers, withClaims: false)
+        return ToolPod.ForRestore(context).DecideDeletionAndWait()
+            ?? ToolPod.ForSnapshot(context).DecideDeletion()
+            ?? ObjectRules.DecideObjectDeletion(context, oldMembers, withClaims: false)
             ?? DecideSuccessorBootstrap(context, successor, oldMembers);
     }
 
@@ -74,8 +74,8 @@ internal static class SuccessionRules
 
         // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.FindBlocker does that,
         // but only for snapshots that the cluster record lists.
-        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, source) is not null;
-        var spec = isVersionChecked ? newestManifest.Spec : AcceptanceRules.WithVersion(context, previousSpec.Version);
+        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, source) is not null;
+        var spec = isVersionChecked ? newestManifest.Spec : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
         if (!isSameSource)
@@ -89,7 +89,7 @@ internal static class SuccessionRules
 
         if (spec.Storage != previousSpec.Storage && context.Live.Restore is not null)
         {
-            return ToolPod.ForRestore(context).Delete();
+            return ToolPod.ForRestore(context).DecideDeletion();
         }
 
         var acceptedManifest = spec == newestManifest.Spec ? newestManifest : newestManifest.WithPartialSpec(spec);
@@ -97,7 +97,7 @@ internal static class SuccessionRules
         var reason =
             $"the restore from {RestoreRequest.DescribeSource(context, source)} will use commit "
             + PlanText.ShortenCommit(newestManifest.Commit);
-        return WriteRecord(context, context.Record with { Successor = correctedSuccessor }, reason);
+        return DecideRecordWrite(context, context.Record with { Successor = correctedSuccessor }, reason);
     }
 
     private static Decision<EtcdStep> DecideDataRestore(EtcdPlanningContext context, SuccessorCluster successor)
@@ -108,7 +108,7 @@ internal static class SuccessionRules
         }
 
         const string AlternativeFix = "or cancel the restore by removing the approval";
-        var decision = RestoreRules.RestoreSnapshot(
+        var decision = RestoreRules.DecideRestoreProgress(
             context,
             successor.Seed,
             successor.Incarnation,
@@ -120,9 +120,9 @@ internal static class SuccessionRules
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
         // PVC.
         var isReadingSnapshot = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
-        var isBackupRunning = RequestedSnapshotRules.OwnsPod(context);
+        var isBackupRunning = RequestedSnapshotRules.OwnsSnapshotPod(context);
         var backupMayContinue = isBackupRunning && !isReadingSnapshot && !successor.OnlyWithoutQuorum;
-        if (!backupMayContinue && ToolPod.ForSnapshot(context).Delete() is { } snapshotPodDeletion)
+        if (!backupMayContinue && ToolPod.ForSnapshot(context).DecideDeletion() is { } snapshotPodDeletion)
         {
             return snapshotPodDeletion;
         }
@@ -133,8 +133,8 @@ internal static class SuccessionRules
     private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)
     {
         var blocker =
-            CertificateRules.CheckRestoredCluster(context, successor.Accepted.Spec)
-            ?? AddedSettingRules.BlockStop(context, context.Live.Members);
+            CertificateRules.DecideRestoredClusterBlocker(context, successor.Accepted.Spec)
+            ?? AddedSettingRules.DecideStopBlocker(context, context.Live.Members);
         if (blocker is not null)
         {
             return blocker;
@@ -148,20 +148,20 @@ internal static class SuccessionRules
 
         var reason = $"{source.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
         var record = context.Record with { Successor = successor with { IsRestored = true } };
-        return WriteRecord(context, record, reason, RecordPurpose.Restore);
+        return DecideRecordWrite(context, record, reason, RecordPurpose.Restore);
     }
 
-    private static Decision<EtcdStep> AnnounceRestore(EtcdPlanningContext context, EtcdRestore source)
+    private static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, EtcdRestore source)
     {
         var digest = RestoreRequest.ComputeDigest(context, source);
         var successor = new SuccessorCluster(context.Desired.NewIncarnation, context.Record.NextIndex, digest, context.Desired.Source);
-        return AnnounceRestore(context, successor with { From = source }, RestoreRequest.DescribeSource(context, source));
+        return DecideRestoreStart(context, successor with { From = source }, RestoreRequest.DescribeSource(context, source));
     }
 
-    public static Decision<EtcdStep> AnnounceRestore(EtcdPlanningContext context, SuccessorCluster successor, string description)
+    public static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, SuccessorCluster successor, string description)
     {
         var record = context.Record with { NextIndex = successor.Seed + 1, Successor = successor };
-        return WriteRecord(context, record, $"starting the approved restore from {description}");
+        return DecideRecordWrite(context, record, $"starting the approved restore from {description}");
     }
 
     /// <summary>
@@ -203,7 +203,7 @@ internal static class SuccessionRules
     /// </summary>
     private static bool IsFileOverwritten(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } source }
-        && KeptSnapshots.Find(context, source) is { TakenAt: not null }
+        && KeptSnapshots.FindRecordedSnapshot(context, source) is { TakenAt: not null }
         && successor.Approval != RestoreRequest.ComputeDigest(context, source)
         // Also accept an approval from an earlier operator release, which identified the file only by name.
         && successor.Approval != context.Digests.HashRestore(context.Record.Incarnation, source, snapshot: null);
@@ -220,7 +220,7 @@ internal static class SuccessionRules
             return new Progress($"{name} to respond so that the operator can take a snapshot");
         }
 
-        return KeptSnapshots.TakeAndRecord(
+        return KeptSnapshots.DecideSnapshotProgress(
             context,
             step,
             description: $"the snapshot of {name}",

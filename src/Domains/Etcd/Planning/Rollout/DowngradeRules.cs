@@ -20,7 +20,7 @@ internal static class DowngradeRules
     /// Cancels an enabled downgrade if the manifest does not request the downgrade or if a new member has to join. The downgrade is never
     /// canceled during a restart, because a member needs the migrated data to start with the older release.
     /// </summary>
-    public static Act? CancelDowngrade(EtcdPlanningContext context)
+    public static Act? DecideDowngradeCancellation(EtcdPlanningContext context)
     {
         if (context.Intent is EtcdIntent.Update)
         {
@@ -46,7 +46,7 @@ internal static class DowngradeRules
     /// Prepares the members' data before any member restarts with an older minor release. Returns a decision to enable the downgrade, to
     /// wait or to block. Returns null if the data of all members is ready.
     /// </summary>
-    public static Decision<EtcdStep>? PrepareDowngrade(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideDowngradePreparation(EtcdPlanningContext context)
     {
         var toVersion = context.Accepted.Spec.Version;
         var sourceRelease = context.Record.DowngradedFrom;
@@ -58,15 +58,15 @@ internal static class DowngradeRules
         // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
         // cluster version.
         var isDowngradeEnabled =
-            FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListVersions(context), toVersion);
-        var unmigratedMembers = ListUnmigrated(context);
+            FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListDataVersions(context), toVersion);
+        var unmigratedMembers = ListUnmigratedMembers(context);
         if (isDowngradeEnabled && unmigratedMembers.Length == 0)
         {
             return null;
         }
 
         // etcd does not migrate any data until it knows the version of every member.
-        if (RepairRules.AwaitHealthyVoters(context) is { } wait)
+        if (RepairRules.DecideHealthyVoterWait(context) is { } wait)
         {
             return wait;
         }
@@ -76,13 +76,13 @@ internal static class DowngradeRules
             : new Act(new EtcdStep.EnableDowngrade(sourceRelease.Version, toVersion));
     }
 
-    public static MemberLive[] ListUnmigrated(EtcdPlanningContext context) =>
+    public static MemberLive[] ListUnmigratedMembers(EtcdPlanningContext context) =>
         [.. context.Live.Members.Where(member => HasNewerStorageThan(member, context.Accepted.Spec.Version))];
 
     private static bool HasNewerStorageThan(MemberLive member, EtcdVersion version) =>
         MemberHealth.GetStatus(member)?.StorageVersion is { } storageVersion && storageVersion.HasNewerMinorThan(version);
 
-    public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideDowngradeCompletion(EtcdPlanningContext context)
     {
         var sourceRelease = context.Record.DowngradedFrom;
         if (sourceRelease is null || context.Intent is not null)
@@ -92,7 +92,7 @@ internal static class DowngradeRules
 
         var areAllDowngraded = context.Voters.All(voter => !context.IsOutdated(voter) && RunsOlderMinorThan(voter, sourceRelease.Version));
         var reason = $"the downgrade from {sourceRelease.Version.MinorRelease} is complete";
-        return areAllDowngraded ? WriteRecord(context, context.Record with { DowngradedFrom = null }, reason) : null;
+        return areAllDowngraded ? DecideRecordWrite(context, context.Record with { DowngradedFrom = null }, reason) : null;
     }
 
     private static bool RunsOlderMinorThan(MemberLive member, EtcdVersion version) =>
@@ -126,9 +126,9 @@ internal static class DowngradeRules
     private static bool HasAnotherImageWaiting(MemberLive member) =>
         member.Pod is { } pod && !EtcdImage.IsCreatedFrom(pod.Image, member.StatefulSet?.Image);
 
-    public static Blocker? FindDowngradeBlocker(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
+    public static Blocker? FindDowngradeBlocker(EtcdPlanningContext context, EtcdVersion[] runningVersions, EtcdVersion to)
     {
-        if (!AreAllNewerThan(running, to))
+        if (!AreAllNewerThan(runningVersions, to))
         {
             return null;
         }
@@ -137,9 +137,9 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                $"cannot downgrade to {to} during bootstrap: the data is from etcd {running.Min()}, "
+                $"cannot downgrade to {to} during bootstrap: the data is from etcd {runningVersions.Min()}, "
                     + "and the members must be running to migrate the data to an older version",
-                $"Revert spec.version to {running.Max()}. Once the cluster is running, downgrade to {to} in a separate commit"
+                $"Revert spec.version to {runningVersions.Max()}. Once the cluster is running, downgrade to {to} in a separate commit"
             );
         }
 
@@ -148,8 +148,8 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 "cannot downgrade a cluster with ephemeral storage: the members would have to be replaced, and a new member running "
-                    + $"etcd {to} cannot join a {running.Min().MinorRelease} cluster",
-                $"Revert spec.version to {running.Max()}. To use etcd {to.MinorRelease}, create a separate cluster"
+                    + $"etcd {to} cannot join a {runningVersions.Min().MinorRelease} cluster",
+                $"Revert spec.version to {runningVersions.Max()}. To use etcd {to.MinorRelease}, create a separate cluster"
             );
         }
 
@@ -157,9 +157,10 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                $"cannot downgrade to {to}: all members were upgraded to {running.Min().MinorRelease} outside of Git, "
+                $"cannot downgrade to {to}: all members were upgraded to {runningVersions.Min().MinorRelease} outside of Git, "
                     + "and their data has not been migrated back to the older format",
-                $"Set spec.version to {running.Max()}. " + $"Once the operator accepts that commit, downgrade to {to} in a separate commit"
+                $"Set spec.version to {runningVersions.Max()}. "
+                    + $"Once the operator accepts that commit, downgrade to {to} in a separate commit"
             );
         }
 
@@ -170,8 +171,8 @@ internal static class DowngradeRules
     /// Returns whether all members run a newer minor release than the given one. If so, etcd can raise the cluster version above the given
     /// release.
     /// </summary>
-    private static bool AreAllNewerThan(EtcdVersion[] running, EtcdVersion minor) =>
-        running.Length > 0 && running.All(version => version.HasNewerMinorThan(minor));
+    private static bool AreAllNewerThan(EtcdVersion[] runningVersions, EtcdVersion minor) =>
+        runningVersions.Length > 0 && runningVersions.All(version => version.HasNewerMinorThan(minor));
 
     private static EtcdVersion? FindDowngradeTarget(EtcdPlanningContext context) =>
         context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(targetVersion => targetVersion is not null);

@@ -6,18 +6,18 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Checks whether a running cluster can move to another etcd version one member at a time.</summary>
 public static class EtcdVersionRules
 {
-    /// <param name="running">The versions that the members report, which differ during a version change. Must not be empty.</param>
+    /// <param name="runningVersions">The versions that the members report, which differ during a version change. Must not be empty.</param>
     /// <returns>A blocker, or null if the change is allowed.</returns>
-    public static Blocker? CheckChange(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
+    public static Blocker? FindChangeBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desired)
     {
         // The etcd cluster version is the lowest minor version of any member. The cluster version determines which etcd versions can join
         // and which upgrades can be reverted.
-        var lowestVersion = running.Min();
-        var highestVersion = running.Max();
+        var lowestVersion = runningVersions.Min();
+        var highestVersion = runningVersions.Max();
         var release = EtcdReleases.Find(desired);
         if (release is null || EtcdReleases.Find(lowestVersion) is null)
         {
-            return CreateUnknownVersionBlocker(running, desired);
+            return CreateUnknownVersionBlocker(runningVersions, desired);
         }
 
         var isDowngrade =
@@ -32,10 +32,14 @@ public static class EtcdVersionRules
             return CreateSkippedMinorBlocker(lowestVersion, desired);
         }
 
-        return FindPatchReleaseBlocker(running, desired, release);
+        return FindPatchReleaseBlocker(runningVersions, desired, release);
     }
 
-    private static Blocker? FindPatchReleaseBlocker(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired, EtcdRelease release)
+    private static Blocker? FindPatchReleaseBlocker(
+        IReadOnlyCollection<EtcdVersion> runningVersions,
+        EtcdVersion desired,
+        EtcdRelease release
+    )
     {
         if (EtcdReleases.FindWithdrawalReason(desired) is { } reason)
         {
@@ -46,8 +50,8 @@ public static class EtcdVersionRules
             );
         }
 
-        var lowestVersion = running.Min();
-        var versionsBelowFloor = running.Where(version => version < release.Floor).ToArray();
+        var lowestVersion = runningVersions.Min();
+        var versionsBelowFloor = runningVersions.Where(version => version < release.Floor).ToArray();
         if (desired.Minor == lowestVersion.Minor + 1 && versionsBelowFloor.Length > 0)
         {
             return new(
@@ -61,7 +65,7 @@ public static class EtcdVersionRules
         return null;
     }
 
-    public static Blocker? CheckSnapshot(EtcdVersion snapshotVersion, EtcdVersion desired) =>
+    public static Blocker? FindSnapshotBlocker(EtcdVersion snapshotVersion, EtcdVersion desired) =>
         snapshotVersion.HasNewerMinorThan(desired)
             ? new(
                 EtcdBlockers.VersionDowngrade,
@@ -70,7 +74,7 @@ public static class EtcdVersionRules
                 $"Set spec.version to {snapshotVersion}, or use a snapshot that was taken before the upgrade to "
                     + $"{snapshotVersion.MinorRelease}"
             )
-            : CheckChange([snapshotVersion], desired);
+            : FindChangeBlocker([snapshotVersion], desired);
 
     public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.HasNewerMinorThan(from);
 
@@ -162,9 +166,9 @@ public static class EtcdVersionRules
         return path.ToImmutable();
     }
 
-    private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
+    private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desired)
     {
-        var runningList = string.Join(", ", running.Distinct().Order());
+        var runningList = string.Join(", ", runningVersions.Distinct().Order());
         var supportedList = string.Join(", ", EtcdReleases.Known.Select(release => $"{release.Major}.{release.Minor}"));
         return new(
             EtcdBlockers.VersionUnknown,

@@ -20,7 +20,7 @@ internal static class FailedRestartRules
     /// depend on the restarted member. The newest manifest has already been accepted at this point, so a user can fix the member with a
     /// commit.
     /// </summary>
-    public static Decision<EtcdStep>? HandleFailedRestart(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForFailedRestart(EtcdPlanningContext context)
     {
         var member = context.Intent is EtcdIntent.Update restart ? context.FindMember(restart.Index) : null;
         if (member is null)
@@ -28,9 +28,9 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (VolumeHealth.IsEndangered(member))
+        if (VolumeHealth.WouldLoseDataWithPod(member))
         {
-            return ClearIntent(context, $"{context.GetName(member.Index)} is not restarted, because it would lose its data");
+            return DecideIntentRemoval(context, $"{context.GetName(member.Index)} is not restarted, because it would lose its data");
         }
 
         var memberState = MemberHealth.GetState(member);
@@ -83,7 +83,7 @@ internal static class FailedRestartRules
             return otherRestart;
         }
 
-        return VersionChangeRules.FindRefusal(context) ?? DecideByFailureCause(context, member, memberState);
+        return VersionChangeRules.DecideManifestRefusal(context) ?? DecideByFailureCause(context, member, memberState);
     }
 
     private static Decision<EtcdStep>? DecideByFailureCause(EtcdPlanningContext context, MemberLive member, MemberState memberState)
@@ -92,7 +92,7 @@ internal static class FailedRestartRules
         var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == member.Index);
         if (memberState == MemberState.Unreachable)
         {
-            return lacksQuorum ? null : RepairRules.BlockUnreachable(context, [member]);
+            return lacksQuorum ? null : RepairRules.CreateUnreachableBlocker(context, [member]);
         }
 
         if (isUnrunnable && UnrunnableMemberRules.IsReplacementApproved(context, member))
@@ -102,15 +102,15 @@ internal static class FailedRestartRules
 
         if (isUnrunnable && UnrunnableMemberRules.LacksNode(member))
         {
-            return UnrunnableMemberRules.FindBlocker(context);
+            return UnrunnableMemberRules.DecideUnrunnableVoterBlocker(context);
         }
 
-        if (member.Pod is { Terminating: true, StuckOn: null })
+        if (member.Pod is { Terminating: true, StuckOnNode: null })
         {
             return new Progress($"pod {context.Names.GetPodName(member.Index)} to terminate");
         }
 
-        var recovery = lacksQuorum ? LostQuorumRules.StartApprovedRecovery(context) : null;
+        var recovery = lacksQuorum ? LostQuorumRules.DecideApprovedRecovery(context) : null;
         return recovery ?? CreateFailedRestartBlocker(context, member);
     }
 
@@ -135,17 +135,17 @@ internal static class FailedRestartRules
     private static bool IsAtFormerAddress(EtcdPlanningContext context, MemberLive member)
     {
         var transport = context.Accepted.Transport;
-        if (!transport.Addresses.TryGetValue(member.Index, out var isEncrypted))
+        if (!transport.IsEncryptedByIndex.TryGetValue(member.Index, out var isEncrypted))
         {
             return false;
         }
 
         var targetWithFormerAddress = context.Accepted with
         {
-            Transport = transport with { Addresses = transport.Addresses.SetItem(member.Index, !isEncrypted) },
+            Transport = transport with { IsEncryptedByIndex = transport.IsEncryptedByIndex.SetItem(member.Index, !isEncrypted) },
         };
         return member.Pod is { Terminating: false, SpecHash: { } podHash }
-            && MemberDefaults.Find(targetWithFormerAddress, member.Index, podHash, context.Hashes) is not null;
+            && MemberDefaults.FindTargetMatchingHash(targetWithFormerAddress, member.Index, podHash, context.Hashes) is not null;
     }
 
     private static string SuggestFix(EtcdPlanningContext context, MemberLive member)
@@ -161,7 +161,7 @@ internal static class FailedRestartRules
         const string Correction =
             "Revert or correct the change in Git. The operator then restarts the member. If no commit is the cause, check the pod's "
             + "events and log";
-        if (!HasOtherCopies(context))
+        if (!HasHealthyDataCopies(context))
         {
             return $"{Correction}. Keep the member's volume, because it may have the only copy of the data";
         }
@@ -197,13 +197,13 @@ internal static class FailedRestartRules
         var isDownOrAlone = MemberHealth.IsDown(member) || context.Live.Members.Length == 1;
         var isSafeWithoutQuorum = context.Live.Membership is null && !isOnLostNode && isDownOrAlone;
         var isSafe = MemberHealth.IsStopped(member) || isSafeWithoutQuorum;
-        if (isSafe && DowngradeRules.ListUnmigrated(context).Length == 0)
+        if (isSafe && DowngradeRules.ListUnmigratedMembers(context).Length == 0)
         {
             return new Act(RollingRestartRules.CreateUpdateStep(context, member));
         }
 
         // The operator cannot transfer leadership away from a leader that it cannot reach.
-        return context.Leader?.Index == member.Index ? RepairRules.BlockUnreachable(context, [member]) : null;
+        return context.Leader?.Index == member.Index ? RepairRules.CreateUnreachableBlocker(context, [member]) : null;
     }
 
     /// <summary>
@@ -212,7 +212,7 @@ internal static class FailedRestartRules
     /// the quorum safety checks nor the etcd member list. The operator moves on to the next member once this member responds or has failed
     /// again. If the rollout of the manifest is postponed, the member gets only the settings that may cure it.
     /// </summary>
-    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? DecideStoppedMemberRestart(EtcdPlanningContext context) =>
         MayCancelIntent(context) ? DecideStoppedMemberRecreation(context) : null;
 
     /// <summary>
@@ -257,7 +257,7 @@ internal static class FailedRestartRules
             : context.Record;
         var reason = $"{context.GetName(stoppedVoter.Index)} is not running and will be restarted with the current manifest";
         record = record with { Intent = new EtcdIntent.Update(stoppedVoter.Index, lastVersion), HasStarted = true };
-        return WriteRecord(context, record, reason, RecordPurpose.PlannedDisruption);
+        return DecideRecordWrite(context, record, reason, RecordPurpose.PlannedDisruption);
     }
 
     private static bool CanBeginRollout(EtcdPlanningContext context, EtcdVersion? lastVersion)
@@ -272,13 +272,15 @@ internal static class FailedRestartRules
     {
         var repairableVoter = context
             .StoppedVoters.Where(member => NeedsRecreation(context, member))
-            .FirstOrDefault(member => PendingRepairs.FindNeeded(member) != RepairSettings.None && context.GetTarget(member).IsRepairable);
+            .FirstOrDefault(member =>
+                PendingRepairs.FindRequiredRepairs(member) != RepairSettings.None && context.GetTarget(member).IsRepairable
+            );
         return repairableVoter is null ? null : new Act(RollingRestartRules.CreateRepairStep(context, repairableVoter));
     }
 
     private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member)
     {
-        if (MemberHealth.IsWiped(member) || VolumeHealth.IsEndangered(member))
+        if (MemberHealth.IsWiped(member) || VolumeHealth.WouldLoseDataWithPod(member))
         {
             return false;
         }

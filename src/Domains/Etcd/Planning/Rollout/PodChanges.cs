@@ -12,7 +12,7 @@ internal static class PodChanges
     /// </summary>
     private const int MaxDisplayLength = 120;
 
-    public static IEnumerable<string> Describe(PodSettings previous, PodSettings desired)
+    public static IEnumerable<string> DescribeChangedSettings(PodSettings previous, PodSettings desired)
     {
         var previousFields = JsonNode.Parse(previous.Spec)!.AsObject();
         var desiredFields = JsonNode.Parse(desired.Spec)!.AsObject();

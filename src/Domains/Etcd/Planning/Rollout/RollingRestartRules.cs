@@ -22,7 +22,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class RollingRestartRules
 {
-    public static Decision<EtcdStep>? RollOutChanges(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRolloutStep(EtcdPlanningContext context)
     {
         var outdatedVoters = context.Voters.Where(context.IsOutdated).ToArray();
         if (outdatedVoters.Length == 0)
@@ -30,19 +30,19 @@ internal static class RollingRestartRules
             return null;
         }
 
-        var awaitsScaleUp = MustScaleUpFirst(context) && CertificateRules.CheckNewMember(context) is not Progress;
+        var awaitsScaleUp = MustScaleUpFirst(context) && CertificateRules.DecideNewMemberCertificateHold(context) is not Progress;
         if (awaitsScaleUp)
         {
             return null;
         }
 
-        if (RepairRules.AwaitHealthyVoters(context) is { } wait)
+        if (RepairRules.DecideHealthyVoterWait(context) is { } wait)
         {
             return wait;
         }
 
         // A larger quota must not wait for a rollout that cannot begin, because etcd rejects all writes in the meantime.
-        var snapshotDecision = SnapshotRules.TakeRequiredSnapshot(context) ?? SnapshotRules.RetakeBeforeVersionChange(context);
+        var snapshotDecision = SnapshotRules.DecideRequiredSnapshot(context) ?? SnapshotRules.DecideRetakeBeforeVersionChange(context);
         var isRolloutHeld = context.DefersRollout || snapshotDecision is Blocked;
         if (isRolloutHeld && DecideQuotaIncrease(context) is { } quotaIncrease)
         {
@@ -67,7 +67,7 @@ internal static class RollingRestartRules
             return null;
         }
 
-        return DowngradeRules.PrepareDowngrade(context) ?? DecideNextRestart(context, outdatedVoters, isRepair: false);
+        return DowngradeRules.DecideDowngradePreparation(context) ?? DecideNextRestart(context, outdatedVoters, isRepair: false);
     }
 
     /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
@@ -93,8 +93,8 @@ internal static class RollingRestartRules
             nextVoter.Index == context.Leader?.Index
                 ? DecideLeadershipMove(context, nextVoter, context.Voters.Except(outdatedVoters))
                 : null;
-        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(nextVoter.Index)} will be restarted");
-        return leaderMove ?? RunIfSafe(context, CreateUpdateStep(context, nextVoter), announcement);
+        var announcement = CreateIntentAnnouncement(context.Record, intent, $"{context.GetName(nextVoter.Index)} will be restarted");
+        return leaderMove ?? DecideGatedStep(context, CreateUpdateStep(context, nextVoter), announcement);
     }
 
     /// <summary>
@@ -109,7 +109,7 @@ internal static class RollingRestartRules
         return voterCount < context.Size && isFragileSize;
     }
 
-    public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
+    public static bool IsRestartDueBeforeScaleUp(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is MemberStorage.Persistent
         && context.Voters.Length < context.Size
         && !MustScaleUpFirst(context)
@@ -128,11 +128,15 @@ internal static class RollingRestartRules
     {
         var addition = isRepair ? Addition.Repair : Addition.Exchange;
         return context.Voters.Length <= context.Size
-            ? ScalingRules.AddMember(context, addition)
-            : ScalingRules.RemoveMember(context, MemberPlacement.ChooseReplaced(context, outdatedVoters.Reverse())!, isRepair);
+            ? ScalingRules.DecideMemberAddition(context, addition)
+            : ScalingRules.DecideMemberRemoval(
+                context,
+                MemberPlacement.ChooseMemberToReplace(context, outdatedVoters.Reverse())!,
+                isRepair
+            );
     }
 
-    public static Decision<EtcdStep>? ContinueRestart(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRestartProgress(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Update { Index: var index })
         {
@@ -141,7 +145,7 @@ internal static class RollingRestartRules
 
         if (context.Voters.FirstOrDefault(voter => voter.Index == index) is not { } member)
         {
-            return ClearIntent(context, $"{context.GetName(index)} is no longer a voting member");
+            return DecideIntentRemoval(context, $"{context.GetName(index)} is no longer a voting member");
         }
 
         if (NeedsRestart(context, member))
@@ -152,7 +156,7 @@ internal static class RollingRestartRules
                 return DecideForNewLeader(context, member);
             }
 
-            return DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member));
+            return DowngradeRules.DecideDowngradePreparation(context) ?? DecideGatedStep(context, CreateUpdateStep(context, member));
         }
 
         return DecideRestartCompletion(context, member);
@@ -174,7 +178,7 @@ internal static class RollingRestartRules
         }
 
         return context.IsCaughtUp(member)
-            ? ClearIntent(context, $"{name} restarted with {version}")
+            ? DecideIntentRemoval(context, $"{name} restarted with {version}")
             : new Progress($"{name} to catch up with the leader");
     }
 
@@ -183,7 +187,7 @@ internal static class RollingRestartRules
     /// version of an image, and all version checks rely on the version in the manifest. A member that is shutting down is ignored, because
     /// its next pod may run a different image.
     /// </summary>
-    public static Decision<EtcdStep>? CheckRunningVersions(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideVersionMismatchBlocker(EtcdPlanningContext context)
     {
         var mismatchedVoter = context
             .Voters.Where(voter => voter is { StatefulSet.Terminating: false, Pod.Terminating: false } && !context.IsOutdated(voter))
@@ -205,7 +209,7 @@ internal static class RollingRestartRules
     /// </summary>
     private static Decision<EtcdStep> DecideForNewLeader(EtcdPlanningContext context, MemberLive member) =>
         DecideLeadershipMove(context, member, context.Voters.Where(voter => voter.Index != member.Index && !context.IsOutdated(voter)))
-        ?? ClearIntent(context, $"{context.GetName(member.Index)} became leader and will restart later");
+        ?? DecideIntentRemoval(context, $"{context.GetName(member.Index)} became leader and will restart later");
 
     public static bool NeedsRestart(EtcdPlanningContext context, MemberLive member)
     {
@@ -234,7 +238,7 @@ internal static class RollingRestartRules
     }
 
     public static EtcdStep.UpdateMember CreateRepairStep(EtcdPlanningContext context, MemberLive member) =>
-        new(member.Index, MemberHealth.GetVersion(member), context.GetTarget(member).Repaired.Spec.Version, NoReturn: false)
+        new(member.Index, MemberHealth.GetVersion(member), context.GetTarget(member).Repaired.Spec.Version, IsIrreversible: false)
         {
             IsRepair = true,
         };
@@ -248,11 +252,11 @@ internal static class RollingRestartRules
     {
         if (context.ChooseNextLeader(candidates) is { Entry: { } entry } successor)
         {
-            return RunIfSafe(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, entry.Id));
+            return DecideGatedStep(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, entry.Id));
         }
 
         return context.Voters.Length == 1 && context.ForeignVoters.FirstOrDefault(member => member.IsHealthy) is { } nextLeader
-            ? RunIfSafe(context, new EtcdStep.HandBackLeadership(leader.Index, leader.Entry!.Id, nextLeader.Member))
+            ? DecideGatedStep(context, new EtcdStep.HandBackLeadership(leader.Index, leader.Entry!.Id, nextLeader.Member))
             : null;
     }
 }

@@ -13,17 +13,17 @@ internal static class VersionChangeRules
     /// Returns the first reason to reject the desired manifest, or null if the manifest is allowed. No part of a rejected manifest is
     /// applied.
     /// </summary>
-    public static Refused? FindRefusal(EtcdPlanningContext context)
+    public static Refused? DecideManifestRefusal(EtcdPlanningContext context)
     {
         var previous = context.Accepted.Spec;
         var desired = context.Desired.Spec;
-        return RestoreRequest.FindRefusal(context)
-            ?? ImportRules.RejectExistingCluster(context)
-            ?? VolumeRules.CheckStorageChange(context, previous.Storage, desired.Storage)
+        return RestoreRequest.DecideRestoreRefusal(context)
+            ?? ImportRules.DecideExistingClusterRefusal(context)
+            ?? VolumeRules.DecideStorageChangeRefusal(context, previous.Storage, desired.Storage)
             ?? DecideVersionRefusal(context, previous.Version, desired.Version)
-            ?? AlarmRules.RejectQuotaReduction(context)
+            ?? AlarmRules.DecideQuotaReductionRefusal(context)
             ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
-            ?? AuthenticationRules.RejectLockout(context, previous, desired)
+            ?? AuthenticationRules.DecideLockoutRefusal(context, previous, desired)
             ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previous, desired))
             ?? DecidePodRefusal(context, previous, desired);
     }
@@ -46,11 +46,11 @@ internal static class VersionChangeRules
         var addsTls = previous.Tls is null && desired.Tls is not null;
         if (addsTls && context.Live.Certificates is null)
         {
-            return CertificateRules.BlockUnmanagedSecrets();
+            return CertificateRules.CreateUnmanagedSecretsBlocker();
         }
 
         var addsNetworkPolicy = previous.Clients is null && desired.Clients is not null;
-        return addsNetworkPolicy && context.Live.NetworkPolicy is null ? ObjectRules.BlockUnmanagedPolicy() : null;
+        return addsNetworkPolicy && context.Live.NetworkPolicy is null ? ObjectRules.CreateUnmanagedPolicyBlocker() : null;
     }
 
     /// <summary>
@@ -85,7 +85,7 @@ internal static class VersionChangeRules
     /// <summary>Returns the member's client TLS mode. For a stopped member, returns the mode that it last ran with.</summary>
     private static TlsMode GetClientTlsMode(EtcdPlanningContext context, MemberLive member)
     {
-        if (member.StatefulSet?.Clients is { } runningMode)
+        if (member.StatefulSet?.ClientTlsMode is { } runningMode)
         {
             return runningMode;
         }
@@ -101,7 +101,7 @@ internal static class VersionChangeRules
     /// Checks the accepted version again before every restart. A member that was restarting when the manifest changed may now run an
     /// unexpected version.
     /// </summary>
-    public static Blocked? RecheckAcceptedVersion(EtcdPlanningContext context) =>
+    public static Blocked? DecideAcceptedVersionBlocker(EtcdPlanningContext context) =>
         context.Voters.Any(context.IsOutdated) && FindVersionBlocker(context, context.Accepted.Spec.Version) is { } refusal
             ? new(refusal)
             : null;
@@ -110,7 +110,7 @@ internal static class VersionChangeRules
     /// Blocks a version change if a member reports a version that is not an etcd release. This rule runs only when all members respond, so
     /// waiting would not help.
     /// </summary>
-    public static Blocked? BlockUnreportedVersion(EtcdPlanningContext context)
+    public static Blocked? DecideUnreportedVersionBlocker(EtcdPlanningContext context)
     {
         var votersWithoutVersion = ListKnownVoters(context).Where(member => context.GetTarget(member).DataVersion is null);
         if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !votersWithoutVersion.Any())
@@ -130,11 +130,11 @@ internal static class VersionChangeRules
         context.Live.Membership is null ? context.Live.Members : context.Voters;
 
     public static Blocker? FindVersionBlocker(EtcdPlanningContext context, EtcdVersion desired) =>
-        ListVersions(context) is { Length: > 0 } versions
-            ? EtcdVersionRules.CheckChange(versions, desired) ?? DowngradeRules.FindDowngradeBlocker(context, versions, desired)
+        ListDataVersions(context) is { Length: > 0 } versions
+            ? EtcdVersionRules.FindChangeBlocker(versions, desired) ?? DowngradeRules.FindDowngradeBlocker(context, versions, desired)
             : null;
 
-    public static EtcdVersion[] ListVersions(EtcdPlanningContext context)
+    public static EtcdVersion[] ListDataVersions(EtcdPlanningContext context)
     {
         if (context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source })
         {

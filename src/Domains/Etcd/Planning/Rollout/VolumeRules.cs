@@ -18,7 +18,7 @@ internal static class VolumeRules
     /// <summary>
     /// Expands a PVC that is too small. The expansion does not interrupt any member, and a stopped member may need the space to start.
     /// </summary>
-    public static Act? ExpandVolume(EtcdPlanningContext context)
+    public static Act? DecideVolumeExpansion(EtcdPlanningContext context)
     {
         var volume = FindSmallVolume(context, (claim, desiredSize) => claim.Size < desiredSize && !claim.IsExpansionRefused(desiredSize));
         if (volume is null)
@@ -33,7 +33,7 @@ internal static class VolumeRules
     /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
     /// volume, this rule cancels the member's pending restart so that the member is replaced instead.
     /// </summary>
-    public static Decision<EtcdStep>? UpdateClaimTemplate(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideClaimTemplateUpdate(EtcdPlanningContext context)
     {
         if (
             context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }
@@ -41,7 +41,7 @@ internal static class VolumeRules
             && NeedsDifferentVolume(context, restartingMember)
         )
         {
-            return ClearIntent(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
+            return DecideIntentRemoval(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
         var member = context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate));
@@ -51,7 +51,7 @@ internal static class VolumeRules
         }
 
         return statefulSet.Terminating
-            ? AwaitRecreation(context, member)
+            ? DecideRecreationWait(context, member)
             : new Act(new EtcdStep.OrphanStatefulSet(member.Index, statefulSet.Uid));
     }
 
@@ -59,7 +59,7 @@ internal static class VolumeRules
     /// Waits for a volume expansion, or reports that the expansion failed. This rule runs late, so that a storage class without expansion
     /// support does not block other changes.
     /// </summary>
-    public static Decision<EtcdStep>? AwaitExpansion(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideExpansionWait(EtcdPlanningContext context)
     {
         var volume = FindSmallVolume(context, (claim, desiredSize) => (claim.Capacity ?? claim.Size) < desiredSize);
         if (volume is null)
@@ -95,7 +95,7 @@ internal static class VolumeRules
     public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>
         context.Accepted.Spec.Storage is MemberStorage.Persistent desired
         && member.StatefulSet is { } statefulSet
-        && !EtcdVolume.CanKeep(member.Claim, statefulSet.Storage, desired);
+        && !EtcdVolume.CanKeepVolume(member.Claim, statefulSet.Storage, desired);
 
     private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member)
     {
@@ -117,7 +117,7 @@ internal static class VolumeRules
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
-    public static Refused? CheckStorageChange(EtcdPlanningContext context, MemberStorage previous, MemberStorage desired)
+    public static Refused? DecideStorageChangeRefusal(EtcdPlanningContext context, MemberStorage previous, MemberStorage desired)
     {
         if (previous == desired)
         {

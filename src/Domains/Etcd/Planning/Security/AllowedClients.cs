@@ -8,21 +8,21 @@ internal static class AllowedClients
 {
     private const string UnlistedClients = "all clients that are not listed in spec.networkPolicy.clients";
 
-    /// <param name="previous">The previous peers as a JSON array, or null if all clients were allowed.</param>
-    public static ImmutableArray<string> FindRefused(string? previous, string? desired)
+    /// <param name="previousPeersJson">The previous peers as a JSON array, or null if all clients were allowed.</param>
+    public static ImmutableArray<string> ListRefusedClients(string? previousPeersJson, string? desiredPeersJson)
     {
-        if (desired is null)
+        if (desiredPeersJson is null)
         {
             return [];
         }
 
-        if (previous is null)
+        if (previousPeersJson is null)
         {
             return [UnlistedClients];
         }
 
-        var allowedPeers = ParsePeers(desired);
-        var refusedPeers = ParsePeers(previous).Where(peer => !IsCoveredByAny(peer, allowedPeers));
+        var allowedPeers = ParsePeers(desiredPeersJson);
+        var refusedPeers = ParsePeers(previousPeersJson).Where(peer => !IsCoveredByAny(peer, allowedPeers));
         return [.. refusedPeers.Select(DescribePeer)];
     }
 

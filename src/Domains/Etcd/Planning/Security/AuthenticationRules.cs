@@ -25,7 +25,7 @@ internal static class AuthenticationRules
     /// Disables etcd authentication if the operator enabled it and the manifest no longer configures it. This rule runs before members are
     /// updated, because a member that accepts plain text cannot identify clients by certificate.
     /// </summary>
-    public static Decision<EtcdStep>? DisableIfUnconfigured(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideAuthenticationDisabling(EtcdPlanningContext context)
     {
         if (!MustDisable(context))
         {
@@ -37,9 +37,9 @@ internal static class AuthenticationRules
             return AuthStatusSupport.IsSafe(context.Live) ? new Progress(AwaitedAuthState) : null;
         }
 
-        return liveAuth.IsOn
-            ? new Act(new EtcdStep.SwitchAuthentication(On: false))
-            : WriteRecord(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
+        return liveAuth.IsEnabled
+            ? new Act(new EtcdStep.SwitchAuthentication(IsEnabled: false))
+            : DecideRecordWrite(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
     }
 
     /// <summary>
@@ -49,14 +49,14 @@ internal static class AuthenticationRules
     public static bool MayBeEnabled(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap) =>
         bootstrap.From is { } source
         && EtcdReleases.Find(context.Accepted.Spec.Version) is { FirstWithAuth: not null }
-        && KeptSnapshots.Find(context, source) is not { HasAuth: false };
+        && KeptSnapshots.FindRecordedSnapshot(context, source) is not { HasAuth: false };
 
     /// <summary>
     /// Applies user and role changes as soon as the manifest is accepted, because clients keep a revoked permission until etcd is updated.
     /// These changes require only quorum. Authentication is enabled only after all members have restarted, because a member that accepts
     /// plain text would reject the operator.
     /// </summary>
-    public static Decision<EtcdStep>? SyncAuthentication(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideAuthenticationSync(EtcdPlanningContext context)
     {
         if (context.Accepted.Spec.Auth is not { } desired)
         {
@@ -76,23 +76,23 @@ internal static class AuthenticationRules
     private static Decision<EtcdStep>? DecideAuthenticationEnabling(EtcdPlanningContext context, AuthLive liveAuth)
     {
         // HasAuth is written immediately before the switch, because an unusable Secret no longer postpones the switch afterward.
-        if (!liveAuth.IsOn && IsEnablingPostponed(context))
+        if (!liveAuth.IsEnabled && IsEnablingPostponed(context))
         {
             return null;
         }
 
         if (!context.Record.HasAuth)
         {
-            return WriteRecord(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
+            return DecideRecordWrite(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
         }
 
-        return liveAuth.IsOn ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
+        return liveAuth.IsEnabled ? null : new Act(new EtcdStep.SwitchAuthentication(IsEnabled: true));
     }
 
     private static bool IsEnablingPostponed(EtcdPlanningContext context) =>
-        context.Voters.Any(context.IsOutdated) || PasswordRules.PostponesEnabling(context);
+        context.Voters.Any(context.IsOutdated) || PasswordRules.MustPostponeAuthentication(context);
 
-    public static Act? SyncDuringMemberChange(EtcdPlanningContext context)
+    public static Act? DecideSyncDuringMemberChange(EtcdPlanningContext context)
     {
         var isMemberChanging = context.Intent is EtcdIntent.Add or EtcdIntent.Remove;
         var desiredAuth = context.Accepted.Spec.Auth;
@@ -107,7 +107,7 @@ internal static class AuthenticationRules
 
     private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive liveAuth)
     {
-        var grantedAuth = liveAuth.Granted;
+        var grantedAuth = liveAuth.UsersAndRoles;
         if (desired.Roles.Except(grantedAuth.Roles).FirstOrDefault() is { } role)
         {
             return new EtcdStep.ApplyRole(role);
@@ -138,7 +138,7 @@ internal static class AuthenticationRules
     /// Rejects a manifest that would lock out applications that use the shared client certificate. The etcd user for that certificate must
     /// keep at least one permission until the applications have their own certificates.
     /// </summary>
-    public static Refused? RejectLockout(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
+    public static Refused? DecideLockoutRefusal(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
     {
         var auth = desired.Auth;
         if (context.Record.ClusterId is null || previous.Auth is not null || auth is null)

@@ -14,7 +14,7 @@ internal static class AuthorityRules
     /// Replaces the operator-managed CA if the manifest requests a rotation or the CA is due for renewal. A rotation starts only after the
     /// previous rotation is complete: all members must trust the current CA, and the current CA must have signed all certificates.
     /// </summary>
-    public static Act? RotateAuthority(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
+    public static Act? DecideRotation(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
     {
         if (context.Accepted.Spec.Tls is not { ExternalSecret: null } tls)
         {
@@ -22,7 +22,7 @@ internal static class AuthorityRules
         }
 
         var isRequested = tls.Rotate is { } rotation && rotation != authority.Rotation;
-        var isDue = authority is { Error: null, IsDue: true };
+        var isDue = authority is { Error: null, IsRenewalDue: true };
         if (!isRequested && !isDue)
         {
             return null;
@@ -30,7 +30,7 @@ internal static class AuthorityRules
 
         if (authority.Error is not null || !needs.IsAuthorityInUse)
         {
-            return new(new EtcdStep.CreateAuthority { Anew = true });
+            return new(new EtcdStep.CreateAuthority { ReplacesExistingCa = true });
         }
 
         var isPreviousRotationComplete =
@@ -42,7 +42,7 @@ internal static class AuthorityRules
     /// Stops trusting a previous CA. This happens once all certificates from that CA have been replaced and the overlap period for the old
     /// and new CAs has ended. Removing the CA earlier would disconnect any member that still presents a certificate from that CA.
     /// </summary>
-    public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideRetirement(EtcdPlanningContext context)
     {
         var needs = context.Accepted.Spec.Tls is null ? null : CertificateNeeds.FromContext(context);
         if (needs is null || needs.Authority.Error is not null)
@@ -54,7 +54,7 @@ internal static class AuthorityRules
 
         var certificates = context.Live.Certificates!;
         var areAllCurrent = needs.AreAllCurrent;
-        if (areAllCurrent && authority.Leaving.IsEmpty)
+        if (areAllCurrent && authority.KeysPastOverlap.IsEmpty)
         {
             return null;
         }
@@ -65,14 +65,14 @@ internal static class AuthorityRules
         }
 
         var areAllLoaded = certificates.Members.Values.All(certificate => certificate.IsLoaded);
-        return areAllCurrent && areAllLoaded ? new Act(new EtcdStep.RetireAuthority(authority.Leaving)) : null;
+        return areAllCurrent && areAllLoaded ? new Act(new EtcdStep.RetireAuthority(authority.KeysPastOverlap)) : null;
     }
 
     /// <summary>
     /// Reports that a required certificate cannot be issued. This rule runs after the rules that change members, so that member changes are
     /// not blocked.
     /// </summary>
-    public static Blocked? ReportUnusableAuthority(EtcdPlanningContext context)
+    public static Blocked? DecideUnusableAuthorityBlocker(EtcdPlanningContext context)
     {
         if (context.Accepted.Spec.Tls is not { } tls)
         {
@@ -88,27 +88,29 @@ internal static class AuthorityRules
 
         if (authority.Error is not null)
         {
-            return tls.ExternalSecret is not null || needs.IsAnyUnmet ? BlockUnusable(context, authority) : null;
+            return tls.ExternalSecret is not null || needs.IsAnyCertificateNeeded
+                ? CreateUnusableAuthorityBlocker(context, authority)
+                : null;
         }
 
-        return needs.FindNextStep() is { } step ? CertificateRules.CheckNameCoverage(context, step) : null;
+        return needs.FindNextStep() is { } step ? CertificateRules.DecideNameCoverageBlocker(context, step) : null;
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
-    public static Blocked? ReportBrokenAuthority(EtcdPlanningContext context)
+    public static Blocked? DecideBrokenAuthorityBlocker(EtcdPlanningContext context)
     {
-        var isOperatorManaged = context.Accepted is { Transport.Trust: not null, Spec.Tls.ExternalSecret: null };
+        var isOperatorManaged = context.Accepted is { Transport.TrustBundle: not null, Spec.Tls.ExternalSecret: null };
         var authority = context.Live.Certificates?.Authority;
         if (!isOperatorManaged || authority is null)
         {
             return null;
         }
 
-        var isBroken = authority.Error is not null && authority.Error != AuthorityLive.NotNamed;
-        return isBroken ? BlockUnusable(context, authority) : null;
+        var isBroken = authority.Error is not null && authority.Error != AuthorityLive.NoCaInManifestError;
+        return isBroken ? CreateUnusableAuthorityBlocker(context, authority) : null;
     }
 
-    public static Blocked BlockUnusable(EtcdPlanningContext context, AuthorityLive authority) =>
+    public static Blocked CreateUnusableAuthorityBlocker(EtcdPlanningContext context, AuthorityLive authority) =>
         new(
             EtcdBlockers.AuthorityUnusable,
             $"cannot issue member certificates: {DescribeProblem(context, authority)}. Members keep their current certificates",

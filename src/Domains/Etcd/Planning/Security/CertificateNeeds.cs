@@ -15,18 +15,18 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private readonly ExternalCertificates? _externalCertificates = context.Accepted.Spec.Tls?.Certificates;
     private readonly CertificateHolder.Member[] _memberHolders =
     [
-        .. ListMembers(context).Order().Select(index => new CertificateHolder.Member(index)),
+        .. ListMemberIndexes(context).Order().Select(index => new CertificateHolder.Member(index)),
     ];
     private readonly CertificateHolder[] _clientHolders =
     [
         new CertificateHolder.Operator(),
         new CertificateHolder.Clients(),
-        .. ListUsers(context).Select(user => new CertificateHolder.User(user, MustBeAnonymous(context, certificates, user))),
+        .. ListUserNames(context).Select(user => new CertificateHolder.User(user, MustBeAnonymous(context, certificates, user))),
     ];
 
     /// <summary>Returns the cluster's needs, or null if the cluster uses no TLS or its CA has not been observed.</summary>
     public static CertificateNeeds? FromContext(EtcdPlanningContext context) =>
-        context is { Accepted.Transport.Trust: not null, Live.Certificates: { Authority: { } authority } certificates }
+        context is { Accepted.Transport.TrustBundle: not null, Live.Certificates: { Authority: { } authority } certificates }
             ? new(context, certificates, authority)
             : null;
 
@@ -36,13 +36,13 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private IEnumerable<CertificateHolder> Holders => _clientHolders.Concat(_memberHolders);
 
     /// <summary>Returns the indexes of the existing members and of the member that is about to join.</summary>
-    public static IEnumerable<int> ListMembers(EtcdPlanningContext context) =>
+    public static IEnumerable<int> ListMemberIndexes(EtcdPlanningContext context) =>
         context
             .Live.Members.Select(member => member.Index)
             .Union(context.Intent is EtcdIntent.Add or EtcdIntent.Bootstrap ? [context.Intent.Index] : []);
 
     /// <summary>Returns the etcd users that have their own certificate.</summary>
-    public static IEnumerable<string> ListUsers(EtcdPlanningContext context) =>
+    public static IEnumerable<string> ListUserNames(EtcdPlanningContext context) =>
         context.Accepted.Spec.Auth?.Users.Select(user => user.Name).Where(name => name != EtcdAuth.Client) ?? [];
 
     /// <summary>
@@ -62,17 +62,17 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     public bool IsAuthorityInUse =>
         Holders.Any(holder => holder.FindCertificate(certificates)?.Issuer == authority.KeyId)
         || context.Live.Members.Any(member =>
-            ContainsKey(member.StatefulSet?.Trusted, authority.KeyId) || ContainsKey(member.Pod?.Trusted, authority.KeyId)
+            ContainsKey(member.StatefulSet?.TrustedKeys, authority.KeyId) || ContainsKey(member.Pod?.TrustedKeys, authority.KeyId)
         );
 
     /// <summary>Whether every member and client has a certificate from the CA that should sign it now.</summary>
     public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsSuperseded(holder));
 
-    public CertificateHolder.Member? FirstWithoutCertificate =>
+    public CertificateHolder.Member? FirstMemberWithoutCertificate =>
         _memberHolders.FirstOrDefault(member => member.FindCertificate(certificates) is null);
 
     /// <summary>Whether any member or client needs a new certificate. Callers check this property when the CA cannot sign.</summary>
-    public bool IsAnyUnmet => Holders.Any(NeedsNewCertificate);
+    public bool IsAnyCertificateNeeded => Holders.Any(NeedsNewCertificate);
 
     /// <summary>
     /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
@@ -91,7 +91,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             return false;
         }
 
-        return _externalCertificates is null ? certificate.IsDue : CanReplace(holder);
+        return _externalCertificates is null ? certificate.IsRenewalDue : CanReplace(holder);
     }
 
     private EtcdStep.IssueCertificate? PlanNeededCertificate() =>
@@ -99,7 +99,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
 
     private EtcdStep.IssueCertificate? PlanClientTrustUpdate() =>
         authority.Error is null && _clientHolders.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client
-            ? new(client) { TrustAlone = true }
+            ? new(client) { UpdatesOnlyTrustBundle = true }
             : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
@@ -131,9 +131,9 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             return PlanCertificateFromCurrentCa(holder);
         }
 
-        if (authority.Former is { } previousCa && IsIssuerTrusted(previousCa, holder))
+        if (authority.PreviousSignerKeyId is { } previousCa && IsIssuerTrusted(previousCa, holder))
         {
-            return new(holder) { ByFormer = true };
+            return new(holder) { IsSignedByPreviousCa = true };
         }
 
         return holder is CertificateHolder.Member member && holder.FindCertificate(certificates) is null
@@ -171,11 +171,11 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         var areCertificatesOperatorIssued = context.Accepted.Spec.Tls is { Certificates: null };
         if (!areCertificatesOperatorIssued)
         {
-            return _externalCertificates is null && certificate.IsDue;
+            return _externalCertificates is null && certificate.IsRenewalDue;
         }
 
         var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != certificate.IsAnonymous;
-        return certificate.IsDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
+        return certificate.IsRenewalDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
     }
 
     private bool HasOutdatedTrustOrRotation(CertificateHolder holder)
@@ -186,7 +186,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         }
 
         var hasOutdatedRotation = holder is CertificateHolder.Operator && certificate.Rotation != authority.Rotation;
-        return certificate.Trusted != authority.Trusted || hasOutdatedRotation;
+        return certificate.TrustedKeys != authority.TrustedKeys || hasOutdatedRotation;
     }
 
     private bool UsesOverlapSigner(CertificateHolder holder) =>
@@ -236,7 +236,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         }
 
         var clientCertificates = _clientHolders.Select(client => client.FindCertificate(certificates));
-        return clientCertificates.All(certificate => certificate is { IsLoaded: true } && ContainsKey(certificate.Trusted, issuer));
+        return clientCertificates.All(certificate => certificate is { IsLoaded: true } && ContainsKey(certificate.TrustedKeys, issuer));
     }
 
     /// <summary>
@@ -245,8 +245,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// </summary>
     private static bool TrustsIssuer(MemberLive member, string issuer)
     {
-        var templateTrust = member.StatefulSet?.Trusted;
-        var podTrust = member.Pod?.Trusted;
+        var templateTrust = member.StatefulSet?.TrustedKeys;
+        var podTrust = member.Pod?.TrustedKeys;
         var doesTemplateAccept = templateTrust is null || ContainsKey(templateTrust, issuer);
         var doesPodAccept = podTrust is null || ContainsKey(podTrust, issuer);
         return doesTemplateAccept && doesPodAccept;

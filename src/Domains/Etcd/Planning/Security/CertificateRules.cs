@@ -18,16 +18,16 @@ internal static class CertificateRules
     /// <summary>
     /// Issues missing certificates and renews expiring ones. These steps do not change etcd, so they skip the quorum safety checks.
     /// </summary>
-    public static Decision<EtcdStep>? IssueCertificates(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideCertificateIssuance(EtcdPlanningContext context)
     {
-        if (context.Accepted.Transport.Trust is null)
+        if (context.Accepted.Transport.TrustBundle is null)
         {
             return null;
         }
 
         if (context.Live.Certificates is not { } certificates)
         {
-            return new Blocked(BlockUnmanagedSecrets());
+            return new Blocked(CreateUnmanagedSecretsBlocker());
         }
 
         if (CertificateNeeds.FromContext(context) is not { Authority.IsAbsent: false } needs)
@@ -37,7 +37,7 @@ internal static class CertificateRules
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        return AuthorityRules.RotateAuthority(context, needs, needs.Authority) ?? DecideNextCertificate(context, needs, certificates);
+        return AuthorityRules.DecideRotation(context, needs, needs.Authority) ?? DecideNextCertificate(context, needs, certificates);
     }
 
     private static Decision<EtcdStep>? DecideNextCertificate(
@@ -48,7 +48,7 @@ internal static class CertificateRules
     {
         if (needs.FindNextStep() is { } step)
         {
-            if (CheckNameCoverage(context, step) is not { } blocker)
+            if (DecideNameCoverageBlocker(context, step) is not { } blocker)
             {
                 return new Act(step);
             }
@@ -60,14 +60,16 @@ internal static class CertificateRules
             }
         }
 
-        return needs.FirstWithoutCertificate is { } member ? DecideForMissingCertificate(context, needs.Authority, member.Index) : null;
+        return needs.FirstMemberWithoutCertificate is { } member
+            ? DecideForMissingCertificate(context, needs.Authority, member.Index)
+            : null;
     }
 
     /// <summary>
     /// Renews certificates even while other changes to the cluster are blocked or postponed, because members and clients reject expired
     /// certificates.
     /// </summary>
-    public static Act? RenewExpiring(EtcdPlanningContext context)
+    public static Act? DecideCertificateRenewal(EtcdPlanningContext context)
     {
         if (context.Live.Record?.ClusterId is null)
         {
@@ -80,7 +82,7 @@ internal static class CertificateRules
             return null;
         }
 
-        var renewal = needs.ListRenewals().FirstOrDefault(step => CheckNameCoverage(context, step) is null);
+        var renewal = needs.ListRenewals().FirstOrDefault(step => DecideNameCoverageBlocker(context, step) is null);
         return renewal is null ? null : new Act(renewal);
     }
 
@@ -90,13 +92,13 @@ internal static class CertificateRules
     /// </summary>
     private static Decision<EtcdStep> DecideForMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
         context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == index && context.CanCancelIntent
-            ? ClearIntent(context, $"{context.GetName(index)} will join once it has a certificate that the other members trust")
-            : AuthorityRules.BlockUnusable(context, authority);
+            ? DecideIntentRemoval(context, $"{context.GetName(index)} will join once it has a certificate that the other members trust")
+            : AuthorityRules.CreateUnusableAuthorityBlocker(context, authority);
 
     /// <summary>
     /// Returns a decision to wait or block if a new member cannot get a certificate that the other members accept. Otherwise returns null.
     /// </summary>
-    public static Decision<EtcdStep>? CheckNewMember(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideNewMemberCertificateHold(EtcdPlanningContext context)
     {
         if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
@@ -106,11 +108,11 @@ internal static class CertificateRules
         var newMember = new CertificateHolder.Member(context.Record.NextIndex);
         if (needs.PlanTrustedCertificate(newMember) is { } certificate)
         {
-            return CheckNameCoverage(context, certificate);
+            return DecideNameCoverageBlocker(context, certificate);
         }
 
         return authority.Error is not null || context.Accepted.Spec.Storage is MemberStorage.Ephemeral
-            ? AuthorityRules.BlockUnusable(context, authority)
+            ? AuthorityRules.CreateUnusableAuthorityBlocker(context, authority)
             : new Progress(
                 $"all members and clients to trust the CA that will sign the certificate for {context.GetName(newMember.Index)}"
             );
@@ -120,7 +122,7 @@ internal static class CertificateRules
     /// Returns a blocker if certificates cannot be issued for the restored cluster that will replace this cluster. Otherwise returns null.
     /// The current members keep running while the restore is blocked.
     /// </summary>
-    public static Blocked? CheckRestoredCluster(EtcdPlanningContext context, EtcdSpec spec)
+    public static Blocked? DecideRestoredClusterBlocker(EtcdPlanningContext context, EtcdSpec spec)
     {
         if (spec.Tls is not { } tls)
         {
@@ -129,11 +131,12 @@ internal static class CertificateRules
 
         if (context.Live.Certificates is not { } certificates)
         {
-            return new Blocked(BlockUnmanagedSecrets());
+            return new Blocked(CreateUnmanagedSecretsBlocker());
         }
 
-        var isAuthorityReplaced = tls is { ExternalSecret: null, Rotate: { } rotation } && rotation != certificates.OfSuccessor?.Rotation;
-        return certificates.OfSuccessor is { Error: { } error } && !isAuthorityReplaced
+        var isAuthorityReplaced =
+            tls is { ExternalSecret: null, Rotate: { } rotation } && rotation != certificates.SuccessorAuthority?.Rotation;
+        return certificates.SuccessorAuthority is { Error: { } error } && !isAuthorityReplaced
             ? new(
                 EtcdBlockers.AuthorityUnusable,
                 $"cannot issue certificates for the restored cluster, so the current members keep running: {error}",
@@ -143,7 +146,7 @@ internal static class CertificateRules
     }
 
     /// <summary>Deletes the certificate of a removed member or user, so that the unused private key cannot leak.</summary>
-    public static Act? DeleteOrphanedCertificate(EtcdPlanningContext context)
+    public static Act? DecideOrphanedCertificateDeletion(EtcdPlanningContext context)
     {
         if (context.Live.Certificates is not { } certificates)
         {
@@ -152,8 +155,10 @@ internal static class CertificateRules
 
         CertificateHolder[] orphans =
         [
-            .. certificates.Members.Keys.Except(CertificateNeeds.ListMembers(context)).Select(index => new CertificateHolder.Member(index)),
-            .. certificates.Users.Keys.Except(CertificateNeeds.ListUsers(context)).Select(user => new CertificateHolder.User(user)),
+            .. certificates
+                .Members.Keys.Except(CertificateNeeds.ListMemberIndexes(context))
+                .Select(index => new CertificateHolder.Member(index)),
+            .. certificates.Users.Keys.Except(CertificateNeeds.ListUserNames(context)).Select(user => new CertificateHolder.User(user)),
         ];
         return orphans is [var orphan, ..] ? new(new EtcdStep.DeleteCertificate(orphan)) : null;
     }
@@ -162,7 +167,7 @@ internal static class CertificateRules
     /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
     /// two minutes to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
     /// </summary>
-    public static Progress? AwaitCertificateReload(EtcdPlanningContext context)
+    public static Progress? DecideCertificateReloadWait(EtcdPlanningContext context)
     {
         if (context.Live.Certificates is not { } certificates)
         {
@@ -183,7 +188,7 @@ internal static class CertificateRules
     private static bool CanReloadCertificate(EtcdPlanningContext context, int index) =>
         context.FindMember(index) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
 
-    public static Blocker BlockUnmanagedSecrets() =>
+    public static Blocker CreateUnmanagedSecretsBlocker() =>
         new(
             EtcdBlockers.SecretsNotManaged,
             "spec.tls requires Secrets to store the certificates, but the operator is not configured to manage Secrets",
@@ -194,7 +199,7 @@ internal static class CertificateRules
     /// Returns a blocker if a user-supplied certificate does not cover all DNS names of a member. A member verifies a connecting peer by
     /// resolving the names in the peer's certificate. Clients verify the name that they connect to.
     /// </summary>
-    public static Blocked? CheckNameCoverage(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
+    public static Blocked? DecideNameCoverageBlocker(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
     {
         if (step.Holder is not CertificateHolder.Member { Index: var index })
         {

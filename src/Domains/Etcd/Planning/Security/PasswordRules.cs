@@ -14,20 +14,20 @@ internal static class PasswordRules
     /// Returns true if authentication must not be enabled yet, because a misspelled Secret name would lock out running applications. A
     /// cluster without data has no such applications, so a new cluster is protected from the start.
     /// </summary>
-    public static bool PostponesEnabling(EtcdPlanningContext context) =>
-        context is { Record.HasAuth: false, Live.Auth.IsOn: false }
+    public static bool MustPostponeAuthentication(EtcdPlanningContext context) =>
+        context is { Record.HasAuth: false, Live.Auth.IsEnabled: false }
         && ListPasswordFailures(context).Any()
         && context.Statuses.Any(status => status.Revision > EmptyRevision);
 
     /// <summary>
     /// Returns true if an unusable Secret keeps the operator from enabling authentication or from setting a user's first password.
     /// </summary>
-    public static bool IsAnyPending(EtcdPlanningContext context) =>
-        PostponesEnabling(context)
+    public static bool IsAnyPasswordPending(EtcdPlanningContext context) =>
+        MustPostponeAuthentication(context)
         || ListPasswordFailures(context).Any(failure => context.Live.Auth!.FindUser(failure.User.Name)?.Password is null);
 
     /// <summary>Reports unusable Secrets. This rule runs after the rules that change members, so that it blocks no repair.</summary>
-    public static Blocked? ReportUnusable(EtcdPlanningContext context)
+    public static Blocked? DecideUnusablePasswordBlocker(EtcdPlanningContext context)
     {
         if (ListPasswordFailures(context).ToArray() is not [var firstFailure, .. var otherFailures])
         {
@@ -36,7 +36,9 @@ internal static class PasswordRules
 
         var alsoAffected =
             otherFailures.Length == 0 ? "" : $" (also affected: {string.Join(", ", otherFailures.Select(failure => failure.User.Name))})";
-        var effect = PostponesEnabling(context) ? "Authentication is not enabled yet" : "Existing users keep their current credentials";
+        var effect = MustPostponeAuthentication(context)
+            ? "Authentication is not enabled yet"
+            : "Existing users keep their current credentials";
         if (firstFailure.Error.IsLoginError)
         {
             return new(

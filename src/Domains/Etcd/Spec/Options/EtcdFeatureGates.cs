@@ -49,7 +49,7 @@ internal static class EtcdFeatureGates
     }
 
     /// <param name="flagValue">The value of the Boolean flag. Null counts as true.</param>
-    public static string? FindReplacement(string flag, string? flagValue, EtcdVersion version)
+    public static string? FindGateSettingForFlag(string flag, string? flagValue, EtcdVersion version)
     {
         var replacementGate = Gates.FirstOrDefault(gate => gate.LegacyFlag is not null && IsSameFlag(flag, gate.LegacyFlag));
         if (replacementGate is null || replacementGate.FirstMinor > version.Minor)
@@ -67,7 +67,7 @@ internal static class EtcdFeatureGates
     /// Suggests the Boolean flags to use instead of <c>feature-gates</c> in an etcd release that does not support feature gates. Returns
     /// null if any of the specified gates has no equivalent flag in that release.
     /// </summary>
-    public static string? SuggestFlags(string flag, string? flagValue, EtcdVersion version)
+    public static string? SuggestLegacyFlags(string flag, string? flagValue, EtcdVersion version)
     {
         if (flag != Flag || flagValue is null)
         {
@@ -99,7 +99,7 @@ internal static class EtcdFeatureGates
         return lastSetting is null ? null : EtcdFlagValueValidator.IsTrue(lastSetting.Value ?? "");
     }
 
-    public static string? FindByFlag(string flag) =>
+    public static string? FindGateNameForFlag(string flag) =>
         Gates.Where(gate => gate.LegacyFlag == flag).Select(gate => gate.Name).FirstOrDefault();
 
     private static IEnumerable<string> ListSupportedGateNames(EtcdVersion version) =>

@@ -59,7 +59,7 @@ internal static class EtcdFlagConflicts
             return new(flag, $"duplicates the {alternateName} flag", "Remove this flag");
         }
 
-        var gate = EtcdFeatureGates.FindByFlag(flag);
+        var gate = EtcdFeatureGates.FindGateNameForFlag(flag);
         var isGateSet = gate is not null && EtcdFlags.Supports(version, EtcdFeatureGates.Flag) && FindGateState(flags, gate) is not null;
         return isGateSet ? new(flag, $"duplicates the {gate} feature gate", "Remove this flag") : null;
     }

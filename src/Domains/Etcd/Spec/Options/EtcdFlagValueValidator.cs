@@ -27,14 +27,14 @@ internal static partial class EtcdFlagValueValidator
     /// Checks a flag's value for an etcd release. If the release rejects the value, returns a description of the valid values. Returns null
     /// if the value is valid or the flag is unknown.
     /// </summary>
-    public static string? FindError(string name, string value, EtcdVersion version) =>
-        name switch
+    public static string? FindError(string flagName, string value, EtcdVersion version) =>
+        flagName switch
         {
             EtcdFeatureGates.Flag => EtcdFeatureGates.FindError(value, version),
             V2Deprecation => FindChoiceError(ListDeprecationStages(version), value),
             "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsZeroDuration(value) =>
                 "Specify a duration greater than 0, such as 1m",
-            _ => FindChoiceOrTypeError(name, value),
+            _ => FindChoiceOrTypeError(flagName, value),
         };
 
     private static string? FindChoiceOrTypeError(string flagName, string value)
@@ -48,8 +48,8 @@ internal static partial class EtcdFlagValueValidator
         return isValidLogLevel || value.Length == 0 ? null : FindChoiceError(choices, value);
     }
 
-    public static string? FindWarning(string name, string value) =>
-        name switch
+    public static string? FindWarning(string flagName, string value) =>
+        flagName switch
         {
             "enable-v2" when IsTrue(value) => "data written through the v2 API prevents etcd 3.6 from starting "
                 + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",

@@ -15,7 +15,7 @@ internal static partial class EtcdFlags
 
     /// <param name="name">The flag's name without leading dashes.</param>
     /// <param name="value">The flag's value, or null if the value is irrelevant.</param>
-    public static string? FindError(string name, EtcdVersion version, string? value = null)
+    public static string? FindUnsupportedFlagError(string name, EtcdVersion version, string? value = null)
     {
         var flag = FlagsByName.GetValueOrDefault(name);
         if (flag is not null && flag.IsSupportedBy(version))
@@ -40,7 +40,7 @@ internal static partial class EtcdFlags
             return $". Use {successorName}, which is the flag's name in this version";
         }
 
-        return EtcdFeatureGates.FindReplacement(flagName, value, version) is { } gateSetting
+        return EtcdFeatureGates.FindGateSettingForFlag(flagName, value, version) is { } gateSetting
             ? $" and would fail to start. The flag was replaced by a feature gate. Use {gateSetting}"
             : null;
     }
@@ -55,14 +55,14 @@ internal static partial class EtcdFlags
 
         if (knownFlag.FirstMinor > version.Minor)
         {
-            var fix = EtcdFeatureGates.SuggestFlags(flagName, value, version) ?? "Remove the flag";
+            var fix = EtcdFeatureGates.SuggestLegacyFlags(flagName, value, version) ?? "Remove the flag";
             return $", which was added in 3.{knownFlag.FirstMinor}. {fix}";
         }
 
         return $" and would fail to start. Remove this obsolete flag (see {EtcdReleases.Find(version)?.Source})";
     }
 
-    public static ImmutableSortedDictionary<string, string> FilterSupported(
+    public static ImmutableSortedDictionary<string, string> RemoveInvalidAndConflictingFlags(
         EtcdVersion version,
         ImmutableSortedDictionary<string, string> flags
     )
@@ -97,7 +97,7 @@ internal static partial class EtcdFlags
     private static string SuggestSimilarFlag(string unknownName, EtcdVersion version)
     {
         var supportedNames = FlagsByName.Values.Where(flag => flag.IsSupportedBy(version)).Select(flag => flag.Name);
-        var unreservedNames = supportedNames.Where(name => EtcdOwnedFlags.FindAdvice(name) is null).ToArray();
+        var unreservedNames = supportedNames.Where(name => EtcdOwnedFlags.FindAdviceIfReserved(name) is null).ToArray();
         return Specs.Reading.NearestName.Find(unknownName, unreservedNames) is { } nearestName
             ? $"Did you mean {nearestName}?"
             : "Run etcd --help to list the supported flags";

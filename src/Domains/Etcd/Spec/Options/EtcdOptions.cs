@@ -8,7 +8,7 @@ public sealed record EtcdOptions
     public static readonly EtcdOptions None = new();
 
     /// <summary>The numeric options. Each entry links a field in <c>fields.txt</c> to a property and an etcd flag.</summary>
-    internal static readonly ImmutableArray<EtcdNumericOption> Numbers =
+    internal static readonly ImmutableArray<EtcdNumericOption> NumericOptions =
     [
         new("snapshotCount", "snapshot-count", options => options.SnapshotCount, (options, value) => options with { SnapshotCount = value })
         {
@@ -67,7 +67,7 @@ public sealed record EtcdOptions
         [
             .. FormatFlag("quota-backend-bytes", QuotaBackendBytes),
             .. FormatCompactionFlags(AutoCompaction),
-            .. Numbers.Where(option => !option.HasOwnDefault).SelectMany(option => FormatFlag(option.Flag, option.GetValue(this))),
+            .. NumericOptions.Where(option => !option.HasOwnDefault).SelectMany(option => FormatFlag(option.Flag, option.GetValue(this))),
             .. ExtraFlags.Select(flag => $"--{flag.Key}={flag.Value}"),
         ];
 

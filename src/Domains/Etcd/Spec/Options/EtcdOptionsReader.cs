@@ -22,7 +22,7 @@ internal static partial class EtcdOptionsReader
         }
 
         var options = new EtcdOptions { QuotaBackendBytes = ReadQuotaBytes(section), AutoCompaction = ReadCompaction(section) };
-        foreach (var numericOption in EtcdOptions.Numbers)
+        foreach (var numericOption in EtcdOptions.NumericOptions)
         {
             options = numericOption.WithValue(options, section[numericOption.Name].WholeNumber);
         }
@@ -99,7 +99,7 @@ internal static partial class EtcdOptionsReader
                 var message = $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}";
                 flagsSection.Findings.AddError(flagEntry.Key.Location, path, message, EtcdValidationRules.OptionValue);
             }
-            else if (EtcdOwnedFlags.FindAdvice(name) is { } advice)
+            else if (EtcdOwnedFlags.FindAdviceIfReserved(name) is { } advice)
             {
                 flagsSection.Findings.AddError(
                     flagEntry.Key.Location,
@@ -149,7 +149,7 @@ internal static partial class EtcdOptionsReader
             return EtcdForeignFieldNames.FindFieldHint(field);
         }
 
-        return EtcdOwnedFlags.FindAdvice(flag) ?? $"use extraFlags: {{{flag}: …}} to set an etcd flag";
+        return EtcdOwnedFlags.FindAdviceIfReserved(flag) ?? $"use extraFlags: {{{flag}: …}} to set an etcd flag";
     }
 
     /// <summary>
@@ -171,7 +171,7 @@ internal static partial class EtcdOptionsReader
             return;
         }
 
-        if (EtcdFlags.FindError(name, version, value.Text) is { } error)
+        if (EtcdFlags.FindUnsupportedFlagError(name, version, value.Text) is { } error)
         {
             // Report a warning instead of an error if the etcd patch version is newer than any that the operator knows, because that
             // version may have added the flag.

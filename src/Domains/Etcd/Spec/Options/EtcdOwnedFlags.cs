@@ -10,7 +10,7 @@ internal static class EtcdOwnedFlags
     [
         ("quota-backend-bytes", "use options.quotaBackendBytes instead"),
         ("auto-compaction-", "use options.autoCompaction instead"),
-        .. EtcdOptions.Numbers.Select(option => (option.Flag, $"use options.{option.Name} instead")),
+        .. EtcdOptions.NumericOptions.Select(option => (option.Flag, $"use options.{option.Name} instead")),
         ("name", "the operator assigns member names"),
         ("data-dir", "etcd must store its data on the member's volume"),
         ("wal-dir", "etcd must store its data on the member's volume"),
@@ -43,7 +43,7 @@ internal static class EtcdOwnedFlags
     ];
 
     /// <summary>Returns the suggested fix for a manifest that sets a reserved flag. Returns null if the flag is not reserved.</summary>
-    public static string? FindAdvice(string flag)
+    public static string? FindAdviceIfReserved(string flag)
     {
         foreach (var (pattern, advice) in ReservedFlags)
         {

@@ -27,7 +27,7 @@ public abstract record CertificateHolder
 
         internal override string Describe(EtcdNames names) => names.GetMemberName(Index);
 
-        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateMemberRequest(desired, Index);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateMemberCertificateRequest(desired, Index);
 
         internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Members.GetValueOrDefault(Index);
 

@@ -15,7 +15,7 @@ public abstract partial record EtcdStep
     public sealed record CreateAuthority : EtcdStep
     {
         /// <summary>True if the step replaces an existing CA because that CA is unusable or not yet in use.</summary>
-        public bool Anew { get; init; }
+        public bool ReplacesExistingCa { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
             new()
@@ -35,7 +35,7 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var secretName = execution.Names.Authority;
             var desired = execution.Accepted;
-            var secretToKeep = Anew
+            var secretToKeep = ReplacesExistingCa
                 ? null
                 : await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(secretName), cancellationToken);
             if (secretToKeep is not null)
@@ -44,8 +44,8 @@ public abstract partial record EtcdStep
             }
 
             var authority = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
-            var trustBundle = $"{authority.Certificate}\n{desired.Transport.Trust}";
-            var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trustBundle, previous: null, desired.Spec.Tls?.Rotate);
+            var trustBundle = $"{authority.Certificate}\n{desired.Transport.TrustBundle}";
+            var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trustBundle, previousCa: null, desired.Spec.Tls?.Rotate);
             await objects.ApplyAsync(objects.Kinds.Secrets, secret, cancellationToken);
             return Done;
         }

@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
     public sealed record IssueCertificate(CertificateHolder Holder) : EtcdStep
     {
         /// <summary>True if the previous CA must sign the certificate, because members or clients may not trust the new CA yet.</summary>
-        public bool ByFormer { get; init; }
+        public bool IsSignedByPreviousCa { get; init; }
 
         /// <summary>
         /// The name of the Secret that holds an externally issued certificate and its key. The step copies both from this Secret. Null if
@@ -26,7 +26,7 @@ public abstract partial record EtcdStep
         public string? From { get; init; }
 
         /// <summary>Whether the step updates only the holder's trust bundle and keeps the certificate.</summary>
-        public bool TrustAlone { get; init; }
+        public bool UpdatesOnlyTrustBundle { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
             new()
@@ -43,7 +43,7 @@ public abstract partial record EtcdStep
 
         private bool ChangesServerAuthority(EtcdLive before)
         {
-            if (Holder is not CertificateHolder.Member || ByFormer)
+            if (Holder is not CertificateHolder.Member || IsSignedByPreviousCa)
             {
                 return false;
             }
@@ -53,16 +53,16 @@ public abstract partial record EtcdStep
                 return false;
             }
 
-            var servesTls = before.Members.Any(member => member.StatefulSet is { Clients: not TlsMode.Disabled });
+            var servesTls = before.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Disabled });
             var newIssuer = certificates.ProvidedForMembers?.Issuer ?? authority.KeyId;
             return servesTls
-                && authority is { Replaced.IsEmpty: false }
+                && authority is { ReplacedAtByKeyId.IsEmpty: false }
                 && certificates.Members.Values.Any(leaf => leaf.Issuer != newIssuer);
         }
 
         private string DescribeAction(EtcdNames names)
         {
-            if (TrustAlone)
+            if (UpdatesOnlyTrustBundle)
             {
                 return $"update the trusted CAs for {Holder.Describe(names)} in Secret {Holder.GetSecretName(names)}";
             }
@@ -88,13 +88,16 @@ public abstract partial record EtcdStep
 
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
             var isMember = Holder is CertificateHolder.Member;
-            if (From is not null && ExternalCertificateValidator.Check(secret, isMember, execution.Now).Error is { } error)
+            if (
+                From is not null
+                && ExternalCertificateValidator.ValidateAndFindSigningCa(secret, isMember, execution.Now).Error is { } error
+            )
             {
                 return new StepOutcome.NotYet(error);
             }
 
             var lifetime = (desired.Spec.Tls ?? new()).Duration;
-            var reusesCertificate = TrustAlone || From is not null;
+            var reusesCertificate = UpdatesOnlyTrustBundle || From is not null;
             var certificate = reusesCertificate
                 ? sourceKeyPair
                 : CertificateAuthority.Issue(sourceKeyPair, Holder.CreateRequest(desired), lifetime, execution.Now);
@@ -105,7 +108,7 @@ public abstract partial record EtcdStep
                     Holder.GetSecretName(names),
                     (Holder as CertificateHolder.Member)?.Index,
                     certificate,
-                    desired.Transport.Trust!,
+                    desired.Transport.TrustBundle!,
                     TrustHistory.FromAuthority(execution.Live.Certificates!.Authority!, execution.Now)
                 ),
                 cancellationToken
@@ -114,21 +117,21 @@ public abstract partial record EtcdStep
         }
 
         private KeyPair? ReadSourceKeyPair(EtcdExecution execution, V1Secret sourceSecret) =>
-            ByFormer ? execution.FindPreviousCa(sourceSecret) : CertificateSecret.ReadKeyPair(sourceSecret);
+            IsSignedByPreviousCa ? execution.FindPreviousCa(sourceSecret) : CertificateSecret.ReadKeyPair(sourceSecret);
 
         private string GetSourceSecretName(EtcdExecution execution)
         {
-            if (TrustAlone)
+            if (UpdatesOnlyTrustBundle)
             {
                 return Holder.GetSecretName(execution.Names);
             }
 
-            if (ByFormer)
+            if (IsSignedByPreviousCa)
             {
                 return execution.Names.Authority;
             }
 
-            return From ?? execution.Authority;
+            return From ?? execution.SigningCaSecretName;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
@@ -139,7 +142,7 @@ public abstract partial record EtcdStep
                 FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live));
             var certificate = issuedCertificate with
             {
-                Trusted = authority.Trusted,
+                TrustedKeys = authority.TrustedKeys,
                 IsLoaded = Holder is CertificateHolder.Operator,
                 Rotation = Holder is CertificateHolder.Operator ? authority.Rotation : null,
             };
@@ -152,7 +155,7 @@ public abstract partial record EtcdStep
         /// </summary>
         private CertificateLive? FindReusedCertificate(CertificatesLive certificates, EtcdNames names)
         {
-            if (TrustAlone)
+            if (UpdatesOnlyTrustBundle)
             {
                 return Holder.FindCertificate(certificates);
             }
@@ -173,10 +176,10 @@ public abstract partial record EtcdStep
         private CertificateLive SimulateSigning(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted)
         {
             var newSerial = $"{Holder.FindCertificate(certificates)?.Serial}+";
-            var previousKeyId = authority.Former ?? authority.KeyId;
-            var issuerKeyId = ByFormer ? previousKeyId : authority.KeyId;
+            var previousKeyId = authority.PreviousSignerKeyId ?? authority.KeyId;
+            var issuerKeyId = IsSignedByPreviousCa ? previousKeyId : authority.KeyId;
             var subjectNames = From is null ? Holder.CreateRequest(accepted).AllNames : "";
-            return new(newSerial, issuerKeyId, subjectNames, authority.Trusted)
+            return new(newSerial, issuerKeyId, subjectNames, authority.TrustedKeys)
             {
                 IsAnonymous = Holder is CertificateHolder.User { IsAnonymous: true },
             };

@@ -35,7 +35,7 @@ public abstract partial record EtcdStep
             var desired = execution.Accepted;
             var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
-            var remainingAuthority = authority.Without(Authorities.Keys);
+            var remainingAuthority = authority.WithoutTrustedKeys(Authorities.Keys);
             var operatorSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken);
             var operatorKeyPair = operatorSecret is null ? null : CertificateSecret.ReadKeyPair(operatorSecret);
             if (operatorKeyPair is null)
@@ -48,7 +48,7 @@ public abstract partial record EtcdStep
             var caSecret = ownsCa ? await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) : null;
             if (caSecret is not null && CertificateSecret.ReadKeyPair(caSecret) is { } signer)
             {
-                var previousCa = remainingAuthority.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
+                var previousCa = remainingAuthority.PreviousSignerKeyId is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
                 var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);
                 var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(desired, signer, remainingAuthority.Bundle, previousCa, rotation);
                 await objects.ApplyAsync(secrets, updatedCaSecret, cancellationToken);
@@ -56,7 +56,7 @@ public abstract partial record EtcdStep
 
             var history = TrustHistory.FromAuthority(remainingAuthority, execution.Now) with
             {
-                Retired = [.. authority.Retired.Keys, .. Authorities.Keys],
+                Retired = [.. authority.RetiredKeys.Keys, .. Authorities.Keys],
             };
             await objects.ApplyAsync(
                 secrets,
@@ -76,13 +76,13 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var certificates = live.Certificates!;
-            var authority = certificates.Authority!.Without(Authorities.Keys);
+            var authority = certificates.Authority!.WithoutTrustedKeys(Authorities.Keys);
             return live with
             {
                 Certificates = certificates with
                 {
                     Authority = authority,
-                    Operator = certificates.Operator is { } certificate ? certificate with { Trusted = authority.Trusted } : null,
+                    Operator = certificates.Operator is { } certificate ? certificate with { TrustedKeys = authority.TrustedKeys } : null,
                 },
             };
         }

@@ -42,7 +42,7 @@ public abstract partial record EtcdStep
             }
 
             var newCa = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
-            var trustBundle = $"{newCa.Certificate}\n{desired.Transport.Trust}";
+            var trustBundle = $"{newCa.Certificate}\n{desired.Transport.TrustBundle}";
             var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(desired, newCa, trustBundle, previousCa, desired.Spec.Tls?.Rotate);
             await objects.ApplyAsync(objects.Kinds.Secrets, updatedCaSecret, cancellationToken);
             return Done;

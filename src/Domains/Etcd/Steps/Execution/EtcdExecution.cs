@@ -40,7 +40,7 @@ internal sealed record EtcdExecution(
     public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
     /// <summary>The name of the Secret with the CA that signs the cluster's certificates.</summary>
-    public string Authority => Accepted.Spec.Tls?.Issuer ?? Names.Authority;
+    public string SigningCaSecretName => Accepted.Spec.Tls?.Issuer ?? Names.Authority;
 
     /// <summary>
     /// Returns the key pair of the previous CA from the operator-managed Secret. If the cluster has switched to external certificates or an
@@ -58,13 +58,13 @@ internal sealed record EtcdExecution(
     /// <summary>
     /// Returns a voter that served a linearizable read in the last observation, preferring the leader. Returns null if no voter did.
     /// </summary>
-    public IEtcdEndpoint? FindVoter(int? except = null) => ListVoters(except).FirstOrDefault();
+    public IEtcdEndpoint? FindVoter(int? excludedIndex = null) => ListVoters(excludedIndex).FirstOrDefault();
 
     /// <summary>Returns the voters that served a linearizable read in the last observation, starting with the leader.</summary>
     /// <remarks>Voters of an imported cluster are listed last, because they are about to be removed.</remarks>
-    public IEnumerable<IEtcdEndpoint> ListVoters(int? except = null)
+    public IEnumerable<IEtcdEndpoint> ListVoters(int? excludedIndex = null)
     {
-        var servingMembers = Live.Members.Where(member => member.Index != except && ServesLinearizableReads(member));
+        var servingMembers = Live.Members.Where(member => member.Index != excludedIndex && ServesLinearizableReads(member));
         var leaderFirst = servingMembers.OrderByDescending(ClaimsLeadership).ThenBy(member => member.Index);
         var managedEndpoints = leaderFirst.Select(member => GetEndpoint(member.Index));
         var foreignEndpoints = Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.GetEndpoint(member.Url));
@@ -72,7 +72,7 @@ internal sealed record EtcdExecution(
     }
 
     private static bool ServesLinearizableReads(MemberLive member) =>
-        member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true };
+        member.Endpoint is EndpointLive.Reachable { Status.ServesLinearizableReads: true };
 
     private static bool ClaimsLeadership(MemberLive member) =>
         member.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId == status.MemberId;

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// Adds the <see cref="PruneProtection"/> annotations to existing objects. These are the objects of earlier operator releases, and the PVCs
 /// that StatefulSets create from their immutable templates. This is not a planner step, because the objects of suspended clusters, of
 /// clusters without a manifest and of deleted clusters need the protection too. Pods are left to
-/// <see cref="OwnedObjects.ProtectPodAsync"/>.
+/// <see cref="OwnedObjects.ProtectPodFromPruningAsync"/>.
 /// </summary>
 internal sealed partial class PruneProtector(
     OwnedObjects objects,
@@ -108,14 +108,14 @@ internal sealed partial class PruneProtector(
     private bool IsUnprotected(IKubernetesObject<V1ObjectMeta> resource) =>
         resource.Metadata.DeletionTimestamp is null
         && resource.GetLabel(ObjectLabels.Application) is EtcdLabels.Application or EtcdLabels.ToolApplication
-        && PruneProtection.FindMissing(resource.Metadata.Annotations).Count > 0
+        && PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations).Count > 0
         && Ownership.IsOwned(resource.Metadata, owner);
 
     private async Task AddMissingAnnotationsAsync<T>(WritableKind<T> kind, T resource, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(resource);
-        var annotations = PruneProtection.FindMissing(resource.Metadata.Annotations);
+        var annotations = PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations);
         try
         {
             await objects.PatchAsync(kind, key, owner, new { metadata = new { annotations } }, cancellationToken);

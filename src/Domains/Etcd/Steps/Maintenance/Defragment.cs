@@ -27,7 +27,7 @@ public abstract partial record EtcdStep
                 Undo = "not needed, because defragmentation frees only unused space",
                 IsMinor = false,
                 // The manifest's maintenance schedule counts as a maintenance window.
-                IsDisruptive = before.MaintenanceDue is null,
+                IsDisruptive = before.MaintenanceDueAt is null,
             };
 
         /// <remarks>
@@ -54,7 +54,7 @@ public abstract partial record EtcdStep
             }
 
             var record = originalRecord;
-            if (execution.Live.MaintenanceDue is not null)
+            if (execution.Live.MaintenanceDueAt is not null)
             {
                 record = record with { Defragmented = (record.Defragmented ?? new([])).With(Index) };
             }

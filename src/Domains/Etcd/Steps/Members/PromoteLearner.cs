@@ -64,7 +64,7 @@ public abstract partial record EtcdStep
 
             return member with
             {
-                Endpoint = new EndpointLive.Reachable(status with { IsLearner = false, LinearizableRead = true }),
+                Endpoint = new EndpointLive.Reachable(status with { IsLearner = false, ServesLinearizableReads = true }),
                 Pod = member.Pod is { Terminating: false } pod ? pod with { Ready = true } : member.Pod,
             };
         }

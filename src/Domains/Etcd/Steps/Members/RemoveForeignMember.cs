@@ -59,8 +59,8 @@ public abstract partial record EtcdStep
             return live with
             {
                 Import = import,
-                Membership = live.Membership?.Without(Member.Id),
-                Settled = false,
+                Membership = live.Membership?.WithoutMember(Member.Id),
+                IsSettled = false,
             };
         }
     }

@@ -31,7 +31,7 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             // Send the request to another voter, because a member stops responding as soon as it is removed.
-            if (execution.FindVoter(except: Index) is not { } voter)
+            if (execution.FindVoter(excludedIndex: Index) is not { } voter)
             {
                 return NoVoter;
             }
@@ -69,13 +69,13 @@ public abstract partial record EtcdStep
                 return live;
             }
 
-            var unreachable = new EndpointLive.Unreachable(BeyondGrace: false);
+            var unreachable = new EndpointLive.Unreachable(IsBeyondGrace: false);
             var afterRemoval = EtcdModel.ChangeMember(
                 live,
                 removedMember.Index,
                 member => member with { Entry = null, Endpoint = unreachable }
             );
-            return afterRemoval with { Membership = live.Membership?.Without(MemberId), Settled = false };
+            return afterRemoval with { Membership = live.Membership?.WithoutMember(MemberId), IsSettled = false };
         }
     }
 }

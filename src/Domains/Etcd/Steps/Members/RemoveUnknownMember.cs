@@ -62,8 +62,8 @@ public abstract partial record EtcdStep
             live with
             {
                 UnknownEntries = live.UnknownEntries.RemoveAll(entry => entry.Id == MemberId),
-                Membership = live.Membership?.Without(MemberId),
-                Settled = false,
+                Membership = live.Membership?.WithoutMember(MemberId),
+                IsSettled = false,
             };
     }
 }

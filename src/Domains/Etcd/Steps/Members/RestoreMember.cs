@@ -11,7 +11,7 @@ public abstract partial record EtcdStep
     /// member can start only from its existing data. The ConfigMap is applied first, so that the member never starts with an unsealed
     /// configuration.
     /// </summary>
-    public sealed record RestoreMember(int Index, bool VoterRole) : EtcdStep
+    public sealed record RestoreMember(int Index, bool HasVoterRole) : EtcdStep
     {
         /// <summary>The cluster's UID, for use when the cluster record is missing. Null if the record provides the UID.</summary>
         public string? Incarnation { get; init; }
@@ -36,7 +36,7 @@ public abstract partial record EtcdStep
             // Leave an existing StatefulSet unchanged. The desired state may have changed, and this step must not perform an update.
             if (execution.FindMember(Index)?.StatefulSet is null)
             {
-                var statefulSet = EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, VoterRole);
+                var statefulSet = EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, HasVoterRole);
                 await execution.Objects.ApplyAsync(execution.Objects.Kinds.StatefulSets, statefulSet, cancellationToken);
             }
 
@@ -51,7 +51,7 @@ public abstract partial record EtcdStep
                     member with
                     {
                         Boot = model.CreateSealedBoot(live, Index) with { Token = Incarnation },
-                        StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, VoterRole),
+                        StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, HasVoterRole),
                         IsSetRefused = false,
                     }
             );

@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
     /// concurrent node drain. In all other cases, the pod is deleted directly.
     /// </summary>
     /// <param name="From">The version that the member reports. Null if the member does not respond.</param>
-    /// <param name="NoReturn">
+    /// <param name="IsIrreversible">
     /// True if this restart raises the cluster version irreversibly, because no other member runs the older minor version.
     /// </param>
-    public sealed record UpdateMember(int Index, EtcdVersion? From, EtcdVersion To, bool NoReturn) : EtcdStep, IGatedStep
+    public sealed record UpdateMember(int Index, EtcdVersion? From, EtcdVersion To, bool IsIrreversible) : EtcdStep, IGatedStep
     {
         /// <inheritdoc cref="EtcdIntent.Update.Pod"/>
         public string? Pod { get; init; }
@@ -48,7 +48,7 @@ public abstract partial record EtcdStep
                     _ => "open connections move to other members",
                 },
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
-                Undo = NoReturn ? null : DescribeUndo(before),
+                Undo = IsIrreversible ? null : DescribeUndo(before),
                 IsMinor = false,
                 IsDisruptive = true,
             };
@@ -75,7 +75,7 @@ public abstract partial record EtcdStep
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
-                var voter = execution.FindVoter(except: Index) ?? execution.FindVoter();
+                var voter = execution.FindVoter(excludedIndex: Index) ?? execution.FindVoter();
                 if (voter is null)
                 {
                     return NoVoter;
@@ -98,8 +98,8 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var names = execution.Names;
             var applicableTarget = desiredTarget.WithStorageFrom(statefulSet);
-            var renderedSet = EtcdRendering.RenderStatefulSet(applicableTarget, Index, statefulSet.VoterRole);
-            if (execution.Accepted.KeepsChanges)
+            var renderedSet = EtcdRendering.RenderStatefulSet(applicableTarget, Index, statefulSet.HasVoterRole);
+            if (execution.Accepted.KeepsManualEdits)
             {
                 renderedSet = await KeepManualEditsAsync(renderedSet, applicableTarget, statefulSet, execution, cancellationToken);
             }
@@ -246,14 +246,14 @@ public abstract partial record EtcdStep
                 return renderedSet;
             }
 
-            var lastAppliedSet = MemberDefaults.RenderAsApplied(desiredTarget, Index, statefulSet.VoterRole, liveSet);
+            var lastAppliedSet = MemberDefaults.RenderAsApplied(desiredTarget, Index, statefulSet.HasVoterRole, liveSet);
             return ManualEditMerger.MergeEdits(renderedSet, lastAppliedSet, liveSet);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var withPeerUrl = IsRepair ? live : model.UpdatePeerUrl(live, Index);
-            return EtcdModel.ChangeMember(withPeerUrl, Index, member => SimulateRestart(member, live, model)) with { Settled = false };
+            return EtcdModel.ChangeMember(withPeerUrl, Index, member => SimulateRestart(member, live, model)) with { IsSettled = false };
         }
 
         private MemberLive SimulateRestart(MemberLive member, EtcdLive live, EtcdModel model)
@@ -262,9 +262,9 @@ public abstract partial record EtcdStep
             var applicableTarget = member.StatefulSet is { } statefulSet ? desiredTarget.WithStorageFrom(statefulSet) : desiredTarget;
             return member with
             {
-                StatefulSet = model.CreateStatefulSet(applicableTarget, Index, member.StatefulSet is { VoterRole: true }),
+                StatefulSet = model.CreateStatefulSet(applicableTarget, Index, member.StatefulSet is { HasVoterRole: true }),
                 Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
-                Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
+                Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
                 Location = member.Location,
             };
         }
@@ -297,7 +297,7 @@ public abstract partial record EtcdStep
                 { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
                 { IsRepair: true } => $"restart {name} with only the pending settings that may cure the outage (version and data are kept)",
                 _ when runningVersion == To => $"restart {name} with the desired configuration (data is kept)",
-                { NoReturn: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
+                { IsIrreversible: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",
             };
 
@@ -309,7 +309,7 @@ public abstract partial record EtcdStep
             }
 
             var isMinorUpgrade = From is { } from && To.HasNewerMinorThan(from);
-            return !NoReturn && isMinorUpgrade && IsLastOfItsMinor(before)
+            return !IsIrreversible && isMinorUpgrade && IsLastOfItsMinor(before)
                 ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }

@@ -48,7 +48,7 @@ public sealed partial record EtcdModel
         }
 
         advancedState = ElectLeader(advancedState);
-        advancedState = advancedState with { Certificates = MarkLoaded(advancedState.Certificates) };
+        advancedState = advancedState with { Certificates = MarkCertificatesLoaded(advancedState.Certificates) };
         var hasChanged =
             !advancedState.Members.SequenceEqual(live.Members)
             || !advancedState.ForeignVoters.SequenceEqual(live.ForeignVoters)
@@ -56,14 +56,14 @@ public sealed partial record EtcdModel
         advancedState = AdvanceSnapshot(advancedState);
         if (hasChanged)
         {
-            return advancedState with { Settled = false };
+            return advancedState with { IsSettled = false };
         }
 
         var areToolsIdle =
             ReferenceEquals(advancedState.Snapshot, live.Snapshot)
             && ReferenceEquals(advancedState.SnapshotClaim, live.SnapshotClaim)
             && ReferenceEquals(advancedState.Restore, live.Restore);
-        return advancedState.Settled && areToolsIdle ? live : advancedState with { Settled = true };
+        return advancedState.IsSettled && areToolsIdle ? live : advancedState with { IsSettled = true };
     }
 
     /// <summary>
@@ -118,7 +118,7 @@ public sealed partial record EtcdModel
         var isPodStopping = member is { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true };
         return member switch
         {
-            _ when isPodStopping => member with { Pod = null, Endpoint = new EndpointLive.Unreachable(BeyondGrace: false) },
+            _ when isPodStopping => member with { Pod = null, Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false) },
             { StatefulSet.Terminating: true } => member with { StatefulSet = null },
             { Claim.Terminating: true, Pod: null } => member with { Claim = null },
             { StatefulSet: not null, Pod: null } => CreatePod(live, member),
@@ -162,7 +162,7 @@ public sealed partial record EtcdModel
     {
         var isPersistent = GetAccepted(live).Spec.Storage is MemberStorage.Persistent;
         // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
-        var isDataLost = member.Boot is { Sealed: true } && member.Claim is null;
+        var isDataLost = member.Boot is { IsSealed: true } && member.Claim is null;
         return member with
         {
             Claim = isPersistent
@@ -173,7 +173,7 @@ public sealed partial record EtcdModel
                 PodPhase.Running,
                 Ready: false,
                 0,
-                member.StatefulSet!.VoterRole,
+                member.StatefulSet!.HasVoterRole,
                 Terminating: false,
                 isDataLost
             )
@@ -182,9 +182,9 @@ public sealed partial record EtcdModel
                 DesiredHash = member.StatefulSet.DesiredHash,
                 Image = member.StatefulSet.Image,
                 HasPeerCertificates = member.StatefulSet.HasPeerCertificates,
-                Trusted = member.StatefulSet.Trusted,
+                TrustedKeys = member.StatefulSet.TrustedKeys,
             },
-            Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
+            Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
         };
     }
 
@@ -208,7 +208,7 @@ public sealed partial record EtcdModel
 
     /// <summary>Returns whether an unresponsive member is expected to respond soon.</summary>
     private bool IsStarting(EtcdLive live, MemberLive member) =>
-        member is { Boot: not null, Pod: { DataLost: false, NodeNotReadyReason: null } }
+        member is { Boot: not null, Pod: { IsDataLost: false, NodeNotReadyReason: null } }
         && MemberHealth.IsUnresponsive(member)
         && !MemberHealth.IsUnresponsiveForLong(member)
         && MayStart(live, member);
@@ -234,7 +234,7 @@ public sealed partial record EtcdModel
             logIndex,
             logIndex,
             entry.IsLearner,
-            LinearizableRead: false,
+            ServesLinearizableReads: false,
             version.ToString(),
             DbSizeBytes: 0,
             Alarms: []

@@ -18,7 +18,11 @@ public sealed partial record EtcdModel
         var newCa = CreateUniqueCa(certificates) with { Rotation = tls?.Rotate };
         return live with
         {
-            Certificates = certificates with { Authority = WithSigner(certificates.Authority, newCa, tls, formerKeyId), Stored = newCa },
+            Certificates = certificates with
+            {
+                Authority = WithSigner(certificates.Authority, newCa, tls, formerKeyId),
+                GeneratedAuthority = newCa,
+            },
         };
     }
 
@@ -26,32 +30,38 @@ public sealed partial record EtcdModel
     /// Returns the certificate state after the TLS settings change. If the new settings select a different CA, no member trusts that CA
     /// yet, and all previous CAs remain trusted.
     /// </summary>
-    internal static CertificatesLive? ApplyTlsChange(CertificatesLive? certificates, EtcdTls? before, EtcdTls? after)
+    internal static CertificatesLive? SimulateTlsChange(CertificatesLive? certificates, EtcdTls? previousTls, EtcdTls? newTls)
     {
         if (certificates is not { Authority: { } authority })
         {
             return certificates;
         }
 
-        if (after is null)
+        if (newTls is null)
         {
-            var formerKeyId = certificates.Stored?.KeyId;
+            var formerKeyId = certificates.GeneratedAuthority?.KeyId;
             return certificates with
             {
-                Authority = authority with { KeyId = "", Error = AuthorityLive.NotNamed, Former = formerKeyId, Leaving = TrustSet.Empty },
+                Authority = authority with
+                {
+                    KeyId = "",
+                    Error = AuthorityLive.NoCaInManifestError,
+                    PreviousSignerKeyId = formerKeyId,
+                    KeysPastOverlap = TrustSet.Empty,
+                },
             };
         }
 
-        if (before is not null && before.ExternalSecret == after.ExternalSecret)
+        if (previousTls is not null && previousTls.ExternalSecret == newTls.ExternalSecret)
         {
-            return certificates with { Authority = authority with { Leaving = FindRetiringCas(authority, after) } };
+            return certificates with { Authority = authority with { KeysPastOverlap = FindRetiringCas(authority, newTls) } };
         }
 
         return certificates with
         {
             ProvidedForMembers = null,
             ProvidedForOperator = null,
-            Authority = SwitchToConfiguredCa(certificates, authority, after),
+            Authority = SwitchToConfiguredCa(certificates, authority, newTls),
         };
     }
 
@@ -59,10 +69,10 @@ public sealed partial record EtcdModel
     {
         if (tls.ExternalSecret is not null)
         {
-            return WithSigner(authority, CreateUniqueCa(certificates), tls, certificates.Stored?.KeyId);
+            return WithSigner(authority, CreateUniqueCa(certificates), tls, certificates.GeneratedAuthority?.KeyId);
         }
 
-        if (certificates.Stored is { } storedCa)
+        if (certificates.GeneratedAuthority is { } storedCa)
         {
             return WithSigner(authority, storedCa, tls, formerKeyId: null);
         }
@@ -72,24 +82,27 @@ public sealed partial record EtcdModel
             KeyId = "",
             Error = null,
             IsAbsent = true,
-            Former = null,
+            PreviousSignerKeyId = null,
             Rotation = null,
         };
     }
 
-    private static AuthorityLive WithSigner(AuthorityLive? before, StoredAuthority signer, EtcdTls? tls, string? formerKeyId)
+    private static AuthorityLive WithSigner(AuthorityLive? previousAuthority, StoredAuthority signer, EtcdTls? tls, string? formerKeyId)
     {
-        var otherCas = before?.Without([signer.KeyId]);
-        var otherKeyIds = otherCas?.Trusted.Keys ?? [];
+        var otherCas = previousAuthority?.WithoutTrustedKeys([signer.KeyId]);
+        var otherKeyIds = otherCas?.TrustedKeys.Keys ?? [];
         var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. otherKeyIds]), signer.Certificate + otherCas?.Bundle)
         {
             Rotation = signer.Rotation,
-            Replaced = otherKeyIds.ToImmutableSortedDictionary(key => key, key => before!.Replaced.GetValueOrDefault(key)),
-            Former = formerKeyId == signer.KeyId ? null : formerKeyId,
-            MustLeaveFormer = tls?.Certificates is not null,
-            Leaving = before?.Leaving ?? TrustSet.Empty,
+            ReplacedAtByKeyId = otherKeyIds.ToImmutableSortedDictionary(
+                key => key,
+                key => previousAuthority!.ReplacedAtByKeyId.GetValueOrDefault(key)
+            ),
+            PreviousSignerKeyId = formerKeyId == signer.KeyId ? null : formerKeyId,
+            MustLeavePreviousSigner = tls?.Certificates is not null,
+            KeysPastOverlap = previousAuthority?.KeysPastOverlap ?? TrustSet.Empty,
         };
-        return authority with { Leaving = FindRetiringCas(authority, tls) };
+        return authority with { KeysPastOverlap = FindRetiringCas(authority, tls) };
     }
 
     /// <summary>
@@ -99,18 +112,19 @@ public sealed partial record EtcdModel
     private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls)
     {
         var hasNoOverlap = tls is { EffectiveOverlap.Ticks: 0 };
-        bool HasOverlapEnded(string keyId) => hasNoOverlap || authority.Replaced[keyId] + tls?.EffectiveOverlap <= authority.ObservedAt;
+        bool HasOverlapEnded(string keyId) =>
+            hasNoOverlap || authority.ReplacedAtByKeyId[keyId] + tls?.EffectiveOverlap <= authority.ObservedAt;
 
-        var expiredKeyIds = authority.Replaced.Keys.Where(HasOverlapEnded);
-        return new([.. expiredKeyIds.Union(authority.Leaving.Keys)]);
+        var expiredKeyIds = authority.ReplacedAtByKeyId.Keys.Where(HasOverlapEnded);
+        return new([.. expiredKeyIds.Union(authority.KeysPastOverlap.Keys)]);
     }
 
     private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {
-        bool IsTrusted(string keyId) => certificates.Authority is { } authority && authority.Trusted.Contains(keyId);
+        bool IsTrusted(string keyId) => certificates.Authority is { } authority && authority.TrustedKeys.Contains(keyId);
 
         var key = FirstKey;
-        while (IsTrusted(key) || certificates.Stored?.KeyId == key)
+        while (IsTrusted(key) || certificates.GeneratedAuthority?.KeyId == key)
         {
             key += "+";
         }
@@ -123,7 +137,7 @@ public sealed partial record EtcdModel
     /// <summary>
     /// Marks all new certificates as loaded by their members and clients. Returns the input state if all certificates are already loaded.
     /// </summary>
-    private static CertificatesLive? MarkLoaded(CertificatesLive? certificates)
+    private static CertificatesLive? MarkCertificatesLoaded(CertificatesLive? certificates)
     {
         if (certificates is null || certificates.Members.Values.Concat(certificates.ClientCertificates).All(leaf => leaf.IsLoaded))
         {

@@ -41,7 +41,7 @@ public sealed partial record EtcdModel
 
     private static EndpointLive WithoutQuorumReads(EndpointLive endpoint) =>
         endpoint is EndpointLive.Reachable { Status: var status }
-            ? new EndpointLive.Reachable(status with { LinearizableRead = false })
+            ? new EndpointLive.Reachable(status with { ServesLinearizableReads = false })
             : endpoint;
 
     /// <summary>
@@ -52,8 +52,8 @@ public sealed partial record EtcdModel
     {
         var statuses = live.Members.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
         var isRestarting = live.Record?.Intent is EtcdIntent.Update;
-        var hasSignOfElection = isRestarting || !statuses.Any(status => status.LinearizableRead);
-        return live is { Membership: null, Settled: false, Record: { } record }
+        var hasSignOfElection = isRestarting || !statuses.Any(status => status.ServesLinearizableReads);
+        return live is { Membership: null, IsSettled: false, Record: { } record }
             && statuses.Length >= Quorum.GetMajority(Math.Max(record.Voters, 2))
             && hasSignOfElection;
     }
@@ -74,7 +74,7 @@ public sealed partial record EtcdModel
         // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
         var isNewCluster = record.ClusterId is null;
         var bootedMembers = live.Members.Where(member => member.Boot is not null);
-        var voters = bootedMembers.Where(member => member.Boot!.Sealed || isNewCluster).ToArray();
+        var voters = bootedMembers.Where(member => member.Boot!.IsSealed || isNewCluster).ToArray();
         var statuses = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
 
         // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
@@ -94,7 +94,14 @@ public sealed partial record EtcdModel
         var withMembership = live with
         {
             Membership = new(clusterId.Value, []),
-            Auth = record.HasAuth && appliedAuth is not null ? AuthLive.Untouched with { IsOn = true, Granted = appliedAuth } : live.Auth,
+            Auth =
+                record.HasAuth && appliedAuth is not null
+                    ? AuthLive.Untouched with
+                    {
+                        IsEnabled = true,
+                        UsersAndRoles = appliedAuth,
+                    }
+                    : live.Auth,
         };
         foreach (var voter in voters)
         {

@@ -23,12 +23,17 @@ public sealed partial record EtcdModel
         var isNewLeader = responsiveVoters.Any(member => member.Id == leaderId && member.Status!.LeaderId != leaderId);
         var withLeader = isNewLeader ? AppointLeader(live, leaderId) : WithLeaderId(live, leaderId);
         EndpointStatus UpdateQuorumReads(EndpointStatus status, ulong? voterId) =>
-            voterId is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status;
+            voterId is not null && status.ServesLinearizableReads != hasQuorum
+                ? status with
+                {
+                    ServesLinearizableReads = hasQuorum,
+                }
+                : status;
 
         return ChangeStatuses(withLeader, UpdateQuorumReads);
     }
 
-    internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { Settled = false };
+    internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { IsSettled = false };
 
     internal static EtcdLive WithLeaderId(EtcdLive live, ulong leaderId) =>
         ChangeStatuses(live, (status, _) => status.LeaderId == leaderId ? status : status with { LeaderId = leaderId });

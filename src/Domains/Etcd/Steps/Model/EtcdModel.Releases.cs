@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public sealed partial record EtcdModel
 {
     /// <summary>The first etcd 3.x minor version that reports its storage version and can convert its data for a downgrade.</summary>
-    private const int FirstWithDowngrade = 6;
+    private const int FirstMinorWithDowngrade = 6;
 
     /// <param name="target">The target version, or null to cancel the downgrade.</param>
     internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
@@ -18,7 +18,7 @@ public sealed partial record EtcdModel
 
     private static MemberLive WithDowngradeTargetIfSupported(MemberLive member, EtcdVersion? target)
     {
-        if (MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade })
+        if (MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstMinorWithDowngrade })
         {
             return member with { Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }) };
         }
@@ -66,7 +66,7 @@ public sealed partial record EtcdModel
     /// </summary>
     private static EndpointStatus WithStorageVersion(EtcdLive live, EndpointStatus status, EtcdVersion version)
     {
-        if (version is { Major: 3, Minor: < FirstWithDowngrade })
+        if (version is { Major: 3, Minor: < FirstMinorWithDowngrade })
         {
             return status;
         }

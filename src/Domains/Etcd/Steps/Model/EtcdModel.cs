@@ -36,14 +36,14 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             StorageClass = (desired.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
             Image = desired.Spec.Image,
             HasPeerCertificates = desired.Transport.HasPeerCertificates,
-            Clients = desired.Transport.Clients,
-            Trusted = desired.Transport.TrustedKeys,
+            ClientTlsMode = desired.Transport.Clients,
+            TrustedKeys = desired.Transport.TrustedKeys,
             TrustDigest = desired.Transport.TrustDigest,
-            Trust = desired.Transport.Trust,
+            TrustBundle = desired.Transport.TrustBundle,
         };
 
     internal BootLive CreateSealedBoot(EtcdLive live, int index) =>
-        new(Sealed: true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
+        new(IsSealed: true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
 
     internal string GetPeerUrl(EtcdLive live, int index) =>
         GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.IsEncrypted(index));
@@ -52,7 +52,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     internal EtcdLive UpdatePeerUrl(EtcdLive live, int index)
     {
         var transport = GetAccepted(live).Transport;
-        var isSwitchingTls = transport.Moving.Contains(index);
+        var isSwitchingTls = transport.IndexesToSwitch.Contains(index);
         var entry = live.Members.FirstOrDefault(member => member.Index == index)?.Entry;
         if (!isSwitchingTls || entry is null)
         {
@@ -70,7 +70,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             member =>
                 member with
                 {
-                    Boot = new BootLive(Sealed: false, initialCluster),
+                    Boot = new BootLive(IsSealed: false, initialCluster),
                     StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, index, voter: false),
                 }
         );
@@ -85,7 +85,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         return ChangeMember(live, index, member => member with { Entry = entry }) with
         {
             Membership = membership with { Entries = entries },
-            Settled = false,
+            IsSettled = false,
         };
     }
 
@@ -96,15 +96,15 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             member =>
                 member with
                 {
-                    StatefulSet = member.StatefulSet is { } set ? set with { VoterRole = voter } : null,
-                    Pod = member.Pod is { } pod ? pod with { VoterRole = voter } : null,
+                    StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = voter } : null,
+                    Pod = member.Pod is { } pod ? pod with { HasVoterRole = voter } : null,
                 }
         );
 
     internal static EtcdLive ChangeAuth(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>
         live with
         {
-            Auth = live.Auth! with { Granted = change(live.Auth.Granted) },
+            Auth = live.Auth! with { UsersAndRoles = change(live.Auth.UsersAndRoles) },
         };
 
     /// <summary>
@@ -122,14 +122,14 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// </summary>
     internal static EtcdLive MarkStuckPods(EtcdLive live) =>
         live
-            .Members.Where(member => member.Pod is { Outage: not null, Node: not null, StuckOn: null })
+            .Members.Where(member => member.Pod is { OutageId: not null, Node: not null, StuckOnNode: null })
             .Where(member => member is { Pod.Terminating: true } or { StatefulSet.Terminating: true })
             .Aggregate(live, (before, member) => ChangeMember(before, member.Index, MarkPodStuck));
 
     private static MemberLive MarkPodStuck(MemberLive member) =>
         member with
         {
-            Pod = member.Pod! with { Terminating = true, StuckOn = member.Pod.Node },
+            Pod = member.Pod! with { Terminating = true, StuckOnNode = member.Pod.Node },
         };
 
     /// <summary>
@@ -146,7 +146,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
         return live with
         {
-            Members = [.. live.Members.Select(member => member with { Endpoint = new EndpointLive.Unreachable(BeyondGrace: false) })],
+            Members = [.. live.Members.Select(member => member with { Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false) })],
         };
     }
 
@@ -158,6 +158,6 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
         var exists = newMember.Entry is not null || MemberHealth.HasObjects(newMember);
         var members = exists ? otherMembers.Append(newMember) : otherMembers;
-        return RetainedClaims.SeparateVolumes(live with { Members = [.. members.OrderBy(member => member.Index)] });
+        return RetainedClaims.SeparateVolumesFromMembers(live with { Members = [.. members.OrderBy(member => member.Index)] });
     }
 }

@@ -7,29 +7,29 @@ public abstract partial record EtcdStep
 {
     /// <summary>
     /// Deletes the Kubernetes objects that all members share, as part of deleting the cluster. The step runs twice. The first run deletes
-    /// the client Service and the PodDisruptionBudget. The second run has <c>Peers</c> set and deletes the NetworkPolicy, the certificates
+    /// the client Service and the PodDisruptionBudget. The second run has <c>DeletesPeerObjects</c> set, and deletes the NetworkPolicy, the certificates
     /// and the peer Service.
     /// </summary>
-    public sealed record DeleteShared(bool Peers) : EtcdStep
+    public sealed record DeleteShared(bool DeletesPeerObjects) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
                 Subject = before.Cluster.Name,
-                Sentence = Peers
+                Sentence = DeletesPeerObjects
                     ? $"delete Service {GetNames(before).PeerService}"
                     : $"delete Service {GetNames(before).ClientService} and the PodDisruptionBudget to stop client traffic",
-                ClientImpact = Peers ? "" : "clients can no longer reach the cluster",
-                Risk = Peers ? RiskClass.None : RiskClass.Outage,
+                ClientImpact = DeletesPeerObjects ? "" : "clients can no longer reach the cluster",
+                Risk = DeletesPeerObjects ? RiskClass.None : RiskClass.Outage,
                 Undo = "reapply the previous Kubernetes objects",
-                IsMinor = Peers,
+                IsMinor = DeletesPeerObjects,
                 IsDisruptive = false,
             };
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            if (Peers)
+            if (DeletesPeerObjects)
             {
                 await DeletePeerObjectsAsync(execution, cancellationToken);
             }
@@ -103,7 +103,7 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            if (!Peers)
+            if (!DeletesPeerObjects)
             {
                 return live with { Shared = live.Shared with { ClientServiceHash = null, DisruptionBudgetHash = null } };
             }

@@ -18,7 +18,7 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var expectedObjects = new EtcdExpectedObjects(execution.Accepted, execution.Live, EtcdHashes.Rendered).List();
-            if (expectedObjects.Render(execution.Objects.View, Target) is not { } renderedObject)
+            if (expectedObjects.RenderRevertTarget(execution.Objects.View, Target) is not { } renderedObject)
             {
                 return new StepOutcome.NotYet($"{Target} is no longer part of the cluster");
             }
@@ -57,7 +57,7 @@ public abstract partial record EtcdStep
                 return member;
             }
 
-            var endpoint = member.Pod is null ? new EndpointLive.Unreachable(BeyondGrace: false) : member.Endpoint;
+            var endpoint = member.Pod is null ? new EndpointLive.Unreachable(IsBeyondGrace: false) : member.Endpoint;
             return member with { StatefulSet = statefulSet with { IsScaledToZero = false }, Endpoint = endpoint };
         }
     }

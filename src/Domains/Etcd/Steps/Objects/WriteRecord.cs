@@ -32,7 +32,7 @@ public abstract partial record EtcdStep
                     Undo = "reapply the previous Kubernetes objects",
                     IsMinor = true,
                     IsDisruptive = Purpose != RecordPurpose.Bookkeeping,
-                    Warning = SnapshotFailure.Find(before.Record, Record),
+                    Warning = SnapshotFailure.FindNewFailureWarning(before.Record, Record),
                 },
             };
 
@@ -127,19 +127,23 @@ public abstract partial record EtcdStep
         private bool IsMaintained(DateTimeOffset? dueAt) => Record.Accepted?.Spec.Maintenance is null || Record.LastMaintenance >= dueAt;
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            RetainedClaims.SeparateVolumes(
+            RetainedClaims.SeparateVolumesFromMembers(
                 ClearStaleObservation(live) with
                 {
                     Record = Record,
                     Import = Record.Import is null ? null : live.Import,
                     RecordVersion = "written",
-                    Certificates = EtcdModel.ApplyTlsChange(live.Certificates, live.Record?.Accepted?.Spec.Tls, Record.Accepted?.Spec.Tls),
+                    Certificates = EtcdModel.SimulateTlsChange(
+                        live.Certificates,
+                        live.Record?.Accepted?.Spec.Tls,
+                        Record.Accepted?.Spec.Tls
+                    ),
                     OtherWriter = live.OtherWriter is { } writer ? writer with { IsReported = Contender is not null } : null,
                     MissingConnections = Record.Intent == live.Record?.Intent ? live.MissingConnections : null,
                     JoinIsDue = live.JoinIsDue && live.Record?.FailedJoins == Record.FailedJoins,
                     RequestedSnapshot = GetPendingSnapshot(live),
                     IsSnapshotOld = live.IsSnapshotOld && Record.Snapshot == live.Record?.Snapshot,
-                    MaintenanceDue = IsMaintained(live.MaintenanceDue) ? null : live.MaintenanceDue,
+                    MaintenanceDueAt = IsMaintained(live.MaintenanceDueAt) ? null : live.MaintenanceDueAt,
                 }
             );
     }

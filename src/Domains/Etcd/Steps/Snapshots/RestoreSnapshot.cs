@@ -40,7 +40,7 @@ public abstract partial record EtcdStep
                 : execution.Accepted;
             var objects = execution.Objects;
 
-            var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
+            var operatorImage = await execution.OperatorImageResolver.ResolveImageAsync(cancellationToken);
             if (operatorImage is null && From.Store is not null)
             {
                 return MissingOperatorImage.Outcome;

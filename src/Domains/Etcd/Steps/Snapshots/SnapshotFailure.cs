@@ -12,20 +12,23 @@ internal static class SnapshotFailure
     private const string Reason = "SnapshotFailed";
 
     /// <summary>Returns a warning if a write to the cluster record stores a new failure. Otherwise returns null.</summary>
-    public static StepWarning? Find(EtcdRecord? before, EtcdRecord after)
+    public static StepWarning? FindNewFailureWarning(EtcdRecord? oldRecord, EtcdRecord newRecord)
     {
-        var hasRescueSnapshotEnded = before is { Rescue.HasSnapshotEnded: false } && after.Rescue is { HasSnapshotEnded: true };
-        if (hasRescueSnapshotEnded && after.Snapshot == before?.Snapshot)
+        var hasRescueSnapshotEnded = oldRecord is { Rescue.HasSnapshotEnded: false } && newRecord.Rescue is { HasSnapshotEnded: true };
+        if (hasRescueSnapshotEnded && newRecord.Snapshot == oldRecord?.Snapshot)
         {
             return new(Reason, "cannot take a snapshot, so the members whose PVCs are not intact are replaced without one");
         }
 
-        if (after.LastRequestResult is { File: var file, Error: { } requestError } && after.LastRequestResult != before?.LastRequestResult)
+        if (
+            newRecord.LastRequestResult is { File: var file, Error: { } requestError }
+            && newRecord.LastRequestResult != oldRecord?.LastRequestResult
+        )
         {
             return new(Reason, $"cannot take the on-demand snapshot {file}: {requestError}");
         }
 
-        return after.Scheduled is { Error: { } error } && after.Scheduled != before?.Scheduled
+        return newRecord.Scheduled is { Error: { } error } && newRecord.Scheduled != oldRecord?.Scheduled
             ? new(Reason, $"cannot take the scheduled snapshot: {error}")
             : null;
     }

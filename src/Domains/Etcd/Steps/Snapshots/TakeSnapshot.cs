@@ -45,7 +45,7 @@ public abstract partial record EtcdStep
                 await ToolPods.CreateOrExpandClaimAsync(objects, claim, cancellationToken);
             }
 
-            var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
+            var operatorImage = await execution.OperatorImageResolver.ResolveImageAsync(cancellationToken);
             if (operatorImage is null && desired.Spec.Backup is { Store: not null })
             {
                 return MissingOperatorImage.Outcome;

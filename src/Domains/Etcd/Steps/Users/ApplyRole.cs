@@ -11,7 +11,7 @@ public abstract partial record EtcdStep
     {
         public override StepDescription Describe(EtcdLive before)
         {
-            var liveRole = before.Auth?.Granted.Roles.FirstOrDefault(role => role.Name == Role.Name);
+            var liveRole = before.Auth?.UsersAndRoles.Roles.FirstOrDefault(role => role.Name == Role.Name);
             var revokedPermissions = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
             return new()
             {

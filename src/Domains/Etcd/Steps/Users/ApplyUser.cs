@@ -78,7 +78,7 @@ public abstract partial record EtcdStep
                     execution.GetKey(source.Secret),
                     cancellationToken
                 );
-                var (storedPassword, error) = PasswordSecret.Read(secret, source);
+                var (storedPassword, error) = PasswordSecret.ReadPassword(secret, source);
                 if (error is not null)
                 {
                     return new StepOutcome.NotYet(error);

@@ -9,20 +9,20 @@ public abstract partial record EtcdStep
     /// Enables or disables etcd authentication. Users and roles are kept in both cases. The operator keeps its access, because it has its
     /// own etcd user.
     /// </summary>
-    public sealed record SwitchAuthentication(bool On) : EtcdStep
+    public sealed record SwitchAuthentication(bool IsEnabled) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = On ? "enable etcd authentication" : "disable etcd authentication",
-                ClientImpact = On
+                Sentence = IsEnabled ? "enable etcd authentication" : "disable etcd authentication",
+                ClientImpact = IsEnabled
                     ? "clients without an etcd user are rejected. Clients of the HTTP gateway, such as APISIX and Patroni, need a user "
                         + "with a password"
                     : "any client that can connect can read and write all keys",
                 Risk = RiskClass.None,
-                Undo = On ? "disable authentication again" : "enable authentication again",
+                Undo = IsEnabled ? "disable authentication again" : "enable authentication again",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -30,9 +30,13 @@ public abstract partial record EtcdStep
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
             CallVoterAsync(
                 execution,
-                voter => On ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
+                voter => IsEnabled ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
             );
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Auth = live.Auth! with { IsOn = On } };
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
+            live with
+            {
+                Auth = live.Auth! with { IsEnabled = IsEnabled },
+            };
     }
 }

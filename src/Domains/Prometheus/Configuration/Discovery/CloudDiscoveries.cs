@@ -42,7 +42,7 @@ internal static class CloudDiscoveries
         CopyField("resourceGroup", "resource_group"),
         RefreshInterval,
         Port,
-        WarnIfSet("followRedirects", "enableHTTP2", "tlsConfig")
+        WarnAboutIgnoredFields("followRedirects", "enableHTTP2", "tlsConfig")
     );
 
     public static readonly ServiceDiscovery Gce = new(
@@ -59,7 +59,7 @@ internal static class CloudDiscoveries
     public static readonly ServiceDiscovery OpenStack = new(
         "openstackSDConfigs",
         "openstack_sd_configs",
-        CopyRequiredLower("role", "role"),
+        CopyRequiredLowercase("role", "role"),
         CopyRequiredText("region", "region"),
         CopyField("identityEndpoint", "identity_endpoint"),
         CopyField("username", "username"),
@@ -114,7 +114,7 @@ internal static class CloudDiscoveries
         Authorization,
         OAuth2,
         Proxy,
-        CopyRequiredLower("role", "role"),
+        CopyRequiredLowercase("role", "role"),
         FollowRedirects,
         EnableHttp2,
         Tls,
@@ -145,8 +145,8 @@ internal static class CloudDiscoveries
         "ovhcloudSDConfigs",
         "ovhcloud_sd_configs",
         CopyRequiredText("applicationKey", "application_key"),
-        CopySecret("applicationSecret", "application_secret"),
-        CopySecret("consumerKey", "consumer_key"),
+        CopySecretOrEmpty("applicationSecret", "application_secret"),
+        CopySecretOrEmpty("consumerKey", "consumer_key"),
         AddOvhService,
         CopyField("endpoint", "endpoint"),
         RefreshInterval
@@ -156,9 +156,9 @@ internal static class CloudDiscoveries
         "scalewaySDConfigs",
         "scaleway_sd_configs",
         CopyRequiredText("accessKey", "access_key"),
-        CopySecret("secretKey", "secret_key"),
+        CopySecretOrEmpty("secretKey", "secret_key"),
         CopyRequiredText("projectID", "project_id"),
-        CopyRequiredLower("role", "role"),
+        CopyRequiredLowercase("role", "role"),
         Port,
         CopyField("apiURL", "api_url"),
         CopyField("zone", "zone"),
@@ -202,7 +202,7 @@ internal static class CloudDiscoveries
 
     private static void AddEc2Filters(DiscoveryEntry entry)
     {
-        if (entry.Source["filters"].Count > 0 && entry.Context.CheckSupport(VersionGates.Discovery.Ec2Filters))
+        if (entry.Source["filters"].Count > 0 && entry.Context.IsSupportedOrWarn(VersionGates.Discovery.Ec2Filters))
         {
             Filters(entry);
         }
@@ -210,7 +210,7 @@ internal static class CloudDiscoveries
 
     private static void AddEc2Tls(DiscoveryEntry entry)
     {
-        if (entry.Source["tlsConfig"].Exists && entry.Context.CheckSupport(VersionGates.Discovery.Ec2Tls))
+        if (entry.Source["tlsConfig"].Exists && entry.Context.IsSupportedOrWarn(VersionGates.Discovery.Ec2Tls))
         {
             Tls(entry);
         }

@@ -45,10 +45,11 @@ internal static class DiscoveryBuilders
     public static DiscoveryPart CopyRequiredText(string field, string key) =>
         entry => entry.Rendered.Add(key, entry.Source[field].Text ?? "");
 
-    public static DiscoveryPart CopyRequiredLower(string field, string key) =>
+    public static DiscoveryPart CopyRequiredLowercase(string field, string key) =>
         entry => entry.Rendered.Add(key, CopiedFields.ToLower(entry.Source[field].Text ?? ""));
 
-    public static DiscoveryPart CopyLower(string field, string key) => entry => entry.Rendered.CopyLower(key, entry.Source[field]);
+    public static DiscoveryPart CopyLowercase(string field, string key) =>
+        entry => entry.Rendered.CopyAsLowercase(key, entry.Source[field]);
 
     public static DiscoveryPart CopyNonEmpty(string field, string key) => entry => entry.Rendered.CopyNonEmpty(key, entry.Source[field]);
 
@@ -69,30 +70,30 @@ internal static class DiscoveryBuilders
             }
             else
             {
-                entry.Context.Refuse($"cannot read {field} from its Secret. Create the Secret key or remove the service discovery entry");
+                entry.Context.AddError($"cannot read {field} from its Secret. Create the Secret key or remove the service discovery entry");
             }
         };
 
     /// <summary>Renders a Secret value. A missing value is rendered as an empty string, as in prometheus-operator.</summary>
-    public static DiscoveryPart CopySecret(string field, string key) =>
+    public static DiscoveryPart CopySecretOrEmpty(string field, string key) =>
         entry => entry.Rendered.Add(key, entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) ?? "");
 
     /// <param name="fields">
     /// The manifest fields that make up the setting. If Prometheus is older, the operator warns about each of these fields that the
     /// manifest sets.
     /// </param>
-    public static DiscoveryPart RequireVersion(PrometheusVersion release, DiscoveryPart part, params string[] fields) =>
+    public static DiscoveryPart RequireVersion(PrometheusVersion minVersion, DiscoveryPart addSetting, params string[] fields) =>
         entry =>
         {
-            if (entry.Context.Version >= release || entry.Context.Input.Options.IgnoreVersions)
+            if (entry.Context.Version >= minVersion || entry.Context.Input.Options.IgnoreVersions)
             {
-                part(entry);
+                addSetting(entry);
                 return;
             }
 
             foreach (var field in fields.Where(field => entry.Source[field].Exists))
             {
-                entry.Context.Warn($"{field} is ignored, because the operator supports it only with Prometheus {release} or later");
+                entry.Context.Warn($"{field} is ignored, because the operator supports it only with Prometheus {minVersion} or later");
             }
         };
 
@@ -100,7 +101,7 @@ internal static class DiscoveryBuilders
     /// Warns about fields that have no effect. The fields are valid in a manifest, but prometheus-operator does not render them for this
     /// service discovery.
     /// </summary>
-    public static DiscoveryPart WarnIfSet(params string[] fields) =>
+    public static DiscoveryPart WarnAboutIgnoredFields(params string[] fields) =>
         entry =>
         {
             foreach (var field in fields.Where(field => entry.Source[field].Exists))

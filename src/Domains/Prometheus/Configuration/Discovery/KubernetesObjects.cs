@@ -25,7 +25,7 @@ internal static class KubernetesObjects
     private static void AddRole(DiscoveryEntry entry)
     {
         var role = CopiedFields.ToLower(entry.Source["role"].Text ?? "");
-        if (role != "endpointslice" || entry.Context.CheckSupport(VersionGates.Discovery.EndpointSliceRole))
+        if (role != "endpointslice" || entry.Context.IsSupportedOrWarn(VersionGates.Discovery.EndpointSliceRole))
         {
             entry.Rendered.Add("role", role);
         }
@@ -43,7 +43,7 @@ internal static class KubernetesObjects
 
     private static void AddSelectors(DiscoveryEntry entry)
     {
-        if (entry.Source["selectors"].Count > 0 && entry.Context.CheckSupport(VersionGates.Discovery.Selectors))
+        if (entry.Source["selectors"].Count > 0 && entry.Context.IsSupportedOrWarn(VersionGates.Discovery.Selectors))
         {
             entry.Rendered.Add("selectors", new ConfigSequence(entry.Source["selectors"].Items.Select(RenderSelector)));
         }
@@ -76,7 +76,7 @@ internal static class KubernetesObjects
         {
             entry.Context.Warn("attachMetadata is ignored, because it is supported only for the Pod, Endpoints and EndpointSlice roles");
         }
-        else if (entry.Context.CheckSupport(gate))
+        else if (entry.Context.IsSupportedOrWarn(gate))
         {
             entry.Rendered.Add(gate.Name, new ConfigMapping { { "node", CopiedFields.Copy(attachMetadata["node"]) } });
         }

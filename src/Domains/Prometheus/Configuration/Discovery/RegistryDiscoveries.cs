@@ -18,7 +18,7 @@ internal static class RegistryDiscoveries
         CopyField("datacenter", "datacenter"),
         CopyField("namespace", "namespace"),
         CopyField("partition", "partition"),
-        CopyLower("scheme", "scheme"),
+        CopyLowercase("scheme", "scheme"),
         CopyNonEmpty("services", "services"),
         CopyNonEmpty("tags", "tags"),
         CopyField("tagSeparator", "tag_separator"),
@@ -116,7 +116,7 @@ internal static class RegistryDiscoveries
         Filters,
         CopyRequiredText("host", "host"),
         Tls,
-        CopyRequiredLower("role", "role"),
+        CopyRequiredLowercase("role", "role"),
         Port,
         RefreshInterval,
         FollowRedirects,
@@ -150,7 +150,7 @@ internal static class RegistryDiscoveries
             "NS" => VersionGates.Discovery.DnsTypeNs,
             _ => null,
         };
-        if (gate is null || entry.Context.CheckSupport(gate))
+        if (gate is null || entry.Context.IsSupportedOrWarn(gate))
         {
             entry.Rendered.Copy("type", entry.Source["type"]);
         }

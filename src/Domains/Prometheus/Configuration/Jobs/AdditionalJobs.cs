@@ -10,10 +10,10 @@ internal static class AdditionalJobs
 
     public static IEnumerable<ConfigNode> Render(RenderingContext context)
     {
-        context.Job = "additionalScrapeConfigs";
+        context.CurrentJobName = "additionalScrapeConfigs";
         foreach (var job in FragmentReader.ReadMappings(context, "additionalScrapeConfigs", context.Input.AdditionalScrapeConfigs))
         {
-            yield return context.Shards == 1 ? job : WithShardingRules(context, job);
+            yield return context.ShardCount == 1 ? job : WithShardingRules(context, job);
         }
     }
 
@@ -33,7 +33,7 @@ internal static class AdditionalJobs
             }
             else
             {
-                context.Refuse($"{RelabelKey} must be a list");
+                context.AddError($"{RelabelKey} must be a list");
             }
         }
 

@@ -10,7 +10,7 @@ internal static class EndpointSettings
         job.CopyNonEmpty("scrape_timeout", endpoint["scrapeTimeout"]);
         job.CopyNonEmpty("metrics_path", endpoint["path"]);
         job.Copy("params", endpoint["params"]);
-        job.CopyLower("scheme", endpoint["scheme"]);
+        job.CopyAsLowercase("scheme", endpoint["scheme"]);
     }
 
     public static void AddLimitsAndProtocols(ConfigMapping job, RenderingContext context, SpecNode monitor, SpecNode scrapeClass)

@@ -23,26 +23,27 @@ public static class JobFiles
     /// Returns the glob pattern for the files that contain the scrape jobs. The pattern includes the number of files, so leftover files no
     /// longer match after that number changes.
     /// </summary>
-    public static string GetGlob(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
+    public static string GetGlob(int fileCount) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{fileCount}.yaml");
 
-    public static string GetFileName(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
+    public static string GetFileName(int index, int fileCount) =>
+        string.Create(CultureInfo.InvariantCulture, $"{index}-of-{fileCount}.yaml");
 
     /// <param name="minCount">The current number of job files, or 0 if no job files exist.</param>
-    /// <param name="before">The previous job files. A file is reused if its jobs have not changed.</param>
+    /// <param name="previousFiles">The previous job files. A file is reused if its jobs have not changed.</param>
     /// <returns>
     /// The job files, or an empty array if the jobs do not fit into the allowed number of Secrets. For example, the jobs of a single
     /// monitor may exceed the capacity of a Secret.
     /// </returns>
-    internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int minCount, ImmutableArray<MarkedJobs> before)
+    internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int minCount, ImmutableArray<MarkedJobs> previousFiles)
     {
         var jobTexts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
-        var minFileCount = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
+        var minFileCount = Math.Max(PrometheusLayout.InitialJobSecretCount, minCount);
         for (var fileCount = minFileCount; fileCount <= PrometheusLayout.MaxJobSecrets; fileCount *= PrometheusLayout.GrowthFactor)
         {
             var jobsByFileIndex = jobTexts.ToLookup(job => (int)(job.MonitorHash % (uint)fileCount));
             if (jobsByFileIndex.All(FitsIntoSecret))
             {
-                return ReuseOrCreateFiles(jobsByFileIndex, fileCount, before);
+                return ReuseOrCreateFiles(jobsByFileIndex, fileCount, previousFiles);
             }
         }
 
@@ -50,7 +51,7 @@ public static class JobFiles
     }
 
     private static bool FitsIntoSecret(IEnumerable<JobText> jobs) =>
-        jobs.Sum(job => (long)job.Bytes) <= PrometheusLimits.ConfigurationBytes;
+        jobs.Sum(job => (long)job.ByteCount) <= PrometheusLimits.ConfigurationBytes;
 
     private static ImmutableArray<MarkedJobs> ReuseOrCreateFiles(
         ILookup<int, JobText> jobsByFileIndex,
@@ -74,7 +75,7 @@ public static class JobFiles
         JobsByFile.TryGetValue(file, out var jobsInFile) && jobsInFile.SequenceEqual(jobs);
 
     /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
-    public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation)
+    public static string RenderForShard(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation)
     {
         var oldMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, generation: null);
         var newMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, generation);
@@ -99,7 +100,7 @@ public static class JobFiles
     /// <summary>Returns a hash that is identical for all jobs of one monitor.</summary>
     internal static uint ComputeMonitorHash(string jobName)
     {
-        var monitorName = RenderingWithValues.FindMonitor(jobName) ?? jobName;
+        var monitorName = RenderingWithValues.FindMonitorName(jobName) ?? jobName;
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(monitorName));
         return BinaryPrimitives.ReadUInt32BigEndian(hash);
     }

@@ -21,14 +21,14 @@ internal sealed class JobText
         var sectionYaml = ConfigWriter.Write(new() { { SectionKey, new ConfigSequence([job]) } });
         var secondLineStart = sectionYaml.IndexOf('\n', StringComparison.Ordinal) + 1;
         Text = sectionYaml[secondLineStart..];
-        Bytes = Encoding.UTF8.GetByteCount(Text);
+        ByteCount = Encoding.UTF8.GetByteCount(Text);
         MonitorHash = JobFiles.ComputeMonitorHash(GetName(job));
     }
 
     /// <summary>The job's text, with placeholders for the values that differ between shards.</summary>
     public string Text { get; }
 
-    public int Bytes { get; }
+    public int ByteCount { get; }
 
     /// <summary>
     /// The hash that assigns the job to a file, and to a group for promtool. All jobs of a monitor have the same hash, so they are never

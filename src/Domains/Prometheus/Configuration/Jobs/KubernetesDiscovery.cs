@@ -18,7 +18,7 @@ internal static class KubernetesDiscovery
     {
         var role = requestedRole.Exists ? requestedRole : context.Spec["serviceDiscoveryRole"];
         var wantsSlices = role.Text == "EndpointSlice" && context.Input.Options.EndpointSlices;
-        return wantsSlices && context.CheckSupport(VersionGates.Discovery.EndpointSliceRole) ? EndpointSlice : Endpoints;
+        return wantsSlices && context.IsSupportedOrWarn(VersionGates.Discovery.EndpointSliceRole) ? EndpointSlice : Endpoints;
     }
 
     public static string GetEndpointLabelPrefix(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
@@ -55,7 +55,7 @@ internal static class KubernetesDiscovery
         var attachMetadata = monitor["attachMetadata"].Exists ? monitor["attachMetadata"] : scrapeClass["attachMetadata"];
         var needsZone = context.Zones is not null && !context.Input.Options.PodsHaveZones;
         var needsMetadata = attachMetadata.Exists || needsZone;
-        if (needsMetadata && context.CheckSupport(gate))
+        if (needsMetadata && context.IsSupportedOrWarn(gate))
         {
             var isNodeRequested = attachMetadata["node"].Boolean == true;
             discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || isNodeRequested } });
@@ -68,7 +68,7 @@ internal static class KubernetesDiscovery
     public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
     {
         var labelQuery = ObjectSelection.IsServerSide(monitor) ? ObjectSelection.ToQuery(monitor["selector"]) : null;
-        if (labelQuery is not null || context.Input.OnEachNode)
+        if (labelQuery is not null || context.Input.RunsOnEachNode)
         {
             var selectors = roles.Select(role => RenderSelector(context, role, labelQuery));
             discovery.Add("selectors", new ConfigSequence(selectors));
@@ -83,7 +83,7 @@ internal static class KubernetesDiscovery
             selector.Add("label", labelQuery);
         }
 
-        if (context.Input.OnEachNode)
+        if (context.Input.RunsOnEachNode)
         {
             selector.Add("field", $"spec.nodeName={NodePlaceholder}");
         }

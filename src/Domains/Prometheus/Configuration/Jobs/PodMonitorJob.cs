@@ -12,9 +12,9 @@ internal static class PodMonitorJob
     {
         var spec = monitor.Spec;
         var namespaceName = monitor.Namespace;
-        var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"podMonitor/{namespaceName}/{monitor.Name}/{index}";
-        var job = new ConfigMapping { { "job_name", context.Job } };
+        var scrapeClass = ScrapeClasses.FindForMonitor(context, spec);
+        context.CurrentJobName = $"podMonitor/{namespaceName}/{monitor.Name}/{index}";
+        var job = new ConfigMapping { { "job_name", context.CurrentJobName } };
         job.AddHonorLabels(context, endpoint["honorLabels"]);
         job.AddHonorTimestamps(context, endpoint["honorTimestamps"].Boolean);
         job.Copy(context, VersionGates.TrackTimestampsStaleness, endpoint["trackTimestampsStaleness"]);
@@ -71,8 +71,8 @@ internal static class PodMonitorJob
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
         var userRules = Relabeling.FromManifest(endpoint["relabelings"]);
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, userRules));
-        if (!context.Input.OnEachNode)
+        rules.AddRange(Relabeling.AppendEnforcedNamespaceRule(context, monitor, MonitorKind.PodMonitor, userRules));
+        if (!context.Input.RunsOnEachNode)
         {
             rules.AddShardingByZone(context);
         }

@@ -12,14 +12,14 @@ internal static class ProbeJob
         var spec = probe.Spec;
         var namespaceName = probe.Namespace;
         var prober = spec["prober"];
-        var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"probe/{namespaceName}/{probe.Name}";
-        var job = new ConfigMapping { { "job_name", context.Job } };
+        var scrapeClass = ScrapeClasses.FindForMonitor(context, spec);
+        context.CurrentJobName = $"probe/{namespaceName}/{probe.Name}";
+        var job = new ConfigMapping { { "job_name", context.CurrentJobName } };
         job.AddHonorTimestamps(context, honorTimestamps: true);
         job.Add("metrics_path", prober["path"].Text ?? "");
         job.CopyNonEmpty("scrape_interval", spec["interval"]);
         job.CopyNonEmpty("scrape_timeout", spec["scrapeTimeout"]);
-        job.CopyLower("scheme", prober["scheme"]);
+        job.CopyAsLowercase("scheme", prober["scheme"]);
         AddParameters(job, spec);
         job.AddLimits(context, spec);
         job.AddNativeHistograms(context, spec);
@@ -139,7 +139,7 @@ internal static class ProbeJob
     )
     {
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromManifest(userRules)));
+        rules.AddRange(Relabeling.AppendEnforcedNamespaceRule(context, probe, MonitorKind.Probe, Relabeling.FromManifest(userRules)));
     }
 
     private static ConfigMapping CreateReplaceRule(string replacement, string regex, string targetLabel, params string[] sourceLabels) =>

@@ -25,24 +25,25 @@ internal static partial class Relabeling
 
     public static ConfigSequence ToLabelList(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
 
-    public static ConfigMapping CopyLabel(string target, string source) =>
-        new() { { "source_labels", ToLabelList(source) }, { "target_label", target } };
+    public static ConfigMapping CopyLabel(string targetLabel, string sourceLabel) =>
+        new() { { "source_labels", ToLabelList(sourceLabel) }, { "target_label", targetLabel } };
 
-    public static ConfigMapping SetLabel(string target, string value) => new() { { "target_label", target }, { "replacement", value } };
+    public static ConfigMapping SetLabel(string targetLabel, string value) =>
+        new() { { "target_label", targetLabel }, { "replacement", value } };
 
-    public static ConfigMapping KeepMatching(string source, ConfigNode regex) =>
+    public static ConfigMapping KeepMatching(string sourceLabel, ConfigNode regex) =>
         new()
         {
             { "action", "keep" },
-            { "source_labels", ToLabelList(source) },
+            { "source_labels", ToLabelList(sourceLabel) },
             { "regex", regex },
         };
 
-    public static ConfigMapping CopyIfSet(string target, string source) =>
+    public static ConfigMapping CopyIfSet(string targetLabel, string sourceLabel) =>
         new()
         {
-            { "source_labels", ToLabelList(source) },
-            { "target_label", target },
+            { "source_labels", ToLabelList(sourceLabel) },
+            { "target_label", targetLabel },
             { "regex", "(.+)" },
             { "replacement", "${1}" },
         };
@@ -57,7 +58,7 @@ internal static partial class Relabeling
     /// Appends the relabeling rule that enforces the namespace label. The rule comes last so that the monitor's own rules cannot override
     /// the label. Monitors listed in <c>excludedFromEnforcement</c> are exempt.
     /// </summary>
-    public static ConfigSequence WithEnforcedNamespace(
+    public static ConfigSequence AppendEnforcedNamespaceRule(
         RenderingContext context,
         MonitorObject monitor,
         MonitorKind kind,

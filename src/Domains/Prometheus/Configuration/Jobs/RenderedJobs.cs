@@ -24,7 +24,7 @@ internal sealed class RenderedJobs
 
     private RenderedJobs() { }
 
-    public static RenderedJobs Create(RenderingInput input)
+    public static RenderedJobs GetOrCreate(RenderingInput input)
     {
         var key = new JobCacheKey(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
         lock (CacheLock)
@@ -41,7 +41,7 @@ internal sealed class RenderedJobs
     /// <summary>
     /// Returns the cached validation errors of a monitor for this Prometheus, or an empty string if the monitor is valid.
     /// </summary>
-    public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> validate) =>
+    public string GetOrComputeErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> validate) =>
         _errorsByMonitor.GetValue(monitor, uncachedMonitor => string.Join("; ", validate(uncachedMonitor)));
 
     /// <inheritdoc cref="JobFiles.Distribute"/>

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 internal static class ScrapeClasses
 {
-    public static SpecNode Find(RenderingContext context, SpecNode monitor)
+    public static SpecNode FindForMonitor(RenderingContext context, SpecNode monitor)
     {
         var classes = context.Spec["scrapeClasses"].Items.ToArray();
         var className = monitor["scrapeClass"].Text;
@@ -19,7 +19,9 @@ internal static class ScrapeClasses
         var defaultClassNames = defaultClasses.Select(scrapeClass => scrapeClass["name"].Text).ToArray();
         if (defaultClassNames.Length > 1)
         {
-            context.Refuse($"multiple default scrape classes: {string.Join(", ", defaultClassNames)}. Set default: true on only one class");
+            context.AddError(
+                $"multiple default scrape classes: {string.Join(", ", defaultClassNames)}. Set default: true on only one class"
+            );
         }
     }
 

@@ -10,12 +10,12 @@ internal static class ScrapeConfigJob
     {
         var spec = scrapeConfig.Spec;
         var namespaceName = scrapeConfig.Namespace;
-        var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"scrapeConfig/{namespaceName}/{scrapeConfig.Name}";
-        var job = new ConfigMapping { { "job_name", context.Job } };
+        var scrapeClass = ScrapeClasses.FindForMonitor(context, spec);
+        context.CurrentJobName = $"scrapeConfig/{namespaceName}/{scrapeConfig.Name}";
+        var job = new ConfigMapping { { "job_name", context.CurrentJobName } };
         AddRequestSettings(job, context, spec);
         job.AddProtocols(context, spec, scrapeClass);
-        job.CopyLower("scheme", spec["scheme"]);
+        job.CopyAsLowercase("scheme", spec["scheme"]);
         job.AddProxy(context, namespaceName, spec);
         job.AddBasicAuth(context, namespaceName, spec["basicAuth"]);
         job.AddJobAuthorization(context, namespaceName, spec["authorization"], scrapeClass);
@@ -77,10 +77,10 @@ internal static class ScrapeConfigJob
         if (spec["relabelings"].Count > 0)
         {
             var userRules = Relabeling.FromManifest(spec["relabelings"]);
-            rules.AddRange(Relabeling.WithEnforcedNamespace(context, scrapeConfig, MonitorKind.ScrapeConfig, userRules));
+            rules.AddRange(Relabeling.AppendEnforcedNamespaceRule(context, scrapeConfig, MonitorKind.ScrapeConfig, userRules));
         }
 
-        if (context.Shards != 1)
+        if (context.ShardCount != 1)
         {
             rules.AddShardingIfMissing(context);
         }

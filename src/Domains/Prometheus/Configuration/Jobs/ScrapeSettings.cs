@@ -31,7 +31,7 @@ internal static class ScrapeSettings
         var isRequested = honorTimestamps == true;
         var isOverridden = context.Spec["overrideHonorTimestamps"].Boolean == true;
         var isConfigured = honorTimestamps is not null || isOverridden;
-        if (isConfigured && context.CheckSupport(VersionGates.HonorTimestamps))
+        if (isConfigured && context.IsSupportedOrWarn(VersionGates.HonorTimestamps))
         {
             job.Add("honor_timestamps", isRequested && !isOverridden);
         }
@@ -39,10 +39,10 @@ internal static class ScrapeSettings
 
     public static void AddScrapeProtocols(this ConfigMapping target, RenderingContext context, SpecNode protocols)
     {
-        if (protocols.Count > 0 && context.CheckSupport(VersionGates.ScrapeProtocols))
+        if (protocols.Count > 0 && context.IsSupportedOrWarn(VersionGates.ScrapeProtocols))
         {
             var supportedProtocols = protocols.Texts.Where(protocol =>
-                protocol != "PrometheusText1.0.0" || context.CheckSupport(VersionGates.TextProtocol1)
+                protocol != "PrometheusText1.0.0" || context.IsSupportedOrWarn(VersionGates.TextProtocol1)
             );
             target.Add("scrape_protocols", ConfigSequence.FromTexts(supportedProtocols));
         }
@@ -56,7 +56,7 @@ internal static class ScrapeSettings
             var configuredLimit = monitor[field].WholeNumber;
             var enforcedLimit = context.Spec[enforcedField].WholeNumber ?? 0;
             var jobLimit = ComputeJobLimit(configuredLimit, enforcedLimit, context.Version);
-            if (jobLimit is not null && context.CheckSupport(gate))
+            if (jobLimit is not null && context.IsSupportedOrWarn(gate))
             {
                 job.Add(gate.Name, jobLimit.Value);
             }
@@ -86,7 +86,7 @@ internal static class ScrapeSettings
         job.Copy(context, VersionGates.Histograms.BucketLimit, monitor["nativeHistogramBucketLimit"]);
         if (
             monitor["nativeHistogramMinBucketFactor"].Quantity is { } factor
-            && context.CheckSupport(VersionGates.Histograms.MinBucketFactor)
+            && context.IsSupportedOrWarn(VersionGates.Histograms.MinBucketFactor)
         )
         {
             job.Add(VersionGates.Histograms.MinBucketFactor.Name, factor);
@@ -114,7 +114,7 @@ internal static class ScrapeSettings
             limit = enforcedLimit;
         }
 
-        if (limit is not null && context.CheckSupport(VersionGates.BodySizeLimit))
+        if (limit is not null && context.IsSupportedOrWarn(VersionGates.BodySizeLimit))
         {
             job.Add("body_size_limit", limit);
         }
@@ -130,21 +130,21 @@ internal static class ScrapeSettings
     )
     {
         var relabelings = Relabeling.FromManifest(scrapeClass["metricRelabelings"]);
-        relabelings.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromManifest(rules)));
+        relabelings.AddRange(Relabeling.AppendEnforcedNamespaceRule(context, monitor, kind, Relabeling.FromManifest(rules)));
         if (relabelings.Count > 0)
         {
             job.Add("metric_relabel_configs", relabelings);
         }
     }
 
-    public static void AddNameSchemes(this ConfigMapping target, RenderingContext context, SpecNode owner)
+    public static void AddNameSchemes(this ConfigMapping target, RenderingContext context, SpecNode settings)
     {
-        if (owner["nameValidationScheme"].Text is { } validationScheme && context.CheckSupport(VersionGates.NameValidationScheme))
+        if (settings["nameValidationScheme"].Text is { } validationScheme && context.IsSupportedOrWarn(VersionGates.NameValidationScheme))
         {
             target.Add(VersionGates.NameValidationScheme.Name, CopiedFields.ToLower(validationScheme));
         }
 
-        var escapingScheme = owner["nameEscapingScheme"].Text switch
+        var escapingScheme = settings["nameEscapingScheme"].Text switch
         {
             "AllowUTF8" => "allow-utf-8",
             "Underscores" => "underscores",
@@ -152,7 +152,7 @@ internal static class ScrapeSettings
             "Values" => "values",
             _ => null,
         };
-        if (escapingScheme is not null && context.CheckSupport(VersionGates.NameEscapingScheme))
+        if (escapingScheme is not null && context.IsSupportedOrWarn(VersionGates.NameEscapingScheme))
         {
             target.Add(VersionGates.NameEscapingScheme.Name, escapingScheme);
         }
@@ -171,7 +171,7 @@ internal static class ScrapeSettings
             var areBothSet = configuredLimit > 0 && enforcedLimit > 0;
             var limit = areBothSet ? Math.Min(configuredLimit, enforcedLimit) : Math.Max(configuredLimit, enforcedLimit);
             var globalGate = gate.Since > GlobalLimitsGate.Since ? gate : gate with { Since = GlobalLimitsGate.Since };
-            if (limit > 0 && context.CheckSupport(globalGate))
+            if (limit > 0 && context.IsSupportedOrWarn(globalGate))
             {
                 global.Add(gate.Name, limit);
             }

@@ -12,10 +12,10 @@ internal static class ServiceMonitorJob
     {
         var spec = monitor.Spec;
         var namespaceName = monitor.Namespace;
-        var scrapeClass = ScrapeClasses.Find(context, spec);
+        var scrapeClass = ScrapeClasses.FindForMonitor(context, spec);
         var role = KubernetesDiscovery.GetEndpointRole(context, spec["serviceDiscoveryRole"]);
-        context.Job = $"serviceMonitor/{namespaceName}/{monitor.Name}/{index}";
-        var job = new ConfigMapping { { "job_name", context.Job } };
+        context.CurrentJobName = $"serviceMonitor/{namespaceName}/{monitor.Name}/{index}";
+        var job = new ConfigMapping { { "job_name", context.CurrentJobName } };
         job.AddHonorLabels(context, endpoint["honorLabels"]);
         job.AddHonorTimestamps(context, endpoint["honorTimestamps"].Boolean);
         job.Copy(context, VersionGates.TrackTimestampsStaleness, endpoint["trackTimestampsStaleness"]);
@@ -96,7 +96,7 @@ internal static class ServiceMonitorJob
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
         var userRules = Relabeling.FromManifest(endpoint["relabelings"]);
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, userRules));
+        rules.AddRange(Relabeling.AppendEnforcedNamespaceRule(context, monitor, MonitorKind.ServiceMonitor, userRules));
         rules.AddShardingByZone(context);
         return rules;
     }

@@ -15,7 +15,7 @@ internal enum PromqlToken
 /// <summary>Accepts any text, because promtool reports the syntax errors. Whitespace and comments are blank tokens.</summary>
 internal static partial class PromqlTokenizer
 {
-    public static (PromqlToken Kind, int End) Read(string text, int start) =>
+    public static (PromqlToken Kind, int End) ReadToken(string text, int start) =>
         text.AsSpan(start) switch
         {
             ['#', ..] => (PromqlToken.Blank, FindMatchEnd(CommentRegex(), text, start)),

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 public static class RuleDistribution
 {
-    /// <param name="before">The current assignment of files to ConfigMaps. Empty if no rule files exist yet.</param>
+    /// <param name="previousConfigMaps">The current assignment of files to ConfigMaps. Empty if no rule files exist yet.</param>
     /// <param name="mountedCount">
     /// The number of ConfigMaps that the pods mount. These ConfigMaps are filled first, because mounting another ConfigMap restarts the
     /// pods.
@@ -17,12 +17,12 @@ public static class RuleDistribution
     /// <returns>The files of each ConfigMap, keyed by file name. A ConfigMap in the middle of the returned array may be empty.</returns>
     public static ImmutableArray<ImmutableSortedDictionary<string, string>> Distribute(
         ImmutableSortedDictionary<string, string> files,
-        ImmutableArray<MarkedRules> before,
+        ImmutableArray<MarkedRules> previousConfigMaps,
         int mountedCount
     )
     {
         var configMaps = new List<ConfigMapBuilder> { new() };
-        var previousIndexByFileName = MapFileNamesToIndexes(before);
+        var previousIndexByFileName = MapFileNamesToIndexes(previousConfigMaps);
         var unassignedFiles = new List<(string Name, string Text)>();
         foreach (var (fileName, fileText) in files)
         {
@@ -102,10 +102,10 @@ public static class RuleDistribution
         /// </summary>
         public int MaxBytesForNewFiles => _usedBytes == 0 ? PrometheusLimits.MaxRuleMapBytes : PrometheusLimits.RuleMapBytes;
 
-        public bool TryAdd(string name, string text, int limit)
+        public bool TryAdd(string name, string text, int maxBytes)
         {
             var size = GetSize(name, text);
-            if (_usedBytes + size > limit)
+            if (_usedBytes + size > maxBytes)
             {
                 return false;
             }

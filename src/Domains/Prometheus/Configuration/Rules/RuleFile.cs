@@ -123,9 +123,9 @@ public static class RuleFile
     /// <inheritdoc cref="RuleDistribution.Distribute"/>
     public static ImmutableArray<MarkedRules> Distribute(
         ImmutableSortedDictionary<string, string> files,
-        ImmutableArray<MarkedRules> before,
+        ImmutableArray<MarkedRules> previousConfigMaps,
         int mountedCount
-    ) => [.. RuleDistribution.Distribute(files, before, mountedCount).Select(WithDigestMarker)];
+    ) => [.. RuleDistribution.Distribute(files, previousConfigMaps, mountedCount).Select(WithDigestMarker)];
 
     private static MarkedRules WithDigestMarker(ImmutableSortedDictionary<string, string> files)
     {

@@ -53,7 +53,7 @@ internal sealed partial class ScopedExpression
         while (_position < _expression.Length)
         {
             var firstCharacter = _expression[_position];
-            var (tokenKind, tokenEnd) = PromqlTokenizer.Read(_expression, _position);
+            var (tokenKind, tokenEnd) = PromqlTokenizer.ReadToken(_expression, _position);
             if (tokenKind == PromqlToken.Blank)
             {
                 CopyUpTo(tokenEnd);
@@ -189,7 +189,7 @@ internal sealed partial class ScopedExpression
 
     private int FindNextTokenStart(int start)
     {
-        while (start < _expression.Length && PromqlTokenizer.Read(_expression, start).Kind == PromqlToken.Blank)
+        while (start < _expression.Length && PromqlTokenizer.ReadToken(_expression, start).Kind == PromqlToken.Blank)
         {
             start = FindTokenEnd(start);
         }
@@ -197,7 +197,7 @@ internal sealed partial class ScopedExpression
         return start;
     }
 
-    private int FindTokenEnd(int start) => PromqlTokenizer.Read(_expression, start).End;
+    private int FindTokenEnd(int start) => PromqlTokenizer.ReadToken(_expression, start).End;
 
     private int FindBracketEnd(int start, char closingBracket)
     {

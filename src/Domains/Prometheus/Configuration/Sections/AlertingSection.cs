@@ -9,7 +9,7 @@ internal static class AlertingSection
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
     {
         var input = context.Input;
-        context.Job = "alerting";
+        context.CurrentJobName = "alerting";
         var alerting = context.Spec["alerting"];
         if (!alerting.Exists && input.AdditionalAlertRelabelConfigs is null && input.AdditionalAlertManagerConfigs is null)
         {
@@ -35,7 +35,7 @@ internal static class AlertingSection
     {
         var namespaceName = context.Input.Namespace;
         var rendered = new ConfigMapping();
-        rendered.CopyLower("scheme", alertmanager["scheme"]);
+        rendered.CopyAsLowercase("scheme", alertmanager["scheme"]);
         rendered.Copy("path_prefix", alertmanager["pathPrefix"]);
         rendered.Copy("timeout", alertmanager["timeout"]);
         rendered.Copy(context, VersionGates.EnableHttp2, alertmanager["enableHttp2"]);
@@ -52,7 +52,7 @@ internal static class AlertingSection
         );
         rendered.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
         rendered.CopyNonEmpty("bearer_token_file", alertmanager["bearerTokenFile"]);
-        if (alertmanager["basicAuth"].Exists && context.CheckSupport(VersionGates.Alerting.BasicAuth))
+        if (alertmanager["basicAuth"].Exists && context.IsSupportedOrWarn(VersionGates.Alerting.BasicAuth))
         {
             rendered.AddBasicAuth(context, namespaceName, alertmanager["basicAuth"]);
         }
@@ -61,7 +61,7 @@ internal static class AlertingSection
         rendered.AddSigv4(context, VersionGates.Alerting.Sigv4, namespaceName, alertmanager["sigv4"]);
         AddApiVersion(rendered, context, alertmanager);
         rendered.Add("relabel_configs", RenderRelabelings(alertmanager, role));
-        if (alertmanager["alertRelabelings"].Count > 0 && context.CheckSupport(VersionGates.Alerting.AlertRelabelConfigs))
+        if (alertmanager["alertRelabelings"].Count > 0 && context.IsSupportedOrWarn(VersionGates.Alerting.AlertRelabelConfigs))
         {
             rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromManifest(alertmanager["alertRelabelings"]));
         }
@@ -78,7 +78,7 @@ internal static class AlertingSection
             "v2" => VersionGates.Alerting.ApiVersion,
             _ => null,
         };
-        if (gate is not null && context.CheckSupport(gate))
+        if (gate is not null && context.IsSupportedOrWarn(gate))
         {
             rendered.Add(gate.Name, version);
         }

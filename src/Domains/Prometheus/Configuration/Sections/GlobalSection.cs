@@ -11,7 +11,7 @@ internal static partial class GlobalSection
 
     public static ConfigMapping Render(RenderingContext context)
     {
-        context.Job = "global";
+        context.CurrentJobName = "global";
         var spec = context.Spec;
         var global = new ConfigMapping { { "scrape_interval", spec["scrapeInterval"].Text ?? "" } };
         global.CopyNonEmpty("scrape_timeout", spec["scrapeTimeout"]);
@@ -35,7 +35,7 @@ internal static partial class GlobalSection
 
     public static void AddRuntime(ConfigMapping configuration, RenderingContext context)
     {
-        if (context.Spec["runtime"] is { Exists: true } settings && context.CheckSupport(VersionGates.Global.Runtime))
+        if (context.Spec["runtime"] is { Exists: true } settings && context.IsSupportedOrWarn(VersionGates.Global.Runtime))
         {
             var runtime = new ConfigMapping();
             runtime.Copy("gogc", settings["goGC"]);
@@ -98,7 +98,7 @@ internal static partial class GlobalSection
 
     private static void AddLogFile(this ConfigMapping global, RenderingContext context, VersionGate gate, SpecNode file)
     {
-        if (file.NonEmptyText is { } path && context.CheckSupport(gate))
+        if (file.NonEmptyText is { } path && context.IsSupportedOrWarn(gate))
         {
             global.Add(gate.Name, LogFiles.GetPath(path));
         }

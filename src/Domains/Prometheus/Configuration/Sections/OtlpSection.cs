@@ -12,7 +12,7 @@ internal static class OtlpSection
             return;
         }
 
-        context.Job = "otlp";
+        context.CurrentJobName = "otlp";
         CheckSettings(context, settings);
         var otlp = new ConfigMapping();
         otlp.CopyNonEmpty(context, VersionGates.Otlp.PromoteAttributes, settings["promoteResourceAttributes"]);
@@ -42,7 +42,7 @@ internal static class OtlpSection
         RequireSupport(context, VersionGates.Otlp.UnderscoresWithoutSuffixes, isUsed: strategy == "UnderscoreEscapingWithoutSuffixes");
         if (strategy == "NoUTF8EscapingWithSuffixes" && context.Spec["nameValidationScheme"].Text == "Legacy")
         {
-            context.Refuse(
+            context.AddError(
                 "translationStrategy NoUTF8EscapingWithSuffixes produces names that are invalid under nameValidationScheme Legacy. "
                     + "Change one of these fields"
             );
@@ -56,12 +56,12 @@ internal static class OtlpSection
         var promotesAll = settings["promoteAllResourceAttributes"].Boolean == true;
         if (promotesAll && settings["promoteResourceAttributes"].Count > 0)
         {
-            context.Refuse("promoteAllResourceAttributes cannot be combined with promoteResourceAttributes. Remove one of these fields");
+            context.AddError("promoteAllResourceAttributes cannot be combined with promoteResourceAttributes. Remove one of these fields");
         }
 
         if (!promotesAll && settings["ignoreResourceAttributes"].Count > 0)
         {
-            context.Refuse("ignoreResourceAttributes can be used only with promoteAllResourceAttributes: true");
+            context.AddError("ignoreResourceAttributes can be used only with promoteAllResourceAttributes: true");
         }
     }
 
@@ -69,7 +69,7 @@ internal static class OtlpSection
     {
         if (isUsed && !gate.Supports(context.Version))
         {
-            context.Refuse($"{gate.Name} requires Prometheus {gate.Since} or later (current version: {context.Version})");
+            context.AddError($"{gate.Name} requires Prometheus {gate.Since} or later (current version: {context.Version})");
         }
     }
 }

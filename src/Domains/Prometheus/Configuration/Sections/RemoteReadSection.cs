@@ -18,14 +18,14 @@ internal static class RemoteReadSection
 
     private static ConfigMapping RenderSource(RenderingContext context, SpecNode source, int index)
     {
-        context.Job = $"remoteRead[{index}]";
+        context.CurrentJobName = $"remoteRead[{index}]";
         var rendered = new ConfigMapping { { "url", source["url"].Text ?? "" } };
         rendered.Copy("remote_timeout", source["remoteTimeout"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteRead.Headers, source["headers"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteRead.Name, source["name"]);
         rendered.CopyNonEmpty("required_matchers", source["requiredMatchers"]);
         rendered.CopyNonEmpty("read_recent", source["readRecent"]);
-        RemoteWriteSection.AddAccess(rendered, context, context.Input.Namespace, source);
+        RemoteWriteSection.AddAuthenticationTlsAndProxy(rendered, context, context.Input.Namespace, source);
         rendered.Copy(context, VersionGates.FollowRedirects, source["followRedirects"]);
         rendered.Copy(context, VersionGates.RemoteRead.FilterExternalLabels, source["filterExternalLabels"]);
         return rendered;

@@ -19,12 +19,12 @@ internal static class RemoteWriteSection
     private static ConfigMapping RenderTarget(RenderingContext context, SpecNode target, int index)
     {
         var namespaceName = context.Input.Namespace;
-        context.Job = $"remoteWrite[{index}]";
+        context.CurrentJobName = $"remoteWrite[{index}]";
         var rendered = new ConfigMapping { { "url", target["url"].Text ?? "" } };
         rendered.Copy("remote_timeout", target["remoteTimeout"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Headers, target["headers"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Name, target["name"]);
-        if (target["messageVersion"].Text is { } messageVersion && context.CheckSupport(VersionGates.RemoteWrite.ProtobufMessage))
+        if (target["messageVersion"].Text is { } messageVersion && context.IsSupportedOrWarn(VersionGates.RemoteWrite.ProtobufMessage))
         {
             var messageType = messageVersion == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest";
             rendered.Add(VersionGates.RemoteWrite.ProtobufMessage.Name, messageType);
@@ -37,7 +37,7 @@ internal static class RemoteWriteSection
             rendered.Add("write_relabel_configs", Relabeling.FromManifest(target["writeRelabelConfigs"]));
         }
 
-        AddAccess(rendered, context, namespaceName, target);
+        AddAuthenticationTlsAndProxy(rendered, context, namespaceName, target);
         rendered.AddSigv4(context, VersionGates.RemoteWrite.Sigv4, namespaceName, target["sigv4"]);
         AddAzureAd(rendered, context, namespaceName, target["azureAd"]);
         rendered.Copy(context, VersionGates.FollowRedirects, target["followRedirects"]);
@@ -48,7 +48,7 @@ internal static class RemoteWriteSection
         return rendered;
     }
 
-    public static void AddAccess(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode target)
+    public static void AddAuthenticationTlsAndProxy(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode target)
     {
         rendered.AddBasicAuth(context, namespaceName, target["basicAuth"]);
         rendered.CopyNonEmpty("bearer_token", target["bearerToken"]);
@@ -61,7 +61,7 @@ internal static class RemoteWriteSection
 
     private static void AddAzureAd(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode settings)
     {
-        if (!settings.Exists || !context.CheckSupport(VersionGates.RemoteWrite.AzureAd))
+        if (!settings.Exists || !context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureAd))
         {
             return;
         }
@@ -76,7 +76,7 @@ internal static class RemoteWriteSection
 
         var oauth = settings["oauth"];
         var clientSecret = oauth.Exists ? context.ReadSecret(namespaceName, oauth["clientSecret"]) : null;
-        if (clientSecret is not null && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth))
+        if (clientSecret is not null && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureOAuth))
         {
             azureAd.Add(
                 "oauth",
@@ -89,14 +89,14 @@ internal static class RemoteWriteSection
             );
         }
 
-        if (settings["sdk"] is { Exists: true } sdk && context.CheckSupport(VersionGates.RemoteWrite.AzureSdk))
+        if (settings["sdk"] is { Exists: true } sdk && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureSdk))
         {
             azureAd.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
         }
 
         if (
             settings["workloadIdentity"] is { Exists: true } workload
-            && context.CheckSupport(VersionGates.RemoteWrite.AzureWorkloadIdentity)
+            && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureWorkloadIdentity)
         )
         {
             azureAd.Add(
@@ -137,7 +137,7 @@ internal static class RemoteWriteSection
     /// </param>
     private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasInlineMetadata)
     {
-        if (settings.Exists && context.CheckSupport(VersionGates.RemoteWrite.MetadataConfig))
+        if (settings.Exists && context.IsSupportedOrWarn(VersionGates.RemoteWrite.MetadataConfig))
         {
             var isSendRequested = settings["send"].Boolean == true;
             var metadata = new ConfigMapping { { "send", isSendRequested && !hasInlineMetadata } };

@@ -12,10 +12,10 @@ internal static class StorageSection
 
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
     {
-        context.Job = "storage";
+        context.CurrentJobName = "storage";
         var spec = context.Spec;
         var storage = new ConfigMapping();
-        if (spec["exemplars"]["maxSize"] is { Exists: true } maxExemplars && context.CheckSupport(VersionGates.Storage.Exemplars))
+        if (spec["exemplars"]["maxSize"] is { Exists: true } maxExemplars && context.IsSupportedOrWarn(VersionGates.Storage.Exemplars))
         {
             storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Copy(maxExemplars) } });
         }
@@ -31,7 +31,7 @@ internal static class StorageSection
             storage.Add("tsdb", tsdb);
         }
 
-        if (storage.Count > 0 && context.CheckSupport(VersionGates.Storage.Section))
+        if (storage.Count > 0 && context.IsSupportedOrWarn(VersionGates.Storage.Section))
         {
             configuration.Add("storage", storage);
         }
@@ -44,7 +44,7 @@ internal static class StorageSection
         tsdb.Copy(context, gate, settings["outOfOrderTimeWindow"]);
         if (
             settings["staleSeriesCompactionThreshold"].Quantity is { } threshold
-            && context.CheckSupport(VersionGates.Storage.StaleSeriesCompaction)
+            && context.IsSupportedOrWarn(VersionGates.Storage.StaleSeriesCompaction)
         )
         {
             tsdb.Add(VersionGates.Storage.StaleSeriesCompaction.Name, threshold);
@@ -54,13 +54,13 @@ internal static class StorageSection
         {
             if (floatEncoding == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
             {
-                context.Refuse(
+                context.AddError(
                     "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
                         + "Remove one of these settings"
                 );
             }
 
-            if (context.CheckSupport(VersionGates.Storage.ChunkEncoding))
+            if (context.IsSupportedOrWarn(VersionGates.Storage.ChunkEncoding))
             {
                 tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floatEncoding) } });
             }

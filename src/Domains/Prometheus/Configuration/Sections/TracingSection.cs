@@ -10,14 +10,14 @@ internal static class TracingSection
             return;
         }
 
-        context.Job = "tracing";
+        context.CurrentJobName = "tracing";
         var tracing = new ConfigMapping { { "endpoint", settings["endpoint"].Text ?? "" } };
-        tracing.CopyLower("client_type", settings["clientType"]);
+        tracing.CopyAsLowercase("client_type", settings["clientType"]);
         if (settings["samplingFraction"].Quantity is { } fraction)
         {
             if (fraction is < 0 or > 1)
             {
-                context.Refuse($"invalid samplingFraction {fraction}. Specify a value from 0 to 1");
+                context.AddError($"invalid samplingFraction {fraction}. Specify a value from 0 to 1");
             }
 
             tracing.Add("sampling_fraction", fraction);
@@ -25,7 +25,7 @@ internal static class TracingSection
 
         tracing.Copy("insecure", settings["insecure"]);
         tracing.CopyNonEmpty("headers", settings["headers"]);
-        tracing.CopyLower("compression", settings["compression"]);
+        tracing.CopyAsLowercase("compression", settings["compression"]);
         tracing.Copy("timeout", settings["timeout"]);
         TlsSettings.WithFiles(settings["tlsConfig"]).AddTo(tracing, context, context.Input.Namespace);
         configuration.Add("tracing", tracing);

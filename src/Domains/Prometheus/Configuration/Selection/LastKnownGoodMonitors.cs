@@ -27,7 +27,7 @@ internal static class LastKnownGoodMonitors
         return files
             .ListJobTexts()
             .SelectMany(ParseJobs)
-            .GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
+            .GroupBy(job => RenderingWithValues.FindMonitorName(JobText.GetName(job)))
             .Where(monitorJobs => monitorJobs.Key is not null)
             .Select(monitorJobs => CreateMonitor(fullName: monitorJobs.Key!, [.. monitorJobs], firstShard.Assets));
     }

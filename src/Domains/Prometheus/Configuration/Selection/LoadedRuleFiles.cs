@@ -13,9 +13,9 @@ internal sealed class LoadedRuleFiles
     private readonly Dictionary<string, ClusterKey> _ruleByFileName = [];
 
     /// <param name="listedRules">The PrometheusRules in the stored sources.</param>
-    public LoadedRuleFiles(PrometheusFiles? confirmed, IEnumerable<ClusterKey> listedRules)
+    public LoadedRuleFiles(PrometheusFiles? confirmedFiles, IEnumerable<ClusterKey> listedRules)
     {
-        _textByFileName = (confirmed?.Rules ?? [])
+        _textByFileName = (confirmedFiles?.Rules ?? [])
             .SelectMany(configMap => configMap.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
@@ -40,7 +40,7 @@ internal sealed class LoadedRuleFiles
     /// <summary>Returns a key for each file that no listed rule owns.</summary>
     /// <param name="knownRules">Rules that exist, which are preferred to a key that is derived from the file name.</param>
     /// <param name="namespace">The namespace of the Prometheus, which is the most likely namespace of its rules.</param>
-    public IEnumerable<ClusterKey> GuessUnlisted(IEnumerable<ClusterKey> knownRules, string @namespace)
+    public IEnumerable<ClusterKey> GuessUnlistedRules(IEnumerable<ClusterKey> knownRules, string @namespace)
     {
         var unownedFileNames = _textByFileName.Keys.Where(fileName => !_ruleByFileName.ContainsKey(fileName));
         return unownedFileNames.SelectMany(fileName => ListPossibleOwners(fileName, knownRules, @namespace).Take(1));

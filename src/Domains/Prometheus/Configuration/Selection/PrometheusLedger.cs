@@ -5,11 +5,14 @@ using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <param name="confirmed">The last known good files, or null if no files have been loaded yet.</param>
-internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? confirmed, IncompleteResources incomplete)
+/// <param name="confirmedFiles">The last known good files, or null if no files have been loaded yet.</param>
+internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? confirmedFiles, IncompleteResources incomplete)
     : ResourceLedger(prometheus, incomplete)
 {
-    private readonly LoadedRuleFiles _ruleFiles = new(confirmed, (confirmed?.Sources?.Keys ?? []).Select(ParseResourceKey).Where(IsRule));
+    private readonly LoadedRuleFiles _ruleFiles = new(
+        confirmedFiles,
+        (confirmedFiles?.Sources?.Keys ?? []).Select(ParseResourceKey).Where(IsRule)
+    );
 
     /// <summary>The value of <see cref="PrometheusFiles.Sources"/> for the included resources.</summary>
     public ImmutableSortedDictionary<string, string> Sources =>
@@ -17,7 +20,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             .Where(resource => resource.Path is not null)
             .ToImmutableSortedDictionary(resource => resource.Name, resource => resource.Path!, StringComparer.Ordinal);
 
-    private ImmutableDictionary<string, KeptMonitor> LastKnownGoodMonitorsByName => LastKnownGoodMonitors.FromFiles(confirmed);
+    private ImmutableDictionary<string, KeptMonitor> LastKnownGoodMonitorsByName => LastKnownGoodMonitors.FromFiles(confirmedFiles);
 
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
@@ -42,7 +45,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             GitManifests = manifest.Objects,
             InvalidKeys = manifest.BrokenObjects,
             Unread = manifest.Unread,
-            ListLoaded = () => MapLoadedResourcesToPaths(manifest),
+            ListLoadedResources = () => MapLoadedResourcesToPaths(manifest),
             FindKind = key => kindByDomain.GetValueOrDefault(key.Domain),
             IncludesCluster = manifest.SelectsFromCluster ?? true,
         };
@@ -59,7 +62,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     }
 
     /// <summary>Removes the skipped monitors from an input, and replaces the rejected monitors with their last known good jobs.</summary>
-    public RenderingInput Apply(RenderingInput input)
+    public RenderingInput WithUsableMonitors(RenderingInput input)
     {
         var skippedNames = ListResources(ResourceForm.Skipped).Select(resource => resource.Name);
         var lastKnownGoodMonitors = ListResources(ResourceForm.LastKnownGood)
@@ -76,12 +79,12 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     private Dictionary<ClusterKey, string?> MapLoadedResourcesToPaths(PrometheusManifest manifest)
     {
         var pathByResource = LastKnownGoodMonitorsByName.Keys.ToDictionary(ParseResourceKey, string? (_) => null);
-        foreach (var (name, path) in confirmed?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
+        foreach (var (name, path) in confirmedFiles?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
         {
             pathByResource[ParseResourceKey(name)] = path;
         }
 
-        foreach (var rule in _ruleFiles.GuessUnlisted(manifest.BrokenObjects.Where(IsRule), manifest.Key.Namespace))
+        foreach (var rule in _ruleFiles.GuessUnlistedRules(manifest.BrokenObjects.Where(IsRule), manifest.Key.Namespace))
         {
             pathByResource[rule] = null;
         }

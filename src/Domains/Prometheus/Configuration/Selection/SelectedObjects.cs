@@ -35,7 +35,7 @@ public static class SelectedObjects
             Spec = prometheus.Spec,
             Version = version,
             IsAgent = isAgent,
-            OnEachNode = isAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
+            RunsOnEachNode = isAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
             ServiceMonitors = CollectMonitorsOfKind(resources, MonitoringKind.ServiceMonitor),
             PodMonitors = CollectMonitorsOfKind(resources, MonitoringKind.PodMonitor),
             Probes = CollectMonitorsOfKind(resources, MonitoringKind.Probe),

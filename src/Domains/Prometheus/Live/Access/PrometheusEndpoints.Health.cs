@@ -22,7 +22,7 @@ public sealed partial class PrometheusEndpoints
         _client.QueryAsync<ImmutableSortedSet<string>>(
             server,
             async (session, token) =>
-                (await GetAsync(session, "api/v1/alertmanagers", token))
+                (await GetApiDataAsync(session, "api/v1/alertmanagers", token))
                     .GetProperty("activeAlertmanagers")
                     .EnumerateArray()
                     .Select(alertmanager => GetText(alertmanager, "url") ?? "")
@@ -35,7 +35,7 @@ public sealed partial class PrometheusEndpoints
         _client.QueryAsync<List<TargetScrape>>(
             server,
             async (session, token) =>
-                (await GetAsync(session, "api/v1/targets?state=active", token))
+                (await GetApiDataAsync(session, "api/v1/targets?state=active", token))
                     .GetProperty("activeTargets")
                     .EnumerateArray()
                     .Select(ReadScrape)
@@ -59,7 +59,7 @@ public sealed partial class PrometheusEndpoints
         _client.QueryAsync<List<ILookup<string, string>>>(
             server,
             async (session, token) =>
-                (await GetAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", token))
+                (await GetApiDataAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", token))
                     .GetProperty("droppedTargets")
                     .EnumerateArray()
                     .Select(ReadDiscoveredLabels)

@@ -31,11 +31,11 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             async (session, token) => await session.IsOkAsync("-/ready", token),
             cancellationToken
         );
-        return response is bool ready
+        return response is bool isReady
             ? await _client.QueryStatusAsync<PrometheusProcess>(
                 server,
                 ServerClient.BusyDeadline,
-                (session, token) => GetStatusAsync(session, ready, token),
+                (session, token) => GetStatusAsync(session, isReady, token),
                 cancellationToken
             )
             : null;
@@ -52,7 +52,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     {
         if (areAgents)
         {
-            return CountAgentTargets(await GetAsync(session, "api/v1/targets?state=active", cancellationToken));
+            return CountAgentTargets(await GetApiDataAsync(session, "api/v1/targets?state=active", cancellationToken));
         }
 
         var targetCount = await QueryCountAsync(session, "count(up)", cancellationToken);
@@ -63,7 +63,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// <summary>The query returns an empty result if no series exist, which counts as 0.</summary>
     private static async Task<int> QueryCountAsync(ServerSession session, string query, CancellationToken cancellationToken)
     {
-        var response = await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken);
+        var response = await GetApiDataAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken);
         var sampleValues = response.GetProperty("result").EnumerateArray().Select(sample => sample.GetProperty("value")[1].GetString());
         return int.TryParse(sampleValues.FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
@@ -96,16 +96,17 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<PrometheusProcess?> GetStatusAsync(ServerSession session, bool ready, CancellationToken cancellationToken)
+    private async Task<PrometheusProcess?> GetStatusAsync(ServerSession session, bool isReady, CancellationToken cancellationToken)
     {
-        var build = await GetAsync(session, "api/v1/status/buildinfo", cancellationToken);
-        var runtime = await GetAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
-        var configuration = await GetAsync(session, "api/v1/status/config", cancellationToken);
+        var build = await GetApiDataAsync(session, "api/v1/status/buildinfo", cancellationToken);
+        var runtime = await GetApiDataAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
+        var configuration = await GetApiDataAsync(session, "api/v1/status/config", cancellationToken);
 
         // Prometheus does not serve rules while it replays its write-ahead log.
-        var groups = ready && !areAgents ? GetGroups(await GetAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
+        var groups =
+            isReady && !areAgents ? GetGroups(await GetApiDataAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
         var ruleMarks = groups
-            .Where(IsMarker)
+            .Where(IsMarkerGroup)
             .SelectMany(group => group.GetProperty("rules").EnumerateArray())
             .Select(ReadMarker)
             .OfType<string>()
@@ -123,15 +124,15 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         var digest = marker.Success ? marker.Groups[1].Value : null;
         var reloadSucceeded = runtime.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
         var groupCount = groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup);
-        return new(GetText(build, "version") ?? "unknown", ready, digest, ruleMarks, reloadSucceeded, groupCount)
+        return new(GetText(build, "version") ?? "unknown", isReady, digest, ruleMarks, reloadSucceeded, groupCount)
         {
             Retention = Retention.FromRuntimeInfo(GetText(runtime, "storageRetention")),
-            Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarker(group))),
+            Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarkerGroup(group))),
             ConfigurationGeneration = generation.Success ? generation.Groups[1].Value : null,
             JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
             Items = marker.Success ? [] : PrometheusItems.Read(configurationYaml, groups),
             ScrapeInterval = FindMaxScrapeInterval(configurationYaml),
-            ReportedDigest = ready ? ReportedFilesDigest.Compute(configuration, groups) : null,
+            ReportedDigest = isReady ? ReportedFilesDigest.Compute(configuration, groups) : null,
             ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
         };
     }
@@ -143,7 +144,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// </summary>
     private static async Task<List<string>> ListScrapePoolsAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
-            .. (await GetAsync(session, "api/v1/scrape_pools", cancellationToken))
+            .. (await GetApiDataAsync(session, "api/v1/scrape_pools", cancellationToken))
                 .GetProperty("scrapePools")
                 .EnumerateArray()
                 .Select(pool => pool.GetString() ?? ""),
@@ -161,7 +162,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         return intervals.Skip(1).DefaultIfEmpty(globalInterval).Max();
     }
 
-    private static async Task<JsonElement> GetAsync(ServerSession session, string path, CancellationToken cancellationToken) =>
+    private static async Task<JsonElement> GetApiDataAsync(ServerSession session, string path, CancellationToken cancellationToken) =>
         (await session.GetJsonAsync(path, cancellationToken)).GetProperty("data");
 
     private static ScrapedTargets CountAgentTargets(JsonElement targets)
@@ -180,7 +181,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// Returns true if a rule group is the operator's marker group, based on the group's name and file. Labels cannot identify the marker
     /// group, because a user may have copied the same labels when exporting rules from a running Prometheus.
     /// </summary>
-    private static bool IsMarker(JsonElement group) =>
+    private static bool IsMarkerGroup(JsonElement group) =>
         GetText(group, "name") == PrometheusMarkers.RuleGroup
         && GetText(group, "file")?.EndsWith($"/{PrometheusMarkers.RuleFile}", StringComparison.Ordinal) == true;
 

@@ -55,7 +55,7 @@ internal sealed class FigureHistory
             var buffer = FindOrAddIfNotFull(buffersByFigure, figure.Name, MaxFigures);
             if (buffer is not null)
             {
-                buffer.Set(_roundCount, (float)figure.Value);
+                buffer.RecordSample(_roundCount, (float)figure.Value);
                 buffer.Limit = figure.Limit;
             }
         }
@@ -91,7 +91,7 @@ internal sealed class FigureHistory
             foreach (var (figureName, buffer) in buffersByFigure)
             {
                 var caption = captionsByFigure[figureName].FirstOrDefault("unknown");
-                series.Add(new(figureName, buffer.Read(_roundCount), buffer.Limit, caption));
+                series.Add(new(figureName, buffer.ReadSamples(_roundCount), buffer.Limit, caption));
             }
 
             return [.. series];
@@ -121,7 +121,7 @@ internal sealed class FigureHistory
 
         public double? Limit { get; set; }
 
-        public void Set(int point, float value)
+        public void RecordSample(int point, float value)
         {
             var firstMissedPoint = Math.Max(_newestPoint + 1, point - MaxPoints);
             for (var missedPoint = firstMissedPoint; missedPoint < point; missedPoint++)
@@ -134,7 +134,7 @@ internal sealed class FigureHistory
         }
 
         /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
-        public ImmutableArray<float?> Read(int roundCount)
+        public ImmutableArray<float?> ReadSamples(int roundCount)
         {
             var retainedCount = Math.Min(roundCount, MaxPoints);
             var retainedPoints = Enumerable.Range(roundCount - retainedCount, retainedCount);

@@ -12,9 +12,9 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests which changes in a new manifest are accepted immediately and which are deferred until they can be validated.</summary>
 public sealed class AcceptanceTests
 {
-    private static readonly EtcdDesired Three = Scene.Desired(3);
+    private static readonly EtcdDesired Three = EtcdTestStates.Desired(3);
 
-    private static readonly EtcdLive OneWithoutNode = Scene.Running(3).With(1, OnNoNode);
+    private static readonly EtcdLive OneWithoutNode = EtcdTestStates.Running(3).With(1, OnNoNode);
 
     [Fact]
     public void Version_change_is_deferred_while_a_member_is_down_but_other_changes_apply()
@@ -24,9 +24,9 @@ public sealed class AcceptanceTests
         var accepted = Accepted(desired, OneWithoutNode);
 
         Assert.Equal(desired.Spec with { Version = Three.Spec.Version }, accepted);
-        var restarted = Scene.Until(desired, OneWithoutNode, live => live.Record!.Intent is EtcdIntent.Update);
+        var restarted = EtcdTestStates.Until(desired, OneWithoutNode, live => live.Record!.Intent is EtcdIntent.Update);
         Assert.Equal(1, restarted.Record!.Intent!.Index);
-        Assert.Equal(desired.Source, Scene.AtRest(desired, OneWithoutNode).Record!.Accepted);
+        Assert.Equal(desired.Source, EtcdTestStates.AtRest(desired, OneWithoutNode).Record!.Accepted);
     }
 
     [Fact]
@@ -49,9 +49,9 @@ public sealed class AcceptanceTests
     [Fact]
     public void Flags_that_require_the_new_version_are_deferred_with_it()
     {
-        var former = Flagged(Scene.Desired(3, version: "3.5.33"), "experimental-corrupt-check-time");
-        var lost = EtcdModel.WithoutMembership(Scene.AtRest(former, Scene.Nothing).With(1, OnNoNode).With(2, OnNoNode));
-        var desired = Flagged(Scene.Desired(5, version: "3.6.14"), "corrupt-check-time");
+        var former = Flagged(EtcdTestStates.Desired(3, version: "3.5.33"), "experimental-corrupt-check-time");
+        var lost = EtcdModel.WithoutMembership(EtcdTestStates.AtRest(former, EtcdTestStates.Nothing).With(1, OnNoNode).With(2, OnNoNode));
+        var desired = Flagged(EtcdTestStates.Desired(5, version: "3.6.14"), "corrupt-check-time");
 
         Assert.Equal(former.Spec with { Size = 5 }, Accepted(desired, lost));
 
@@ -68,18 +68,18 @@ public sealed class AcceptanceTests
     [InlineData("prod-", null)]
     public void Pod_fix_without_quorum_keeps_the_previous_image_tag_and_digest(string? tag, string? digest)
     {
-        var former = Scene.Desired(3).Spec with { ImageDetails = Image(1) };
+        var former = EtcdTestStates.Desired(3).Spec with { ImageDetails = Image(1) };
         var newer = former with { Version = new(3, 5, 30), ImageDetails = Image(2) };
         var upgrade = Commit(_ => newer);
-        var accepted = Scene.Until(
+        var accepted = EtcdTestStates.Until(
             upgrade,
-            Scene.AtRest(Commit(_ => former), Scene.Nothing),
+            EtcdTestStates.AtRest(Commit(_ => former), EtcdTestStates.Nothing),
             live => live.Record is { SnapshotDue: true, Waiting: not null }
         );
         var lost = EtcdModel.WithoutMembership(accepted.With(1, OnNoNode).With(2, OnNoNode));
         var pods = newer.Pods with { Spec = """{"nodeSelector":{"pool":"new"}}""" };
 
-        var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Commit(_ => newer with { Pods = pods }), lost)).Step;
+        var step = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Commit(_ => newer with { Pods = pods }), lost)).Step;
 
         var record = Assert.IsType<EtcdStep.WriteRecord>(step).Record;
         Assert.Equal(former with { Pods = pods }, record.Accepted!.Spec);
@@ -95,7 +95,7 @@ public sealed class AcceptanceTests
     [InlineData("1Gi", "fast", false)]
     public void Volume_growth_is_the_only_storage_change_accepted_without_quorum(string size, string? storageClass, bool isAccepted)
     {
-        var lost = EtcdModel.WithoutMembership(Scene.Running(3).With(1, OnNoNode).With(2, OnNoNode));
+        var lost = EtcdModel.WithoutMembership(EtcdTestStates.Running(3).With(1, OnNoNode).With(2, OnNoNode));
         var storage = new MemberStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
         var desired = Commit(spec => spec with { Storage = storage, Size = 5 });
 
@@ -106,11 +106,11 @@ public sealed class AcceptanceTests
     public void Deferred_version_is_named_in_the_blocker()
     {
         var desired = Commit(spec => spec with { Version = new(3, 5, 30) });
-        var nodeIsLost = Scene
+        var nodeIsLost = EtcdTestStates
             .Running(3)
             .With(1, member => member.HeldUp(pod => pod with { Node = "node-2", NodeNotReadyReason = "its node node-2 is not ready" }));
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, nodeIsLost)).Cause;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, nodeIsLost)).Cause;
 
         Assert.Contains("spec.version 3.5.30 is deferred", blocked.Reason, StringComparison.Ordinal);
     }
@@ -120,9 +120,9 @@ public sealed class AcceptanceTests
     public void Member_on_an_unresponsive_node_is_not_restarted()
     {
         var desired = Commit(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var nodesAreLost = EtcdModel.WithoutMembership(Scene.Running(3).With(1, OnLostNode).With(2, OnLostNode));
+        var nodesAreLost = EtcdModel.WithoutMembership(EtcdTestStates.Running(3).With(1, OnLostNode).With(2, OnLostNode));
 
-        var rest = Scene.AtRest(desired, nodesAreLost);
+        var rest = EtcdTestStates.AtRest(desired, nodesAreLost);
 
         Assert.Equal(desired.Source, rest.Record!.Accepted);
         Assert.Null(rest.Record.Intent);
@@ -131,10 +131,10 @@ public sealed class AcceptanceTests
     [Fact]
     public void Hibernated_members_resume_with_the_previous_spec_before_a_change_is_accepted()
     {
-        var asleep = Scene.AtRest(Commit(spec => spec with { Hibernate = true }), Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(Commit(spec => spec with { Hibernate = true }), EtcdTestStates.Running(3));
         var desired = Commit(spec => spec with { ImageRepository = "registry.example/etcd" });
 
-        var awake = Scene.Until(desired, asleep, live => live.Record!.Accepted == desired.Source);
+        var awake = EtcdTestStates.Until(desired, asleep, live => live.Record!.Accepted == desired.Source);
 
         Assert.Equal(3, awake.Voters.Count(MemberHealth.IsHealthyVoter));
         Assert.All(awake.Members, member => Assert.Equal(Three.Spec.Image, member.Pod!.Image));
@@ -146,11 +146,11 @@ public sealed class AcceptanceTests
     public void Flag_values_that_require_the_new_version_are_deferred_with_it(string runs, string version, string flag, string value)
     {
         var options = new EtcdOptions { ExtraFlags = EtcdOptions.None.ExtraFlags.Add(flag, value) };
-        var desired = Scene.Desired(5, version: version).Changed(spec => spec with { Options = options });
+        var desired = EtcdTestStates.Desired(5, version: version).Changed(spec => spec with { Options = options });
 
-        var accepted = Accepted(desired, Scene.Running(3, version: runs).With(1, OnNoNode));
+        var accepted = Accepted(desired, EtcdTestStates.Running(3, version: runs).With(1, OnNoNode));
 
-        Assert.Equal(Scene.Desired(5, version: runs).Spec, accepted);
+        Assert.Equal(EtcdTestStates.Desired(5, version: runs).Spec, accepted);
     }
 
     /// <summary>
@@ -161,22 +161,22 @@ public sealed class AcceptanceTests
     {
         var allowed = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Allowed } });
         var required = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Required } });
-        var waiting = Scene.Accepting(allowed, Scene.AtRestAsRendered(Three), EtcdHashes.Rendered);
+        var waiting = EtcdTestStates.Accepting(allowed, EtcdTestStates.AtRestAsRendered(Three), EtcdHashes.Rendered);
 
         Assert.Equal("clients-cut-off", Refusal(required, waiting));
-        Assert.Null(Refusal(required, Scene.Until(allowed, waiting, _ => false, EtcdHashes.Rendered)));
+        Assert.Null(Refusal(required, EtcdTestStates.Until(allowed, waiting, _ => false, EtcdHashes.Rendered)));
 
         // Simulate a record in which an older operator version accepted both TLS changes.
         Assert.Null(Refusal(Three, waiting with { Record = waiting.Record! with { Accepted = required.Source } }));
 
         static string? Refusal(EtcdDesired desired, EtcdLive live) =>
-            VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, live))?.Cause.Rule;
+            VersionChangeRules.DecideManifestRefusal(EtcdPlanner.CreateContext(desired, live))?.Cause.Rule;
     }
 
     [Fact]
     public void Unschedulable_pod_remediation_suggests_checking_the_manifest_first()
     {
-        var remediation = Scene.Next(Three, OneWithoutNode).Blocker!.Remediation;
+        var remediation = EtcdTestStates.Next(Three, OneWithoutNode).Blocker!.Remediation;
 
         Assert.StartsWith("If the manifest", remediation, StringComparison.Ordinal);
         Assert.Contains("Replacing the member would not help", remediation, StringComparison.Ordinal);
@@ -189,12 +189,14 @@ public sealed class AcceptanceTests
 
         Assert.Equal(
             ["""nodeSelector unset -> {"disk":"nvme"}"""],
-            EtcdForecast.ComputePlan(desired, Scene.Running(3), Scene.Hashes).Change
+            EtcdForecast.ComputePlan(desired, EtcdTestStates.Running(3), EtcdTestStates.Hashes).Change
         );
     }
 
     private static EtcdSpec Accepted(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step).Record.Accepted!.Spec;
+        Assert
+            .IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step)
+            .Record.Accepted!.Spec;
 
     private static MemberLive OnNoNode(MemberLive member) =>
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no node takes its pod" });

@@ -8,29 +8,36 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>During a change, the accepted spec must match the Git blob that the record references, even if the record was edited.</summary>
 public sealed class AcceptedSpecTests
 {
-    private static readonly EtcdDesired Four = Scene.Desired(4);
+    private static readonly EtcdDesired Four = EtcdTestStates.Desired(4);
 
-    private static readonly EtcdLive Adding = Scene.Until(Four, Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Add);
+    private static readonly EtcdLive Adding = EtcdTestStates.Until(
+        Four,
+        EtcdTestStates.Running(3),
+        live => live.Record!.Intent is EtcdIntent.Add
+    );
 
     [Fact]
     public void Image_edited_into_the_record_is_reverted_before_any_member_starts()
     {
-        var written = Written(Scene.Next(Four, Edited(Adding)));
+        var written = Written(EtcdTestStates.Next(Four, Edited(Adding)));
 
-        Assert.Equal("accepted-edited", EtcdPlanner.Decide(Four, Edited(Adding), Scene.Hashes).Rule);
+        Assert.Equal("accepted-edited", EtcdPlanner.Decide(Four, Edited(Adding), EtcdTestStates.Hashes).Rule);
         Assert.Equal(Adding.Record, written.Record);
-        Assert.IsType<EtcdStep.AddLearner>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Four, Adding)).Step);
+        Assert.IsType<EtcdStep.AddLearner>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Four, Adding)).Step);
     }
 
     [Fact]
     public void Edited_record_is_checked_against_specs_remembered_from_earlier_commits()
     {
-        var five = Scene.Desired(5).WithHistory(Four);
+        var five = EtcdTestStates.Desired(5).WithEarlierVersionsFrom(Four);
 
-        Assert.Equal(Adding.Record, Written(Scene.Next(five, Edited(Adding))).Record);
-        Assert.Equal(Four.Spec, Scene.Desired(5).WithHistory(five).FindSpec(Four.Source.BlobId));
-        Assert.Null(Scene.Desired(5).FindSpec(Four.Source.BlobId));
-        Assert.Equal(8, Enumerable.Range(1, 20).Aggregate(Four, (before, n) => Blob(n).WithHistory(before)).Earlier.Length);
+        Assert.Equal(Adding.Record, Written(EtcdTestStates.Next(five, Edited(Adding))).Record);
+        Assert.Equal(Four.Spec, EtcdTestStates.Desired(5).WithEarlierVersionsFrom(five).FindSpec(Four.Source.BlobId));
+        Assert.Null(EtcdTestStates.Desired(5).FindSpec(Four.Source.BlobId));
+        Assert.Equal(
+            8,
+            Enumerable.Range(1, 20).Aggregate(Four, (before, n) => Blob(n).WithEarlierVersionsFrom(before)).EarlierVersions.Length
+        );
     }
 
     /// <summary>
@@ -42,7 +49,7 @@ public sealed class AcceptedSpecTests
         var kept = Four with { IsFromGit = false, Source = Edited(Adding).Record!.Accepted! };
 
         Assert.Null(kept.FindSpec(kept.Source.BlobId));
-        Assert.Empty(Scene.Desired(5).WithHistory(kept).Earlier);
+        Assert.Empty(EtcdTestStates.Desired(5).WithEarlierVersionsFrom(kept).EarlierVersions);
     }
 
     private static EtcdDesired Blob(int number) => Four with { Source = Four.Source with { BlobId = $"{number}" } };

@@ -16,8 +16,8 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Change_that_matches_its_reviewed_plan_is_accepted_immediately()
     {
-        var live = Scene.Running(3);
-        var desired = Reviewed(Scene.Desired(5), live);
+        var live = EtcdTestStates.Running(3);
+        var desired = Reviewed(EtcdTestStates.Desired(5), live);
 
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
 
@@ -28,14 +28,15 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Change_is_held_until_a_member_lost_since_the_review_is_replaced()
     {
-        var desired = Reviewed(Scene.Desired(5), Scene.Running(3));
-        var hurt = Scene.Running(3).With(1, m => m.Wiped());
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var desired = Reviewed(EtcdTestStates.Desired(5), EtcdTestStates.Running(3));
+        var hurt = EtcdTestStates.Running(3).With(1, m => m.Wiped());
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         var live = hurt;
         var order = new List<string>();
         for (
             var i = 0;
-            i < 1000 && EtcdPlanner.Decide(desired, live, Scene.Hashes).Decision is not Decision<EtcdStep>.Converged and var decision;
+            i < 1000
+                && EtcdPlanner.Decide(desired, live, EtcdTestStates.Hashes).Decision is not Decision<EtcdStep>.Converged and var decision;
             i++
         )
         {
@@ -61,17 +62,27 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Change_worse_than_its_reviewed_plan_is_blocked_and_recorded_as_held()
     {
-        var live = Scene.Running(3);
-        var desired = Scene.Desired(3, version: "3.5.30") with
+        var live = EtcdTestStates.Running(3);
+        var desired = EtcdTestStates.Desired(3, version: "3.5.30") with
         {
-            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(Scene.Desired(5), live, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(EtcdTestStates.Desired(5), live, EtcdTestStates.Hashes), Where),
         };
 
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
         Assert.Equal((live.Record!.Accepted, desired.Spec), (write.Record.Accepted, write.Record.Held!.Spec));
 
         // Simulate a restarted operator that has not read the pull request.
-        var (decision, rule) = EtcdPlanner.Decide(desired with { Reviewed = null }, live with { Record = write.Record }, Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(
+            desired with
+            {
+                Reviewed = null,
+            },
+            live with
+            {
+                Record = write.Record,
+            },
+            EtcdTestStates.Hashes
+        );
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(decision);
         Assert.Equal((ReconcileBlockers.WorseThanReviewed.Id, ReconcileBlockers.WorseThanReviewed.Id), (rule, blocked.Cause.Rule));
         Assert.Contains("3 restarts instead of 0", blocked.Cause.Reason, StringComparison.Ordinal);
@@ -85,12 +96,12 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Status_in_report_mode_shows_that_a_change_is_held()
     {
-        var reporting = Scene.Desired(3).Changed(spec => spec with { Mode = DriftMode.Report });
+        var reporting = EtcdTestStates.Desired(3).Changed(spec => spec with { Mode = DriftMode.Report });
         var desired = reporting.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var held = Held(Scene.AtRest(reporting, Scene.Running(3)), desired);
+        var held = Held(EtcdTestStates.AtRest(reporting, EtcdTestStates.Running(3)), desired);
         var live = held with { Shared = held.Shared with { ClientServiceHash = null } };
 
-        var decision = Scene.Next(desired, live);
+        var decision = EtcdTestStates.Next(desired, live);
 
         Assert.Equal(ReconcileBlockers.ReportOnly, decision.Blocker?.Kind);
         Assert.Equal(ReconcileBlockers.WorseThanReviewed, EtcdReport.Create(desired, live, decision, null).Blocker?.Kind);
@@ -99,9 +110,9 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Different_manifest_releases_the_hold()
     {
-        var live = Held(Scene.Running(3), Scene.Desired(3, version: "3.5.30"));
+        var live = Held(EtcdTestStates.Running(3), EtcdTestStates.Desired(3, version: "3.5.30"));
 
-        var write = Assert.IsType<EtcdStep.WriteRecord>(Act(Scene.Desired(4), live));
+        var write = Assert.IsType<EtcdStep.WriteRecord>(Act(EtcdTestStates.Desired(4), live));
 
         Assert.Equal((4, null), (write.Record.Accepted!.Spec.Size, write.Record.Held));
     }
@@ -112,10 +123,10 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Same_spec_in_a_new_commit_releases_the_hold()
     {
-        var desired = Scene.Desired(3, version: "3.5.30");
-        var held = Held(Scene.Running(3), desired);
+        var desired = EtcdTestStates.Desired(3, version: "3.5.30");
+        var held = Held(EtcdTestStates.Running(3), desired);
         held = held with { Record = held.Record! with { Held = held.Record.Held! with { Commit = desired.Source.Commit } } };
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, held));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, held));
 
         var again = desired with { Source = desired.Source with { Commit = "another" } };
 
@@ -126,8 +137,8 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Reviewed_scale_down_is_accepted_and_loses_no_data()
     {
-        var live = Scene.Running(3);
-        var desired = Reviewed(Scene.Desired(1), live);
+        var live = EtcdTestStates.Running(3);
+        var desired = Reviewed(EtcdTestStates.Desired(1), live);
 
         Assert.False(desired.Reviewed!.LosesData);
         Assert.Equal(1, Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live)).Record.Accepted!.Spec.Size);
@@ -136,7 +147,7 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void New_outage_is_worse_unless_an_earlier_release_made_the_review()
     {
-        var plan = EtcdForecast.ComputePlan(Scene.Desired(1, version: "3.5.30"), Scene.Running(1), Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(EtcdTestStates.Desired(1, version: "3.5.30"), EtcdTestStates.Running(1), EtcdTestStates.Hashes);
         var reviewed = PlanReview.Summarize(plan, "pull request 7");
 
         Assert.Equal("clients would have an outage", PlanReview.FindRegression(reviewed with { HasOutage = false }, plan));
@@ -146,18 +157,18 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void Change_safer_than_its_reviewed_plan_is_accepted()
     {
-        var desired = Reviewed(Scene.Desired(5), Scene.Running(3).With(1, m => m.Wiped()));
+        var desired = Reviewed(EtcdTestStates.Desired(5), EtcdTestStates.Running(3).With(1, m => m.Wiped()));
 
-        Assert.Equal(5, Assert.IsType<EtcdStep.WriteRecord>(Act(desired, Scene.Running(3))).Record.Accepted!.Spec.Size);
+        Assert.Equal(5, Assert.IsType<EtcdStep.WriteRecord>(Act(desired, EtcdTestStates.Running(3))).Record.Accepted!.Spec.Size);
     }
 
     [Fact]
     public void Held_change_round_trips_through_the_ConfigMap()
     {
-        var record = Held(Scene.Running(3), Scene.Desired(3, version: "3.5.30")).Record!;
+        var record = Held(EtcdTestStates.Running(3), EtcdTestStates.Desired(3, version: "3.5.30")).Record!;
 
         var (read, error) = EtcdRecordJson.Read(
-            new() { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Write(record) } }
+            new() { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Serialize(record) } }
         );
 
         Assert.Null(error);
@@ -167,15 +178,15 @@ public sealed class ReviewedChangeTests
     private static EtcdDesired Reviewed(EtcdDesired desired, EtcdLive at) =>
         desired with
         {
-            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(desired, at, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(desired, at, EtcdTestStates.Hashes), Where),
         };
 
     private static EtcdLive Held(EtcdLive live, EtcdDesired desired)
     {
-        var reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(Scene.Desired(3), live, Scene.Hashes), Where);
+        var reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(EtcdTestStates.Desired(3), live, EtcdTestStates.Hashes), Where);
         return live with { Record = live.Record! with { Held = new(desired.Spec, reviewed) } };
     }
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step;
 }

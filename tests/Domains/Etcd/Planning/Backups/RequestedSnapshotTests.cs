@@ -12,7 +12,7 @@ public sealed class RequestedSnapshotTests
 
     private const string Due = "scheduled-20261221-0300.db";
 
-    private static readonly EtcdLive Requested = Scene.Running(3) with { RequestedSnapshot = File };
+    private static readonly EtcdLive Requested = EtcdTestStates.Running(3) with { RequestedSnapshot = File };
 
     [Fact]
     public void Snapshot_is_taken_once_from_a_follower_and_recorded()
@@ -29,7 +29,7 @@ public sealed class RequestedSnapshotTests
         {
             Snapshot = new("pod", File, SnapshotState.InProgress, Terminating: false),
         };
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), inProgress));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), inProgress));
 
         var noted = Assert
             .IsType<EtcdStep.WriteRecord>(Act(inProgress with { Snapshot = inProgress.Snapshot with { State = SnapshotState.Verified } }))
@@ -37,7 +37,7 @@ public sealed class RequestedSnapshotTests
         Assert.Equal(new(File, null), noted.LastRequestResult);
         Assert.Equal(File, noted.Snapshot!.File);
         Assert.IsType<EtcdStep.EndSnapshot>(Act(inProgress with { Record = noted }));
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Requested with { Record = noted }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), Requested with { Record = noted }));
     }
 
     [Fact]
@@ -52,14 +52,14 @@ public sealed class RequestedSnapshotTests
 
         Assert.Equal(new(File, "save: no space left on device"), noted.LastRequestResult);
         Assert.Null(noted.Snapshot);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Requested with { Record = noted }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), Requested with { Record = noted }));
     }
 
     [Fact]
     public void Scheduled_snapshot_is_recorded_separately_from_manual_snapshots()
     {
         var startedAt = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
-        var due = Scene.Running(3) with { RequestedSnapshot = Due };
+        var due = EtcdTestStates.Running(3) with { RequestedSnapshot = Due };
         Assert.Equal(Due, Assert.IsType<EtcdStep.TakeSnapshot>(Act(due)).File);
 
         var verified = due with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: false) };
@@ -80,19 +80,23 @@ public sealed class RequestedSnapshotTests
             WaitingReason = "its pod cannot be scheduled",
             CannotStart = true,
         };
-        var due = Scene.Running(3) with { RequestedSnapshot = Due, SnapshotClaim = new("claim", Terminating: false) };
+        var due = EtcdTestStates.Running(3) with { RequestedSnapshot = Due, SnapshotClaim = new("claim", Terminating: false) };
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), due with { Snapshot = pod with { IsProvisioning = true } }));
+        Assert.IsNotType<Decision<EtcdStep>.Act>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), due with { Snapshot = pod with { IsProvisioning = true } })
+        );
         Assert.Equal(pod.WaitingReason, Assert.IsType<EtcdStep.WriteRecord>(Act(due with { Snapshot = pod })).Record.Scheduled!.Error);
     }
 
     [Fact]
     public void Snapshot_request_is_rejected_for_ephemeral_storage()
     {
-        var ephemeral = Scene.Running(3, ephemeral: true) with { RequestedSnapshot = File };
+        var ephemeral = EtcdTestStates.Running(3, ephemeral: true) with { RequestedSnapshot = File };
 
         var step = Assert
-            .IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(Scene.Desired(3, ephemeral: true), ephemeral, Scene.Hashes).Decision)
+            .IsType<Decision<EtcdStep>.Act>(
+                EtcdPlanner.Decide(EtcdTestStates.Desired(3, ephemeral: true), ephemeral, EtcdTestStates.Hashes).Decision
+            )
             .Step;
 
         Assert.Contains("ephemeral", Assert.IsType<EtcdStep.WriteRecord>(step).Record.LastRequestResult!.Error, StringComparison.Ordinal);
@@ -119,7 +123,10 @@ public sealed class RequestedSnapshotTests
         Assert.Contains(KeptSnapshot.ListAll(kept.Record), snapshot => snapshot.Purpose == "scheduled-20261221-0300");
 
         // The snapshot pod must be deleted, because it runs etcd on a full copy of the data.
-        Assert.Equal(new EtcdStep.EndSnapshot(kept.Snapshot!.Uid), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, kept)).Step);
+        Assert.Equal(
+            new EtcdStep.EndSnapshot(kept.Snapshot!.Uid),
+            Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, kept)).Step
+        );
     }
 
     [Fact]
@@ -128,7 +135,7 @@ public sealed class RequestedSnapshotTests
         var (desired, live) = Busy("a restart that does not end");
         var back = live.With(live.Record!.Intent!.Index, member => member with { Endpoint = Requested.Members[member.Index].Endpoint });
 
-        var taken = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, back with { RequestedSnapshot = Due })).Step;
+        var taken = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, back with { RequestedSnapshot = Due })).Step;
 
         Assert.NotEqual(live.Record.Intent.Index, Assert.IsType<EtcdStep.TakeSnapshot>(taken).Index);
     }
@@ -139,10 +146,10 @@ public sealed class RequestedSnapshotTests
     {
         var (newer, live) = Busy("a version that is waited for");
         live = live with { RequestedSnapshot = Due };
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(newer, live));
+        Assert.IsNotType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(newer, live));
 
         var verified = live with { Snapshot = live.Snapshot! with { State = SnapshotState.Verified } };
-        var noted = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(newer, verified)).Step;
+        var noted = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(newer, verified)).Step;
 
         Assert.False(Assert.IsType<EtcdStep.WriteRecord>(noted).Record.SnapshotDue);
     }
@@ -153,13 +160,13 @@ public sealed class RequestedSnapshotTests
         var live = Requested;
         for (var turn = 1; turn <= 3; turn++)
         {
-            live = CompleteSnapshot(Scene.Desired(3), live with { RequestedSnapshot = $"by-hand-{turn}.db" });
+            live = CompleteSnapshot(EtcdTestStates.Desired(3), live with { RequestedSnapshot = $"by-hand-{turn}.db" });
         }
 
         Assert.Equal(["snapshot-1.db", "snapshot-2.db"], Files(live));
 
-        var taking = Scene.Until(
-            Scene.Desired(3),
+        var taking = EtcdTestStates.Until(
+            EtcdTestStates.Desired(3),
             live with
             {
                 RequestedSnapshot = "by-hand-4.db",
@@ -176,12 +183,12 @@ public sealed class RequestedSnapshotTests
                 Earlier = new([.. live.Record.Earlier!.Files, new("snapshot-7.db", new(3, 5, 16)) { Claim = "claim-snapshots" }]),
             },
         };
-        var after = CompleteSnapshot(Scene.Desired(3), more with { RequestedSnapshot = "by-hand-5.db" });
+        var after = CompleteSnapshot(EtcdTestStates.Desired(3), more with { RequestedSnapshot = "by-hand-5.db" });
         Assert.Equal(["snapshot-2.db", "snapshot-1.db", "snapshot-7.db"], Files(after));
 
         // A replacement PVC does not contain the snapshots from the deleted PVC.
         var replaced = CompleteSnapshot(
-            Scene.Desired(3),
+            EtcdTestStates.Desired(3),
             after with
             {
                 SnapshotClaim = new("another", Terminating: false),
@@ -197,7 +204,7 @@ public sealed class RequestedSnapshotTests
     public void Snapshot_pod_stuck_in_termination_is_force_deleted()
     {
         var ending = Requested with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: true) };
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), ending));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), ending));
 
         var stuck = ending with { Snapshot = ending.Snapshot with { CannotStart = true } };
 
@@ -207,7 +214,7 @@ public sealed class RequestedSnapshotTests
     [Fact]
     public void Lost_snapshot_PVC_is_replaced_after_approval()
     {
-        var held = Scene.Running(3) with
+        var held = EtcdTestStates.Running(3) with
         {
             RequestedSnapshot = Due,
             SnapshotClaim = new("claim", Terminating: false),
@@ -220,9 +227,15 @@ public sealed class RequestedSnapshotTests
         var noted = Assert.IsType<EtcdStep.WriteRecord>(Act(held)).Record;
         Assert.Equal("no node takes its pod", noted.Scheduled!.Error);
 
-        var approved = Scene.Desired(3) with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
+        var approved = EtcdTestStates.Desired(3) with
+        {
+            Approvals = [new EtcdApprovals(EtcdTestStates.Orders).HashSnapshotVolumeReset("claim")],
+        };
         var completed = held with { Record = noted, Snapshot = null };
-        Assert.Equal(new EtcdStep.DeleteSnapshots("claim"), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, completed)).Step);
+        Assert.Equal(
+            new EtcdStep.DeleteSnapshots("claim"),
+            Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(approved, completed)).Step
+        );
         var kept = CompleteSnapshot(approved, held);
 
         Assert.Equal((null, "claim-snapshots"), (kept.Record!.Scheduled!.Error, kept.SnapshotClaim!.Uid));
@@ -237,27 +250,36 @@ public sealed class RequestedSnapshotTests
     /// <summary>Returns a three-member cluster with a change that cannot make progress.</summary>
     private static (EtcdDesired Desired, EtcdLive Live) Busy(string change)
     {
-        var running = Scene.Running(3);
-        var newer = Scene.Desired(3, version: "3.5.30");
-        var waiting = Scene.Until(newer, running, live => live.Snapshot is not null);
+        var running = EtcdTestStates.Running(3);
+        var newer = EtcdTestStates.Desired(3, version: "3.5.30");
+        var waiting = EtcdTestStates.Until(newer, running, live => live.Snapshot is not null);
         return change switch
         {
-            "a newcomer that does not start" => (Scene.Desired(5), Until(Scene.Desired(5), live => live.Members.Length == 4)),
-            "a member that leaves" => (Scene.Desired(1), Until(Scene.Desired(1), live => live.Record!.Intent is EtcdIntent.Remove)),
+            "a newcomer that does not start" => (
+                EtcdTestStates.Desired(5),
+                Until(EtcdTestStates.Desired(5), live => live.Members.Length == 4)
+            ),
+            "a member that leaves" => (
+                EtcdTestStates.Desired(1),
+                Until(EtcdTestStates.Desired(1), live => live.Record!.Intent is EtcdIntent.Remove)
+            ),
             "a restart that does not end" => (newer, Restarting(Until(newer, live => live.Record!.Intent is EtcdIntent.Update))),
-            "a member without a node" => (Scene.Desired(3), running.With(1, member => member.HeldUp(pod => pod with { Node = null }))),
+            "a member without a node" => (
+                EtcdTestStates.Desired(3),
+                running.With(1, member => member.HeldUp(pod => pod with { Node = null }))
+            ),
             "a version that does not run" => (
                 newer,
                 waiting with
                 {
-                    Snapshot = waiting.Snapshot! with { CannotStart = true, IsNotServed = true, WaitingReason = "ErrImagePull" },
+                    Snapshot = waiting.Snapshot! with { CannotStart = true, HasTestServerFailed = true, WaitingReason = "ErrImagePull" },
                 }
             ),
             "a version that is waited for" => (newer, waiting),
             _ => throw new ArgumentOutOfRangeException(nameof(change)),
         };
 
-        EtcdLive Until(EtcdDesired desired, Predicate<EtcdLive> stop) => Scene.Until(desired, running, live => stop(live));
+        EtcdLive Until(EtcdDesired desired, Predicate<EtcdLive> stop) => EtcdTestStates.Until(desired, running, live => stop(live));
 
         static EtcdLive Restarting(EtcdLive live) =>
             live.With(live.Record!.Intent!.Index, member => member.AsUnresponsive(beyondGrace: true));
@@ -266,7 +288,7 @@ public sealed class RequestedSnapshotTests
     /// <summary>Runs the planner's steps until the snapshot result is recorded. Only the snapshot advances between steps.</summary>
     private static EtcdLive CompleteSnapshot(EtcdDesired desired, EtcdLive live)
     {
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         for (var round = 0; round < 20; round++)
         {
             if (!RequestedSnapshotRules.IsRequested(EtcdPlanner.CreateContext(desired, live)))
@@ -274,13 +296,14 @@ public sealed class RequestedSnapshotTests
                 return live;
             }
 
-            live = Scene.Next(desired, live) is Decision<EtcdStep>.Act { Step: var step }
+            live = EtcdTestStates.Next(desired, live) is Decision<EtcdStep>.Act { Step: var step }
                 ? model.ApplyTo(live, step)
                 : EtcdModel.AdvanceSnapshot(live);
         }
 
-        throw new InvalidOperationException($"{live.RequestedSnapshot} is not taken: {Scene.Next(desired, live)}");
+        throw new InvalidOperationException($"{live.RequestedSnapshot} is not taken: {EtcdTestStates.Next(desired, live)}");
     }
 
-    private static EtcdStep Act(EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), live)).Step;
+    private static EtcdStep Act(EtcdLive live) =>
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live)).Step;
 }

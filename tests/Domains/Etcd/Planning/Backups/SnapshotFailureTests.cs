@@ -44,11 +44,13 @@ public sealed class SnapshotFailureTests
     public void Failed_snapshot_produces_one_warning_event(string file, bool hasStarted)
     {
         var cause = hasStarted ? "save: connection refused" : Unscheduled;
-        var live = Fail(Scene.Running(3) with { RequestedSnapshot = file }, file, cause, hasStarted);
+        var live = Fail(EtcdTestStates.Running(3) with { RequestedSnapshot = file }, file, cause, hasStarted);
         var events = new List<ClusterEvent>();
         var history = new ClusterHistory(events.Add, TimeProvider.System);
-        var reporter = new DecisionReporter<EtcdStep>(Scene.Orders, history.Add, NullLogger.Instance);
-        var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), live)).Step);
+        var reporter = new DecisionReporter<EtcdStep>(EtcdTestStates.Orders, history.Add, NullLogger.Instance);
+        var write = Assert.IsType<EtcdStep.WriteRecord>(
+            Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live)).Step
+        );
 
         reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), waitReason: "conflict", "commit");
         reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), waitReason: null, "commit");
@@ -64,10 +66,12 @@ public sealed class SnapshotFailureTests
     [MemberData(nameof(Failures))]
     public void Blocked_upgrade_offers_to_replace_the_PVC_only_for_an_error_of_its_volume(string cause, bool hasStarted, bool isOffered)
     {
-        var newer = Scene.Desired(3, version: "3.5.30");
-        var taking = Scene.Until(newer, Scene.Running(3), live => live.Snapshot is not null);
+        var newer = EtcdTestStates.Desired(3, version: "3.5.30");
+        var taking = EtcdTestStates.Until(newer, EtcdTestStates.Running(3), live => live.Snapshot is not null);
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(newer, Fail(taking, taking.Snapshot!.File!, cause, hasStarted)));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(
+            EtcdTestStates.Next(newer, Fail(taking, taking.Snapshot!.File!, cause, hasStarted))
+        );
 
         Assert.Equal(isOffered, OffersReplacement(blocked.Cause.Remediation));
     }
@@ -76,10 +80,10 @@ public sealed class SnapshotFailureTests
     [MemberData(nameof(Failures))]
     public void Failed_backup_offers_to_replace_the_PVC_only_for_an_error_of_its_volume(string cause, bool hasStarted, bool isOffered)
     {
-        var desired = Scene.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
-        var taking = Scene.Until(desired, Scene.Running(3), live => live.Snapshot is not null);
+        var desired = EtcdTestStates.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
+        var taking = EtcdTestStates.Until(desired, EtcdTestStates.Running(3), live => live.Snapshot is not null);
         var failed = Fail(taking, taking.Snapshot!.File!, cause, hasStarted);
-        var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, failed)).Step);
+        var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, failed)).Step);
 
         var condition = Assert.Single(
             SnapshotConditions.ReportBackup(EtcdPlanner.CreateContext(desired, failed with { Record = write.Record }))
@@ -112,7 +116,7 @@ public sealed class SnapshotFailureTests
             },
         };
 
-        var (snapshot, member) = (SnapshotLive.Read(pod), EtcdPod.Read(pod, sealedAt: null));
+        var (snapshot, member) = (SnapshotLive.FromPod(pod), EtcdPod.Read(pod, sealedAt: null));
 
         Assert.DoesNotContain("Insufficient", snapshot.WaitingReason, StringComparison.Ordinal);
         Assert.Equal(SchedulingCauses.Volume | SchedulingCauses.InsufficientResources, snapshot.SchedulingCauses);
@@ -122,8 +126,8 @@ public sealed class SnapshotFailureTests
     [Fact]
     public void Backup_that_has_never_succeeded_stays_due_from_its_first_attempt()
     {
-        var desired = Scene.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
-        var live = Scene.Until(desired, Scene.Running(3), state => state.Snapshot is not null);
+        var desired = EtcdTestStates.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
+        var live = EtcdTestStates.Until(desired, EtcdTestStates.Running(3), state => state.Snapshot is not null);
 
         foreach (var file in (string[])[Scheduled, "scheduled-20261221-0310.db", "scheduled-20261221-0320.db"])
         {
@@ -132,7 +136,7 @@ public sealed class SnapshotFailureTests
 
             Assert.Equal(
                 BackupSchedule.ParseStartTime(Scheduled),
-                EtcdReport.Create(desired, live, Scene.Next(desired, live), null).Backup?.Due
+                EtcdReport.Create(desired, live, EtcdTestStates.Next(desired, live), null).Backup?.NextBackupAt
             );
         }
     }
@@ -140,9 +144,9 @@ public sealed class SnapshotFailureTests
     [Fact]
     public void Lost_volume_is_reported_and_replaced_while_the_pod_still_waits_for_a_node()
     {
-        var desired = Scene.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
-        var waiting = WaitForNode(Scene.Until(desired, Scene.Running(3), live => live.Snapshot is not null));
-        var approved = desired with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
+        var desired = EtcdTestStates.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
+        var waiting = WaitForNode(EtcdTestStates.Until(desired, EtcdTestStates.Running(3), live => live.Snapshot is not null));
+        var approved = desired with { Approvals = [new EtcdApprovals(EtcdTestStates.Orders).HashSnapshotVolumeReset("claim")] };
 
         var condition = Assert.Single(SnapshotConditions.ReportBackup(EtcdPlanner.CreateContext(desired, waiting)));
 
@@ -156,18 +160,18 @@ public sealed class SnapshotFailureTests
     [Fact]
     public void Upgrade_is_blocked_while_a_backup_that_cannot_start_occupies_the_pod()
     {
-        var newer = Scene.Desired(3, version: "3.5.30");
-        var taking = Scene.Until(newer, Scene.Running(3), live => live.Snapshot is not null);
+        var newer = EtcdTestStates.Desired(3, version: "3.5.30");
+        var taking = EtcdTestStates.Until(newer, EtcdTestStates.Running(3), live => live.Snapshot is not null);
         var backup = taking with { RequestedSnapshot = Scheduled, Snapshot = taking.Snapshot! with { File = Scheduled } };
 
-        Assert.Equal("snapshot-cannot-start", Scene.Next(newer, WaitForNode(backup)).Blocker?.Rule);
+        Assert.Equal("snapshot-cannot-start", EtcdTestStates.Next(newer, WaitForNode(backup)).Blocker?.Rule);
     }
 
     [Fact]
     public void Upgrade_recreates_a_pod_that_waits_for_a_deleted_PVC()
     {
-        var newer = Scene.Desired(3, version: "3.5.30");
-        var waiting = WaitForNode(Scene.Until(newer, Scene.Running(3), live => live.Snapshot is not null));
+        var newer = EtcdTestStates.Desired(3, version: "3.5.30");
+        var waiting = WaitForNode(EtcdTestStates.Until(newer, EtcdTestStates.Running(3), live => live.Snapshot is not null));
 
         Assert.Equal(new EtcdStep.EndSnapshot("pod"), NextStep(newer, waiting with { SnapshotClaim = null }));
     }
@@ -181,7 +185,7 @@ public sealed class SnapshotFailureTests
     }
 
     private static EtcdStep NextStep(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step;
 
     private static EtcdLive WaitForNode(EtcdLive taking)
     {
@@ -190,7 +194,7 @@ public sealed class SnapshotFailureTests
     }
 
     private static bool OffersReplacement(string advice) =>
-        advice.Contains(new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim"), StringComparison.Ordinal);
+        advice.Contains(new EtcdApprovals(EtcdTestStates.Orders).HashSnapshotVolumeReset("claim"), StringComparison.Ordinal);
 
     private static EtcdLive Fail(EtcdLive live, string file, string cause, bool hasStarted) =>
         live with

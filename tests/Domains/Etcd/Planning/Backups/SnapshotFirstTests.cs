@@ -13,15 +13,19 @@ public sealed class SnapshotFirstTests
 {
     private const string NoNode = "no node takes its pod: 0/3 nodes are available: 3 node(s) had volume node affinity conflict";
 
-    private static readonly EtcdDesired Newer = Scene.Desired(3, version: "3.5.30");
+    private static readonly EtcdDesired Newer = EtcdTestStates.Desired(3, version: "3.5.30");
 
     [Fact]
     public void Pending_snapshot_pod_is_reported_and_blocks_after_the_grace_period()
     {
         var waiting = Waiting(heldUp: false);
-        Assert.Contains(NoNode, Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Newer, waiting)).Expected, StringComparison.Ordinal);
+        Assert.Contains(
+            NoNode,
+            Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(Newer, waiting)).Expected,
+            StringComparison.Ordinal
+        );
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, Waiting(heldUp: true))).Cause;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Newer, Waiting(heldUp: true))).Cause;
 
         Assert.Equal("snapshot-cannot-start", blocked.Rule);
         Assert.Contains(NoNode, blocked.Reason, StringComparison.Ordinal);
@@ -31,18 +35,18 @@ public sealed class SnapshotFirstTests
     public void Lost_snapshot_PVC_is_replaced_only_with_an_approval_for_that_PVC()
     {
         var held = Waiting(heldUp: true);
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held));
-        var approved = Newer with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Newer, held));
+        var approved = Newer with { Approvals = [new EtcdApprovals(EtcdTestStates.Orders).HashSnapshotVolumeReset("claim")] };
 
         Assert.Equal(new EtcdStep.DeleteSnapshots("claim"), Act(approved, held));
         var going = held with { SnapshotClaim = new("claim", Terminating: true) };
         Assert.Equal(new EtcdStep.EndSnapshot("pod"), Act(approved, going));
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(approved, going with { Snapshot = null }));
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(approved, going with { Snapshot = null }));
         Assert.IsType<EtcdStep.TakeSnapshot>(Act(approved, going with { Snapshot = null, SnapshotClaim = null }));
 
         var another = held with { SnapshotClaim = new("another", Terminating: false) };
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(approved, another));
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(approved, Waiting(heldUp: false)));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(approved, another));
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(approved, Waiting(heldUp: false)));
     }
 
     /// <summary>The operator tests the new image on a copy of the data, so it detects failures before any member runs that image.</summary>
@@ -54,11 +58,17 @@ public sealed class SnapshotFirstTests
         var held = Waiting(heldUp: true);
         var blocked = Assert
             .IsType<Decision<EtcdStep>.Blocked>(
-                Scene.Next(
+                EtcdTestStates.Next(
                     Newer,
                     held with
                     {
-                        Snapshot = held.Snapshot! with { State = state, Error = error, WaitingReason = waiting, IsNotServed = true },
+                        Snapshot = held.Snapshot! with
+                        {
+                            State = state,
+                            Error = error,
+                            WaitingReason = waiting,
+                            HasTestServerFailed = true,
+                        },
                     }
                 )
             )
@@ -70,14 +80,14 @@ public sealed class SnapshotFirstTests
         var another = held.Snapshot! with
         {
             State = SnapshotState.Verified,
-            Served = new(1) { Content = new(new(3, 4, 23), Revision: 7, Keys: 5) },
+            TestRestore = new(1) { Content = new(new(3, 4, 23), Revision: 7, Keys: 5) },
         };
-        blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held with { Snapshot = another })).Cause;
+        blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Newer, held with { Snapshot = another })).Cause;
         Assert.Equal("another-version-answers", blocked.Rule);
         Assert.Contains("etcd 3.4.23, but spec.version is 3.5.30", blocked.Reason, StringComparison.Ordinal);
 
         var taken = Assert.IsType<EtcdStep.TakeSnapshot>(Act(Newer, held with { Snapshot = null }));
-        Assert.Equal((Newer.Spec.Image, Scene.Desired(3).Spec.Image), (taken.ServedBy, taken.Image));
+        Assert.Equal((Newer.Spec.Image, EtcdTestStates.Desired(3).Spec.Image), (taken.ServedBy, taken.Image));
     }
 
     /// <summary>
@@ -92,7 +102,11 @@ public sealed class SnapshotFirstTests
     [InlineData(3, true)]
     public void Version_committed_during_a_restart_still_waits_for_a_snapshot(int size, bool? isBeyondGrace)
     {
-        var restarting = Scene.Until(OfOtherImage(size, "3.5.16"), Scene.Running(size), live => live.Record!.Intent is EtcdIntent.Update);
+        var restarting = EtcdTestStates.Until(
+            OfOtherImage(size, "3.5.16"),
+            EtcdTestStates.Running(size),
+            live => live.Record!.Intent is EtcdIntent.Update
+        );
         var index = restarting.Record!.Intent!.Index;
         var live = isBeyondGrace is { } isLong ? restarting.With(index, member => member.AsUnresponsive(isLong)) : restarting;
 
@@ -106,23 +120,23 @@ public sealed class SnapshotFirstTests
     [Fact]
     public void Rollback_from_a_version_that_fails_to_start_needs_no_snapshot()
     {
-        var restarting = Scene.Until(
+        var restarting = EtcdTestStates.Until(
             Newer,
-            Scene.Running(3),
+            EtcdTestStates.Running(3),
             live =>
                 live.Record!.Intent is { Index: var index } && live.Members[index].Pod is { Image: { } image } && image == Newer.Spec.Image
         );
         var failed = restarting.With(restarting.Record!.Intent!.Index, member => member.AsUnresponsive(beyondGrace: true));
 
-        Assert.DoesNotContain(RestoreTests.Steps(Scene.Desired(3), failed, out _), step => step is EtcdStep.TakeSnapshot);
+        Assert.DoesNotContain(RestoreTests.Steps(EtcdTestStates.Desired(3), failed, out _), step => step is EtcdStep.TakeSnapshot);
     }
 
     [Fact]
     public void Plan_during_an_upgrade_names_the_snapshot_taken_before_it()
     {
-        var started = Scene.Until(Newer, Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Update);
+        var started = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3), live => live.Record!.Intent is EtcdIntent.Update);
 
-        var assumptions = EtcdForecast.ComputePlan(Newer, started, Scene.Hashes).Assumptions;
+        var assumptions = EtcdForecast.ComputePlan(Newer, started, EtcdTestStates.Hashes).Assumptions;
 
         Assert.Contains(assumptions, assumption => assumption.Contains("restoring snapshot snapshot-1.db", StringComparison.Ordinal));
     }
@@ -142,7 +156,7 @@ public sealed class SnapshotFirstTests
     [Fact]
     public void Stale_snapshot_is_retaken_only_before_the_first_restart()
     {
-        var old = Scene.Until(Newer, Scene.Running(3), live => live is { Record.Snapshot: not null, Snapshot: null });
+        var old = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3), live => live is { Record.Snapshot: not null, Snapshot: null });
         old = old with { IsSnapshotOld = true };
 
         var steps = RestoreTests.Steps(Newer, old, out _);
@@ -151,7 +165,10 @@ public sealed class SnapshotFirstTests
         Assert.IsType<EtcdStep.TakeSnapshot>(steps[1]);
         Assert.Single(steps.OfType<EtcdStep.TakeSnapshot>());
 
-        var started = Scene.Until(Newer, old, live => live.Record is { HasStarted: true, Intent: null }) with { IsSnapshotOld = true };
+        var started = EtcdTestStates.Until(Newer, old, live => live.Record is { HasStarted: true, Intent: null }) with
+        {
+            IsSnapshotOld = true,
+        };
         Assert.Empty(RestoreTests.Steps(Newer, started, out _).OfType<EtcdStep.TakeSnapshot>());
     }
 
@@ -162,16 +179,16 @@ public sealed class SnapshotFirstTests
         var age = new SnapshotAge();
         var yesterday = time.GetUtcNow().AddDays(-1);
 
-        Assert.True(age.IsOld(yesterday, time));
-        Assert.False(age.IsOld(yesterday.AddMinutes(1), time));
+        Assert.True(age.TrackWhetherTooOld(yesterday, time));
+        Assert.False(age.TrackWhetherTooOld(yesterday.AddMinutes(1), time));
         time.Advance(TimeSpan.FromMinutes(16));
-        Assert.True(age.IsOld(yesterday.AddMinutes(1), time));
-        Assert.False(age.IsOld(null, time));
+        Assert.True(age.TrackWhetherTooOld(yesterday.AddMinutes(1), time));
+        Assert.False(age.TrackWhetherTooOld(null, time));
     }
 
     private static EtcdDesired OfOtherImage(int size, string version)
     {
-        var desired = Scene.Desired(size, version: version);
+        var desired = EtcdTestStates.Desired(size, version: version);
         return desired with
         {
             Source = desired.Source with
@@ -183,11 +200,11 @@ public sealed class SnapshotFirstTests
     }
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step;
 
     private static EtcdLive Waiting(bool heldUp)
     {
-        var accepted = Scene.Until(Newer, Scene.Running(3), live => live.Record!.SnapshotDue);
+        var accepted = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3), live => live.Record!.SnapshotDue);
         return accepted with
         {
             SnapshotClaim = new("claim", Terminating: false),

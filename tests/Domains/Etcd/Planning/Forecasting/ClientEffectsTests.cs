@@ -84,14 +84,14 @@ public sealed class ClientEffectsTests
 
     private static ImmutableArray<PlannedStep> Plan(Func<EtcdSpec, EtcdSpec> was, Func<EtcdSpec, EtcdSpec> becomes)
     {
-        var nothing = Scene.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
-        var live = Scene.Until(Desired(was), nothing, _ => false, EtcdHashes.Rendered);
+        var nothing = EtcdTestStates.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
+        var live = EtcdTestStates.Until(Desired(was), nothing, _ => false, EtcdHashes.Rendered);
         return EtcdForecast.ComputePlan(Desired(becomes), live).Steps;
     }
 
     private static EtcdDesired Desired(Func<EtcdSpec, EtcdSpec> change)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var spec = change(desired.Spec);
         return desired with { Source = desired.Source with { BlobId = EtcdSpecFields.Write(spec), Spec = spec } };
     }

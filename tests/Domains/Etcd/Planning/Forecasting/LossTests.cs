@@ -10,16 +10,20 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests the loss of the cluster record, both with and without the loss of the members.</summary>
 public sealed class LossTests
 {
-    private static readonly EtcdLive Running = Tokens(Scene.Running(3));
+    private static readonly EtcdLive Running = Tokens(EtcdTestStates.Running(3));
 
     [Fact]
     public void Lost_record_is_rebuilt_from_the_running_members()
     {
-        var written = Written(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running)));
+        var written = Written(EtcdTestStates.Next(EtcdTestStates.Desired(3), WithDeletedObjects(Running)));
 
         Assert.Equal(Running.Record! with { LastLogPosition = written.LastLogPosition }, written);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running) with { Record = written }));
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running) with { Settled = false }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), WithDeletedObjects(Running) with { Record = written })
+        );
+        Assert.IsType<Decision<EtcdStep>.Progress>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), WithDeletedObjects(Running) with { IsSettled = false })
+        );
     }
 
     /// <summary>
@@ -28,11 +32,11 @@ public sealed class LossTests
     [Fact]
     public void Manifest_change_is_accepted_only_after_the_record_is_rebuilt()
     {
-        var desired = Scene.Desired(5, version: "3.5.30");
-        var written = Written(Scene.Next(desired, WithDeletedObjects(Running)));
+        var desired = EtcdTestStates.Desired(5, version: "3.5.30");
+        var written = Written(EtcdTestStates.Next(desired, WithDeletedObjects(Running)));
 
         Assert.Equal((3, "3.5.16"), (written.Accepted!.Spec.Size, written.Accepted.Spec.Version.ToString()));
-        Assert.True(Written(Scene.Next(desired, WithDeletedObjects(Running) with { Record = written })).SnapshotDue);
+        Assert.True(Written(EtcdTestStates.Next(desired, WithDeletedObjects(Running) with { Record = written })).SnapshotDue);
     }
 
     /// <summary>Deleting the record does not count as an approval.</summary>
@@ -42,7 +46,7 @@ public sealed class LossTests
     [InlineData("tls", "clients-cut-off")]
     public void Rejected_change_stays_rejected_after_the_record_is_rebuilt(string change, string rule)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var spec = change switch
         {
             "storage" => desired.Spec with { Storage = new MemberStorage.Ephemeral() },
@@ -56,12 +60,12 @@ public sealed class LossTests
             _ => desired.Spec with { Tls = new() },
         };
         desired = desired with { Source = desired.Source with { BlobId = change, Spec = spec } };
-        Assert.Equal(rule, Scene.Next(desired, Running).Blocker?.Rule);
+        Assert.Equal(rule, EtcdTestStates.Next(desired, Running).Blocker?.Rule);
 
-        var written = Written(Scene.Next(desired, WithDeletedObjects(Running)));
+        var written = Written(EtcdTestStates.Next(desired, WithDeletedObjects(Running)));
 
         Assert.Equal(Running.Record!.Accepted!.Spec, written.Accepted!.Spec);
-        Assert.Equal(rule, Scene.Next(desired, WithDeletedObjects(Running) with { Record = written }).Blocker?.Rule);
+        Assert.Equal(rule, EtcdTestStates.Next(desired, WithDeletedObjects(Running) with { Record = written }).Blocker?.Rule);
     }
 
     /// <summary>
@@ -70,16 +74,19 @@ public sealed class LossTests
     [Fact]
     public void Record_is_not_rebuilt_while_the_auth_state_is_unknown() =>
         Assert.IsType<Decision<EtcdStep>.Progress>(
-            Scene.Next(Scene.Desired(3), WithDeletedObjects(Tokens(Scene.Running(3))) with { Auth = null })
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), WithDeletedObjects(Tokens(EtcdTestStates.Running(3))) with { Auth = null })
         );
 
     /// <summary>The seed has index 0. The index of a removed member is not reused while any of its objects remain.</summary>
     [Fact]
     public void Rebuilt_next_index_exceeds_all_existing_member_indexes()
     {
-        var later = Tokens(Scene.AtRest(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped())));
+        var later = Tokens(EtcdTestStates.AtRest(EtcdTestStates.Desired(3), EtcdTestStates.Running(3).With(1, m => m.Wiped())));
 
-        Assert.Equal(4, Written(Scene.Next(Scene.Desired(3), WithDeletedObjects(later) with { DeletedRecord = null })).NextIndex);
+        Assert.Equal(
+            4,
+            Written(EtcdTestStates.Next(EtcdTestStates.Desired(3), WithDeletedObjects(later) with { DeletedRecord = null })).NextIndex
+        );
     }
 
     /// <summary>The index of a fully removed member is known only from the status in Git or from the operator's memory.</summary>
@@ -88,12 +95,12 @@ public sealed class LossTests
     [InlineData(false)]
     public void Rebuilt_record_never_reuses_the_index_of_a_removed_member(bool fromGit)
     {
-        var live = Scene.Nothing;
+        var live = EtcdTestStates.Nothing;
         var used = new HashSet<int>();
         foreach (var size in new[] { 3, 5, 1, 2, 1, 4 })
         {
-            var desired = Scene.Desired(size);
-            live = Scene.Until(
+            var desired = EtcdTestStates.Desired(size);
+            live = EtcdTestStates.Until(
                 desired,
                 live,
                 seen =>
@@ -107,8 +114,8 @@ public sealed class LossTests
             var deleted = WithDeletedObjects(Tokens(live));
 
             var written = fromGit
-                ? Scene.Next(desired with { KnownUid = uid, KnownNextIndex = next }, deleted with { DeletedRecord = null })
-                : Scene.Next(desired, deleted);
+                ? EtcdTestStates.Next(desired with { KnownUid = uid, KnownNextIndex = next }, deleted with { DeletedRecord = null })
+                : EtcdTestStates.Next(desired, deleted);
 
             Assert.Equal(used.Max() + 1, Written(written).NextIndex);
         }
@@ -122,18 +129,18 @@ public sealed class LossTests
     [InlineData("incarnation-1", 999_999)]
     public void Implausible_next_index_in_the_Git_status_is_ignored(string uid, int? next)
     {
-        var desired = Scene.Desired(3) with { KnownUid = uid, KnownNextIndex = next };
+        var desired = EtcdTestStates.Desired(3) with { KnownUid = uid, KnownNextIndex = next };
 
-        Assert.Equal(3, Written(Scene.Next(desired, WithDeletedObjects(Running) with { DeletedRecord = null })).NextIndex);
+        Assert.Equal(3, Written(EtcdTestStates.Next(desired, WithDeletedObjects(Running) with { DeletedRecord = null })).NextIndex);
     }
 
     [Fact]
     public void Rebuild_waits_for_the_Git_status_unless_the_operator_remembers_the_record()
     {
-        var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
+        var unread = EtcdTestStates.Desired(3) with { StatusReadError = "the remote does not answer" };
 
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(unread, WithDeletedObjects(Running) with { DeletedRecord = null }));
-        Assert.Equal(3, Written(Scene.Next(unread, WithDeletedObjects(Running))).NextIndex);
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(unread, WithDeletedObjects(Running) with { DeletedRecord = null }));
+        Assert.Equal(3, Written(EtcdTestStates.Next(unread, WithDeletedObjects(Running))).NextIndex);
     }
 
     /// <summary>
@@ -142,21 +149,21 @@ public sealed class LossTests
     [Fact]
     public void Hibernated_cluster_that_lost_its_record_starts_after_approval()
     {
-        var sleeping = Scene.Desired(3);
+        var sleeping = EtcdTestStates.Desired(3);
         sleeping = sleeping with { Source = sleeping.Source with { BlobId = "asleep", Spec = sleeping.Spec with { Hibernate = true } } };
-        var deleted = Scene.AtRest(sleeping, Scene.Running(3)) with { Record = null, Auth = AuthLive.Untouched };
-        var seen = SeenWalk.See(sleeping, deleted);
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), seen));
-        Assert.DoesNotContain("annotation", Scene.Next(sleeping, seen).Blocker!.Remediation, StringComparison.Ordinal);
-        var approved = Scene.Desired(3) with { Approvals = [RestoreTests.Approval(refused)], KnownUid = "incarnation-1" };
+        var deleted = EtcdTestStates.AtRest(sleeping, EtcdTestStates.Running(3)) with { Record = null, Auth = AuthLive.Untouched };
+        var seen = ObservedStateWalk.See(sleeping, deleted);
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(EtcdTestStates.Desired(3), seen));
+        Assert.DoesNotContain("annotation", EtcdTestStates.Next(sleeping, seen).Blocker!.Remediation, StringComparison.Ordinal);
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [RestoreTests.Approval(refused)], KnownUid = "incarnation-1" };
 
         // Members created from a manifest with ephemeral storage would start without their volumes.
-        var ephemeral = Scene.Next(Scene.Desired(3, ephemeral: true) with { Approvals = approved.Approvals }, seen);
+        var ephemeral = EtcdTestStates.Next(EtcdTestStates.Desired(3, ephemeral: true) with { Approvals = approved.Approvals }, seen);
         Assert.DoesNotContain("annotation", ephemeral.Blocker!.Remediation, StringComparison.Ordinal);
 
-        var started = SeenWalk.Until(approved, deleted, Scene.Hashes, live => live.Record is not null);
-        Assert.All(started.Members, member => Assert.False(member.StatefulSet!.VoterRole));
-        var end = SeenWalk.Until(approved, started, Scene.Hashes);
+        var started = ObservedStateWalk.Until(approved, deleted, EtcdTestStates.Hashes, live => live.Record is not null);
+        Assert.All(started.Members, member => Assert.False(member.StatefulSet!.HasVoterRole));
+        var end = ObservedStateWalk.Until(approved, started, EtcdTestStates.Hashes);
 
         Assert.Equal([0, 1, 2], end.Voters.Select(voter => voter.Index));
         Assert.Equal(("incarnation-1", 3), (end.Record!.Incarnation, end.Record.NextIndex));
@@ -170,7 +177,7 @@ public sealed class LossTests
     [InlineData("others-5", null)]
     [InlineData("", null)]
     public void Member_index_is_parsed_from_the_member_name(string name, int? index) =>
-        Assert.Equal(index, new EtcdNames(Scene.Orders).ParseMemberIndex(name));
+        Assert.Equal(index, new EtcdNames(EtcdTestStates.Orders).ParseMemberIndex(name));
 
     public static TheoryData<string> Doubts => ["silent", "unlisted", "another list", "an unknown member", "without its StatefulSet"];
 
@@ -184,20 +191,20 @@ public sealed class LossTests
                 "silent" => Running.With(1, m => m.AsUnresponsive()),
                 "unlisted" => Running.With(1, m => m.AsUnresponsive() with { Entry = null }) with
                 {
-                    Membership = Running.Membership!.Without(Running.Members[1].Entry!.Id),
+                    Membership = Running.Membership!.WithoutMember(Running.Members[1].Entry!.Id),
                 },
-                "another list" => Running with { OtherLists = [new(1, null)] },
+                "another list" => Running with { DivergentMemberLists = [new(1, null)] },
                 "an unknown member" => Running with { UnknownEntries = [new(7, "x", "http://elsewhere:2380", false)] },
                 _ => Running.With(1, m => m with { StatefulSet = null }),
             }
         );
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live));
         Assert.Equal("record-lost", blocked.Cause.Rule);
-        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
-        Assert.Equal(Running.Record!.Incarnation, Written(Scene.Next(approved, live)).Incarnation);
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
+        Assert.Equal(Running.Record!.Incarnation, Written(EtcdTestStates.Next(approved, live)).Incarnation);
         Assert.IsType<Decision<EtcdStep>.Blocked>(
-            Scene.Next(approved, live.With(2, m => m with { Claim = m.Claim! with { Uid = "another" } }))
+            EtcdTestStates.Next(approved, live.With(2, m => m with { Claim = m.Claim! with { Uid = "another" } }))
         );
     }
 
@@ -205,19 +212,25 @@ public sealed class LossTests
     public void Rebuild_is_rejected_for_mixed_incarnations_or_unresponsive_members()
     {
         var two = WithDeletedObjects(Running).With(1, m => m with { Boot = m.Boot! with { Token = "another" } });
-        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), two)).Cause.Rule);
+        Assert.Equal(
+            "leftovers-without-record",
+            Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(EtcdTestStates.Desired(3), two)).Cause.Rule
+        );
 
         var blind = EtcdModel.WithoutMembership(WithDeletedObjects(Running));
-        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), blind)).Cause.Rule);
+        Assert.Equal(
+            "leftovers-without-record",
+            Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(EtcdTestStates.Desired(3), blind)).Cause.Rule
+        );
     }
 
     [Fact]
     public void Lost_cluster_remediation_names_the_snapshot_that_the_approval_would_restore()
     {
-        var desired = Scene.Desired(3) with { KnownUid = "uid-1" };
+        var desired = EtcdTestStates.Desired(3) with { KnownUid = "uid-1" };
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = new("backups", "a.db") } } };
 
-        var blocker = Scene.Next(desired, Scene.Nothing).Blocker!;
+        var blocker = EtcdTestStates.Next(desired, EtcdTestStates.Nothing).Blocker!;
 
         Assert.Equal("cluster-lost", blocker.Rule);
         Assert.Contains("a.db on PVC backups", blocker.Remediation, StringComparison.Ordinal);
@@ -251,7 +264,7 @@ public sealed class LossTests
         var backup = new BackupSettings(new("0 3 * * *"), 2) { Store = new("vault") };
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Backup = backup } } };
 
-        var remediation = Scene.Next(desired, Scene.Nothing).Blocker!.Remediation;
+        var remediation = EtcdTestStates.Next(desired, EtcdTestStates.Nothing).Blocker!.Remediation;
 
         Assert.Contains("bucket vault", remediation, StringComparison.Ordinal);
         Assert.Contains("spec.restore", remediation, StringComparison.Ordinal);
@@ -267,7 +280,7 @@ public sealed class LossTests
             Members = [.. Running.Members.Select(member => member.Wiped())],
         };
 
-        var blocker = Scene.Next(desired, EtcdModel.WithoutMembership(live)).Blocker!;
+        var blocker = EtcdTestStates.Next(desired, EtcdModel.WithoutMembership(live)).Blocker!;
 
         Assert.Equal("nothing-left", blocker.Rule);
         Assert.EndsWith("a new cluster from a.db on PVC backups (spec.restore)", blocker.Remediation, StringComparison.Ordinal);
@@ -281,40 +294,44 @@ public sealed class LossTests
     [InlineData(false)]
     public void Lost_cluster_is_not_recreated_empty_without_approval(bool fromGit)
     {
-        var desired = Scene.Desired(3) with { KnownUid = fromGit ? "uid-1" : null };
-        var live = Scene.Nothing with { DeletedRecord = fromGit ? null : new("uid-1", 3) };
+        var desired = EtcdTestStates.Desired(3) with { KnownUid = fromGit ? "uid-1" : null };
+        var live = EtcdTestStates.Nothing with { DeletedRecord = fromGit ? null : new("uid-1", 3) };
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, live));
         Assert.Equal("cluster-lost", blocked.Cause.Rule);
         Assert.Contains("UID uid-1", blocked.Cause.Reason, StringComparison.Ordinal);
         var approved = desired with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
-        Assert.IsType<EtcdIntent.Bootstrap>(Written(Scene.Next(approved, live)).Intent);
+        Assert.IsType<EtcdIntent.Bootstrap>(Written(EtcdTestStates.Next(approved, live)).Intent);
         Assert.IsType<Decision<EtcdStep>.Blocked>(
-            Scene.Next(approved with { KnownUid = "uid-2" }, live with { DeletedRecord = fromGit ? null : new("uid-2", 3) })
+            EtcdTestStates.Next(approved with { KnownUid = "uid-2" }, live with { DeletedRecord = fromGit ? null : new("uid-2", 3) })
         );
     }
 
     [Fact]
     public void Bootstrap_waits_while_the_status_branch_is_unreadable()
     {
-        var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
+        var unread = EtcdTestStates.Desired(3) with { StatusReadError = "the remote does not answer" };
 
         Assert.Matches(
             "status branch.*: the remote does not answer$",
-            Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(unread, Scene.Nothing)).Expected
+            Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(unread, EtcdTestStates.Nothing)).Expected
         );
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(unread, Scene.Running(3)));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(unread, EtcdTestStates.Running(3)));
     }
 
     [Fact]
     public void Cluster_with_only_its_record_left_is_recreated_after_approval()
     {
         var live = Running with { Members = [], Membership = null };
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live));
         Assert.Equal("nothing-left", blocked.Cause.Rule);
 
-        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]], NewIncarnation = "incarnation-2" };
-        var end = Scene.AtRest(approved, live);
+        var approved = EtcdTestStates.Desired(3) with
+        {
+            Approvals = [blocked.Cause.Remediation.Split('"')[1]],
+            NewIncarnation = "incarnation-2",
+        };
+        var end = EtcdTestStates.AtRest(approved, live);
         Assert.Equal(("incarnation-2", 3), (end.Record!.Incarnation, end.Members.Length));
     }
 
@@ -335,15 +352,15 @@ public sealed class LossTests
 
     private static EtcdDesired Restoring(EtcdRestore? from)
     {
-        var desired = Scene.Desired(3) with { KnownUid = "uid-1" };
+        var desired = EtcdTestStates.Desired(3) with { KnownUid = "uid-1" };
         return desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = from } } };
     }
 
     private static string ApprovalFor(EtcdDesired desired) =>
-        Assert.IsType<BlockerFix.Approve>(Assert.Single(Scene.Next(desired, Scene.Nothing).Blocker!.Fixes)).Digest;
+        Assert.IsType<BlockerFix.Approve>(Assert.Single(EtcdTestStates.Next(desired, EtcdTestStates.Nothing).Blocker!.Fixes)).Digest;
 
     private static Decision<EtcdStep> Approve(EtcdDesired desired, string digest) =>
-        Scene.Next(desired with { Approvals = [digest] }, Scene.Nothing);
+        EtcdTestStates.Next(desired with { Approvals = [digest] }, EtcdTestStates.Nothing);
 
     private static EtcdRecord Written(Decision<EtcdStep> decision) =>
         Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(decision).Step).Record;

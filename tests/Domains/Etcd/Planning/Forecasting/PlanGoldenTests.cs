@@ -17,38 +17,55 @@ public sealed class PlanGoldenTests
 
     private static readonly Dictionary<string, Func<(EtcdDesired Desired, EtcdLive Live)>> Plans = new()
     {
-        ["create-3"] = () => (Scene.Desired(3), Scene.Nothing),
-        ["nothing-to-do"] = () => (Scene.Desired(3), Scene.Running(3)),
-        ["grow-3-to-5"] = () => (Scene.Desired(5), Scene.Running(3)),
-        ["shrink-5-to-3-highest-leads"] = () => (Scene.Desired(3), Led(Scene.Running(5), 4)),
-        ["shrink-2-to-1"] = () => (Scene.Desired(1), Scene.Running(2)),
-        ["replace-wiped"] = () => (Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped())),
+        ["create-3"] = () => (EtcdTestStates.Desired(3), EtcdTestStates.Nothing),
+        ["nothing-to-do"] = () => (EtcdTestStates.Desired(3), EtcdTestStates.Running(3)),
+        ["grow-3-to-5"] = () => (EtcdTestStates.Desired(5), EtcdTestStates.Running(3)),
+        ["shrink-5-to-3-highest-leads"] = () => (EtcdTestStates.Desired(3), Led(EtcdTestStates.Running(5), 4)),
+        ["shrink-2-to-1"] = () => (EtcdTestStates.Desired(1), EtcdTestStates.Running(2)),
+        ["replace-wiped"] = () => (EtcdTestStates.Desired(3), EtcdTestStates.Running(3).With(1, m => m.Wiped())),
         ["restore-statefulset"] = () =>
-            (Scene.Desired(3), Scene.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null })),
+            (EtcdTestStates.Desired(3), EtcdTestStates.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null })),
         ["resume-half-added"] = () =>
-            (Scene.Desired(4), Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }))),
-        ["version-and-size-at-once"] = () => (Scene.Desired(5, version: "3.5.30"), Scene.Running(3)),
-        ["upgrade-patch"] = () => (Scene.Desired(3, version: "3.5.30"), Scene.Running(3)),
-        ["upgrade-minor"] = () => (Scene.Desired(3, version: "3.5.16"), Led(Scene.Running(3, version: "3.4.23"), 1)),
-        ["upgrade-single-member"] = () => (Scene.Desired(1, version: "3.5.16"), Scene.Running(1, version: "3.4.23")),
-        ["upgrade-with-a-way-back"] = () => (Scene.Desired(3, version: "3.6.12"), Scene.Running(3, version: "3.5.33")),
-        ["downgrade"] = () => (Scene.Desired(3, version: "3.5.33"), Scene.Running(3, version: "3.6.12")),
-        ["downgrade-single-member"] = () => (Scene.Desired(1, version: "3.5.33"), Scene.Running(1, version: "3.6.12")),
-        ["downgrade-taken-back"] = () => (Scene.Desired(3, version: "3.6.12"), DowngradeTests.HalfWay),
-        ["upgrade-ephemeral"] = () => (Scene.Desired(3, ephemeral: true, version: "3.5.30"), Scene.Running(3, ephemeral: true)),
-        ["upgrade-jump"] = () => (Scene.Desired(3, version: "3.6.12"), Scene.Running(3, version: "3.4.23")),
+            (
+                EtcdTestStates.Desired(4),
+                EtcdTestStates.Until(
+                    EtcdTestStates.Desired(4),
+                    EtcdTestStates.Running(3),
+                    l => l.Members.Any(m => m.Entry is { IsLearner: true })
+                )
+            ),
+        ["version-and-size-at-once"] = () => (EtcdTestStates.Desired(5, version: "3.5.30"), EtcdTestStates.Running(3)),
+        ["upgrade-patch"] = () => (EtcdTestStates.Desired(3, version: "3.5.30"), EtcdTestStates.Running(3)),
+        ["upgrade-minor"] = () => (EtcdTestStates.Desired(3, version: "3.5.16"), Led(EtcdTestStates.Running(3, version: "3.4.23"), 1)),
+        ["upgrade-single-member"] = () => (EtcdTestStates.Desired(1, version: "3.5.16"), EtcdTestStates.Running(1, version: "3.4.23")),
+        ["upgrade-with-a-way-back"] = () => (EtcdTestStates.Desired(3, version: "3.6.12"), EtcdTestStates.Running(3, version: "3.5.33")),
+        ["downgrade"] = () => (EtcdTestStates.Desired(3, version: "3.5.33"), EtcdTestStates.Running(3, version: "3.6.12")),
+        ["downgrade-single-member"] = () => (EtcdTestStates.Desired(1, version: "3.5.33"), EtcdTestStates.Running(1, version: "3.6.12")),
+        ["downgrade-taken-back"] = () => (EtcdTestStates.Desired(3, version: "3.6.12"), DowngradeTests.HalfWay),
+        ["upgrade-ephemeral"] = () =>
+            (EtcdTestStates.Desired(3, ephemeral: true, version: "3.5.30"), EtcdTestStates.Running(3, ephemeral: true)),
+        ["upgrade-jump"] = () => (EtcdTestStates.Desired(3, version: "3.6.12"), EtcdTestStates.Running(3, version: "3.4.23")),
         ["upgrade-of-pinned-images"] = () =>
-            (Pinned(Scene.Desired(3, version: "3.5.30"), 'b'), Scene.AtRest(Pinned(Scene.Desired(3), 'a'), Scene.Nothing)),
-        ["upgrade-with-a-wiped-member"] = () => (Scene.Desired(3, version: "3.5.30"), Scene.Running(3).With(1, m => m.Wiped())),
-        ["suspended"] = () => (Scene.Desired(5, suspend: true), Scene.Running(3)),
-        ["authentication"] = () => (Encrypted(Users), Scene.AtRest(Encrypted(null), Scene.Nothing with { Certificates = new() })),
+            (
+                Pinned(EtcdTestStates.Desired(3, version: "3.5.30"), 'b'),
+                EtcdTestStates.AtRest(Pinned(EtcdTestStates.Desired(3), 'a'), EtcdTestStates.Nothing)
+            ),
+        ["upgrade-with-a-wiped-member"] = () =>
+            (EtcdTestStates.Desired(3, version: "3.5.30"), EtcdTestStates.Running(3).With(1, m => m.Wiped())),
+        ["suspended"] = () => (EtcdTestStates.Desired(5, suspend: true), EtcdTestStates.Running(3)),
+        ["authentication"] = () =>
+            (Encrypted(Users), EtcdTestStates.AtRest(Encrypted(null), EtcdTestStates.Nothing with { Certificates = new() })),
         ["authentication-with-fewer-rights"] = () =>
-            (Encrypted(FewerUsers), Scene.AtRest(Encrypted(Users), Scene.Nothing with { Certificates = new() })),
-        ["authentication-off"] = () => (Encrypted(null), Scene.AtRest(Encrypted(Users), Scene.Nothing with { Certificates = new() })),
-        ["import-1-to-3"] = () => (Scene.Desired(3).Importing(), Scene.Foreign(1)),
-        ["import-of-another-version"] = () => (Scene.Desired(3).Importing(), Scene.Foreign(3, "3.5.15")),
+            (Encrypted(FewerUsers), EtcdTestStates.AtRest(Encrypted(Users), EtcdTestStates.Nothing with { Certificates = new() })),
+        ["authentication-off"] = () =>
+            (Encrypted(null), EtcdTestStates.AtRest(Encrypted(Users), EtcdTestStates.Nothing with { Certificates = new() })),
+        ["import-1-to-3"] = () => (EtcdTestStates.Desired(3).Importing(), EtcdTestStates.Foreign(1)),
+        ["import-of-another-version"] = () => (EtcdTestStates.Desired(3).Importing(), EtcdTestStates.Foreign(3, "3.5.15")),
         ["two-silent"] = () =>
-            (Scene.Desired(5), Scene.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true))),
+            (
+                EtcdTestStates.Desired(5),
+                EtcdTestStates.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true))
+            ),
     };
 
     private static EtcdAuth Users =>
@@ -67,7 +84,7 @@ public sealed class PlanGoldenTests
 
     private static EtcdDesired Encrypted(EtcdAuth? auth)
     {
-        var desired = Scene.Desired(3, version: "3.5.33");
+        var desired = EtcdTestStates.Desired(3, version: "3.5.33");
         return desired with
         {
             Source = desired.Source with { BlobId = $"{auth?.Users.Count}", Spec = desired.Spec with { Tls = new(), Auth = auth } },
@@ -79,11 +96,11 @@ public sealed class PlanGoldenTests
     public void Plan_output_matches_the_golden_file(string name)
     {
         var (desired, live) = Plans[name]();
-        var plan = EtcdForecast.ComputePlan(desired, live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(desired, live, EtcdTestStates.Hashes);
 
         if (name.StartsWith("upgrade-patch", StringComparison.Ordinal))
         {
-            plan = new FaultChecks(new FakeTimeProvider()).Check(desired, live, plan, Scene.Hashes);
+            plan = new FaultChecks(new FakeTimeProvider()).AddFaultAnalysis(desired, live, plan, EtcdTestStates.Hashes);
         }
 
         Golden.Matches($"{name}.txt", PlanText.Write(plan, verbose: true));
@@ -97,10 +114,10 @@ public sealed class PlanGoldenTests
     [Fact]
     public void Manifest_path_is_escaped_in_the_Markdown_comment()
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var hostile = desired with { Source = desired.Source with { Path = "etcd/@root`|<!-- x.yaml" } };
 
-        var comment = PlanMarkdown.Write(EtcdForecast.ComputePlan(hostile, Scene.Running(3), Scene.Hashes));
+        var comment = PlanMarkdown.Write(EtcdForecast.ComputePlan(hostile, EtcdTestStates.Running(3), EtcdTestStates.Hashes));
 
         Assert.DoesNotContain("@root", comment, StringComparison.Ordinal);
         Assert.DoesNotContain("<!--", comment, StringComparison.Ordinal);
@@ -117,11 +134,11 @@ public sealed class PlanGoldenTests
         };
 
     private static EtcdLive Led(EtcdLive live, int index) =>
-        new EtcdModel(Scene.Desired(live.Members.Length), Scene.Hashes).ApplyTo(
+        new EtcdModel(EtcdTestStates.Desired(live.Members.Length), EtcdTestStates.Hashes).ApplyTo(
             live,
             new EtcdStep.MoveLeader(0, 0, index, live.Members.Single(m => m.Index == index).Entry!.Id)
         ) with
         {
-            Settled = true,
+            IsSettled = true,
         };
 }

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests that the conditions about storage and placement reflect the observed state.</summary>
 public sealed class RiskConditionTests
 {
-    private static readonly EtcdDesired Three = Scene.Desired(3);
-    private static readonly EtcdLive Running = Scene.Running(3);
+    private static readonly EtcdDesired Three = EtcdTestStates.Desired(3);
+    private static readonly EtcdLive Running = EtcdTestStates.Running(3);
 
     [Theory]
     [InlineData(VolumeProblem.Deleted, "VolumeDeleted")]
@@ -16,7 +16,7 @@ public sealed class RiskConditionTests
     [InlineData(VolumeProblem.Lost, "VolumeLost")]
     public void Faulty_PVC_is_reported_even_while_the_cluster_is_suspended(VolumeProblem damage, string reason)
     {
-        var report = Report(Scene.Desired(3, suspend: true), RescueTests.Damage(Running, damage));
+        var report = Report(EtcdTestStates.Desired(3, suspend: true), RescueTests.Damage(Running, damage));
 
         Assert.Equal(reason, report.DataRisk?.Reason);
         Assert.Contains("data-orders-2-0", report.DataRisk!.Message, StringComparison.Ordinal);
@@ -28,10 +28,15 @@ public sealed class RiskConditionTests
     public void Creation_and_scale_down_never_report_a_risk()
     {
         foreach (
-            var (desired, start) in new[] { (Three, Scene.Nothing), (Scene.Desired(1), Running), (Scene.Desired(3, true), Scene.Nothing) }
+            var (desired, start) in new[]
+            {
+                (Three, EtcdTestStates.Nothing),
+                (EtcdTestStates.Desired(1), Running),
+                (EtcdTestStates.Desired(3, true), EtcdTestStates.Nothing),
+            }
         )
         {
-            SeenWalk.Until(desired, start, Scene.Hashes, look: (live, _) => Assert.Null(Report(desired, live).DataRisk));
+            ObservedStateWalk.Until(desired, start, EtcdTestStates.Hashes, look: (live, _) => Assert.Null(Report(desired, live).DataRisk));
         }
     }
 
@@ -39,7 +44,7 @@ public sealed class RiskConditionTests
     public void Hibernating_cluster_without_all_its_PVCs_is_blocked()
     {
         var hibernate = Three.Changed(spec => spec with { Hibernate = true });
-        var asleep = Scene.AtRest(hibernate, Running);
+        var asleep = EtcdTestStates.AtRest(hibernate, Running);
 
         var report = Report(hibernate, asleep.Without(1));
 
@@ -82,7 +87,7 @@ public sealed class RiskConditionTests
     public void Placement_is_reported_without_changing_the_phase(string placement, bool? status, string reason, string text)
     {
         var locations = placement.Split(' ').Select(entry => entry.Split('/').Select(part => part == "" ? null : part).ToArray()).ToArray();
-        var live = Scene.Running(locations.Length);
+        var live = EtcdTestStates.Running(locations.Length);
         live = live with
         {
             Members =
@@ -91,7 +96,7 @@ public sealed class RiskConditionTests
             ],
         };
 
-        var report = Report(Scene.Desired(locations.Length), live);
+        var report = Report(EtcdTestStates.Desired(locations.Length), live);
 
         Assert.Equal((status, reason), Find(report, "Spread"));
         Assert.Contains(text, report.Conditions.Single(condition => condition.Type == "Spread").Message, StringComparison.Ordinal);
@@ -100,13 +105,16 @@ public sealed class RiskConditionTests
 
     [Fact]
     public void Placement_is_not_reported_for_fewer_than_three_members() =>
-        Assert.DoesNotContain(Report(Scene.Desired(2), Scene.Running(2)).Conditions, condition => condition.Type == "Spread");
+        Assert.DoesNotContain(
+            Report(EtcdTestStates.Desired(2), EtcdTestStates.Running(2)).Conditions,
+            condition => condition.Type == "Spread"
+        );
 
     [Fact]
     public void Placement_is_not_reported_while_the_membership_changes()
     {
         Assert.DoesNotContain(Report(Three, RescueTests.Damage(Running, VolumeProblem.Missing)).Conditions, IsSpread);
-        Assert.DoesNotContain(Report(Three, Scene.Accepting(Three, Scene.Running(4))).Conditions, IsSpread);
+        Assert.DoesNotContain(Report(Three, EtcdTestStates.Accepting(Three, EtcdTestStates.Running(4))).Conditions, IsSpread);
 
         static bool IsSpread(Condition condition) => condition.Type == "Spread";
     }
@@ -127,7 +135,7 @@ public sealed class RiskConditionTests
         Assert.False(MemberHealth.IsLoading(Running.Members[0].HeldUp(pod => pod with { IsStarting = true })));
 
     private static ClusterReport Report(EtcdDesired desired, EtcdLive live) =>
-        EtcdReport.Create(desired, live, Scene.Next(desired, live), note: null);
+        EtcdReport.Create(desired, live, EtcdTestStates.Next(desired, live), note: null);
 
     private static (bool? Status, string Reason) Find(ClusterReport report, string type) =>
         report.Conditions.Where(condition => condition.Type == type).Select(condition => (condition.Status, condition.Reason)).Single();

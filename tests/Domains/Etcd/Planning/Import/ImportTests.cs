@@ -11,13 +11,13 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests new clusters that import an externally managed etcd cluster.</summary>
 public sealed class ImportTests
 {
-    private static readonly EtcdDesired Three = Scene.Desired(3).Importing();
+    private static readonly EtcdDesired Three = EtcdTestStates.Desired(3).Importing();
 
     /// <summary>The conditions that block an import, each with the expected rule and a fragment of the expected reason.</summary>
     private static readonly Dictionary<string, (EtcdLive Live, string Rule, string Reason)> Hindrances = new()
     {
         ["nobody answers"] = (
-            Scene.Nothing with
+            EtcdTestStates.Nothing with
             {
                 Import = new([]) { Error = "connection refused" },
             },
@@ -25,11 +25,15 @@ public sealed class ImportTests
             "connection refused"
         ),
         ["one does not answer"] = (
-            Scene.Foreign(3).WithForeign(1, m => m with { Endpoint = new EndpointLive.Unreachable(true) }),
+            EtcdTestStates.Foreign(3).WithForeign(1, m => m with { Endpoint = new EndpointLive.Unreachable(true) }),
             "import-unreachable",
             "no response from shop-1 at http://shop-1.shop:2379"
         ),
-        ["another version"] = (Scene.Foreign(3, "3.5.15"), "import-unsuitable", "shop-0 runs etcd 3.5.15, but spec.version is 3.5.16"),
+        ["another version"] = (
+            EtcdTestStates.Foreign(3, "3.5.15"),
+            "import-unsuitable",
+            "shop-0 runs etcd 3.5.15, but spec.version is 3.5.16"
+        ),
         ["a learner"] = (
             Listed(entry => entry with { IsLearner = true }),
             "import-unsuitable",
@@ -45,7 +49,7 @@ public sealed class ImportTests
         ["an alarm"] = (WithStatus(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "NOSPACE alarm"),
         ["authentication"] = (WithStatus(status => status with { NeedsUser = true }), "import-unsuitable", "authentication enabled"),
         ["authentication that tells nothing"] = (
-            Scene.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Closed(true) }),
+            EtcdTestStates.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Closed(true) }),
             "import-unsuitable",
             "authentication enabled"
         ),
@@ -60,7 +64,7 @@ public sealed class ImportTests
     {
         var (live, rule, reason) = Hindrances[hindrance];
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Three, live));
 
         Assert.Equal(rule, blocked.Cause.Rule);
         Assert.Contains(reason, blocked.Cause.Reason, StringComparison.Ordinal);
@@ -69,13 +73,17 @@ public sealed class ImportTests
     [Fact]
     public void Rolling_restart_completes_while_a_source_member_is_the_leader()
     {
-        var desired = Scene.Desired(3).Importing();
-        var joined = Scene.Until(desired, Scene.Foreign(3), live => live.Voters.Count() == 3 && live.Record!.Intent is null);
+        var desired = EtcdTestStates.Desired(3).Importing();
+        var joined = EtcdTestStates.Until(
+            desired,
+            EtcdTestStates.Foreign(3),
+            live => live.Voters.Count() == 3 && live.Record!.Intent is null
+        );
         var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
-        var end = Scene.AtRest(changed, joined);
+        var end = EtcdTestStates.AtRest(changed, joined);
 
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(changed, end));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(changed, end));
         Assert.All(end.Members, member => Assert.Equal(changed.Spec.Image, member.Pod!.Image));
     }
 
@@ -83,33 +91,37 @@ public sealed class ImportTests
     [Fact]
     public void Only_new_member_hands_leadership_back_before_it_restarts()
     {
-        var desired = Scene.Desired(1).Importing();
-        var leading = Scene.Until(desired, Scene.Foreign(3), live => EtcdPlanner.CreateContext(desired, live).Leader is not null);
+        var desired = EtcdTestStates.Desired(1).Importing();
+        var leading = EtcdTestStates.Until(
+            desired,
+            EtcdTestStates.Foreign(3),
+            live => EtcdPlanner.CreateContext(desired, live).Leader is not null
+        );
         var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
-        var restarting = Scene.Until(
+        var restarting = EtcdTestStates.Until(
             changed,
             leading,
-            live => Scene.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
+            live => EtcdTestStates.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
         );
 
         Assert.NotNull(EtcdPlanner.CreateContext(changed, restarting).ForeignLeader);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(changed, Scene.AtRest(changed, restarting)));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(changed, EtcdTestStates.AtRest(changed, restarting)));
     }
 
     /// <summary>Under write load, the member that is queried last reports the highest Raft index.</summary>
     [Fact]
     public void Leadership_moves_to_the_planned_member_although_raft_indexes_differ_slightly()
     {
-        var live = Scene.Until(
+        var live = EtcdTestStates.Until(
             Three,
-            Scene.Foreign(3),
-            seen => Scene.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
+            EtcdTestStates.Foreign(3),
+            seen => EtcdTestStates.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
         );
         var status = MemberHealth.GetStatus(live.Members[2])!;
         var ahead = live.With(2, m => m with { Endpoint = new EndpointLive.Reachable(status with { RaftIndex = status.RaftIndex + 2 }) });
 
-        var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Three, ahead)).Step;
+        var step = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Three, ahead)).Step;
 
         Assert.Equal("move leadership from shop-0 to orders-0", step.Describe(ahead).Sentence);
     }
@@ -117,7 +129,7 @@ public sealed class ImportTests
     [Fact]
     public void New_members_join_before_source_members_leave_and_the_leader_leaves_last()
     {
-        var steps = Steps(Three, Scene.Foreign(3), out var end);
+        var steps = Steps(Three, EtcdTestStates.Foreign(3), out var end);
 
         Assert.Equal(
             [
@@ -132,7 +144,7 @@ public sealed class ImportTests
                 "move leadership from shop-0 to orders-0",
                 "remove shop-0",
             ],
-            steps.Where(step => step is IGatedStep).Select(step => step.Describe(Scene.Foreign(3)).Sentence.Split(',')[0])
+            steps.Where(step => step is IGatedStep).Select(step => step.Describe(EtcdTestStates.Foreign(3)).Sentence.Split(',')[0])
         );
         Assert.Equal((ulong?)0xf, end.Record!.ClusterId);
         Assert.Null(end.Record.Import);
@@ -141,14 +153,14 @@ public sealed class ImportTests
         Assert.DoesNotContain(steps, step => step is EtcdStep.StartSeed);
 
         // After the import, the cluster behaves like any other cluster, whether or not the manifest keeps the import setting.
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Three, end));
-        Assert.All(Steps(Scene.Desired(3), end, out _), step => Assert.IsType<EtcdStep.WriteRecord>(step));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(Three, end));
+        Assert.All(Steps(EtcdTestStates.Desired(3), end, out _), step => Assert.IsType<EtcdStep.WriteRecord>(step));
     }
 
     [Fact]
     public void Initial_cluster_of_a_new_member_includes_all_source_members()
     {
-        var start = Steps(Three, Scene.Foreign(2), out _).OfType<EtcdStep.StartMember>().First();
+        var start = Steps(Three, EtcdTestStates.Foreign(2), out _).OfType<EtcdStep.StartMember>().First();
 
         var boot = EtcdRendering.RenderJoiningBoot(Three.ToTarget(), start.Index, start.InitialCluster, "incarnation-1");
 
@@ -161,7 +173,7 @@ public sealed class ImportTests
     [Fact]
     public void New_member_index_skips_names_used_by_source_members()
     {
-        var live = Scene.Foreign(1).WithForeign(0, m => m with { Member = m.Member with { Name = "orders-4" } });
+        var live = EtcdTestStates.Foreign(1).WithForeign(0, m => m with { Member = m.Member with { Name = "orders-4" } });
 
         Assert.Equal(5, Steps(Three, live, out _).OfType<EtcdStep.AddLearner>().First().Index);
     }
@@ -169,26 +181,26 @@ public sealed class ImportTests
     [Fact]
     public void Import_continues_only_while_the_manifest_requests_it()
     {
-        var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
+        var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
         var from = Three.Spec.ImportFrom! with { Endpoint = "http://payments.team-b.svc:2379" };
         EtcdDesired[] withoutIt =
         [
-            Scene.Desired(3),
+            EtcdTestStates.Desired(3),
             Three with
             {
                 Source = Three.Source with { Spec = Three.Spec with { ImportFrom = from } },
             },
-            EtcdDesired.FromRecord(Scene.Orders, Three.Owner, Three.Repository, joining.Record!, wasSuspended: false, "")!,
+            EtcdDesired.FromRecord(EtcdTestStates.Orders, Three.Owner, Three.Repository, joining.Record!, wasSuspended: false, "")!,
         ];
 
         foreach (var desired in withoutIt)
         {
-            var held = Scene.AtRest(desired, joining);
+            var held = EtcdTestStates.AtRest(desired, joining);
 
             Assert.Equal((joining.Membership, joining.Members.Length), (held.Membership, held.Members.Length));
-            var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, held));
+            var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, held));
             Assert.Equal("import-not-asked", blocked.Cause.Rule);
-            Assert.Contains(Scene.Shop.Endpoint, blocked.Cause.Remediation, StringComparison.Ordinal);
+            Assert.Contains(EtcdTestStates.Shop.Endpoint, blocked.Cause.Remediation, StringComparison.Ordinal);
 
             Steps(Three, held, out var end);
             Assert.Null(end.Record!.Import);
@@ -199,20 +211,26 @@ public sealed class ImportTests
     [Fact]
     public void Import_forged_in_the_record_does_not_open_the_peer_port()
     {
-        var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.HashNetworkPolicy(Scene.Desired(3).ToTarget())) };
+        var running = EtcdTestStates.Running(3) with
+        {
+            NetworkPolicy = new(EtcdRendering.HashNetworkPolicy(EtcdTestStates.Desired(3).ToTarget())),
+        };
         var forged = running with
         {
-            Record = running.Record! with { Import = new(Scene.Shop, [new(0xf0, "shop-0", "http://shop-0:2380", "http://shop-0:2379")]) },
+            Record = running.Record! with
+            {
+                Import = new(EtcdTestStates.Shop, [new(0xf0, "shop-0", "http://shop-0:2380", "http://shop-0:2379")]),
+            },
         };
 
-        Assert.NotNull(PeersAllowed(Scene.Desired(3).GetEffectiveTarget(forged)));
-        Assert.DoesNotContain(Steps(Scene.Desired(3), forged, out _), step => step is not EtcdStep.WriteRecord);
+        Assert.NotNull(PeersAllowed(EtcdTestStates.Desired(3).GetEffectiveTarget(forged)));
+        Assert.DoesNotContain(Steps(EtcdTestStates.Desired(3), forged, out _), step => step is not EtcdStep.WriteRecord);
     }
 
     [Fact]
     public void Import_is_blocked_if_another_operator_manages_the_source_members()
     {
-        var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
+        var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
         var managed = joining with
         {
             Membership = joining.Membership! with
@@ -227,7 +245,7 @@ public sealed class ImportTests
             },
         };
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, managed));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Three, managed));
 
         Assert.Equal("import-unsuitable", blocked.Cause.Rule);
         Assert.Contains("etcd/shop/carts", blocked.Cause.Reason, StringComparison.Ordinal);
@@ -237,17 +255,17 @@ public sealed class ImportTests
     [Fact]
     public void Plan_for_an_unmerged_import_warns_that_the_source_was_not_queried()
     {
-        var plan = EtcdForecast.ComputePlan(Three, Scene.Nothing with { Import = new([]) { IsQueriedAfterMerge = true } });
+        var plan = EtcdForecast.ComputePlan(Three, EtcdTestStates.Nothing with { Import = new([]) { IsQueriedAfterMerge = true } });
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
-        Assert.Contains(Scene.Shop.Endpoint, Assert.Single(plan.Steps).Sentence, StringComparison.Ordinal);
+        Assert.Contains(EtcdTestStates.Shop.Endpoint, Assert.Single(plan.Steps).Sentence, StringComparison.Ordinal);
         Assert.Contains("repositories.allow.importFrom", Assert.Single(plan.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Tombstone_during_an_import_returns_the_cluster_to_the_source_members()
     {
-        var joined = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Count() == 2);
+        var joined = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(3), live => live.Voters.Count() == 2);
         joined = EtcdModel.WithLeaderId(joined, joined.Voters.First().Entry!.Id);
         var undone = Three with { Tombstone = joined.Record!.Incarnation };
 
@@ -261,16 +279,16 @@ public sealed class ImportTests
         Assert.NotNull(end.Record!.Deleted);
 
         // If the tombstone is removed, the operator repeats the import instead of creating an empty cluster.
-        Steps(Three with { NewIncarnation = "incarnation-2" }, Scene.Foreign(3) with { Record = end.Record }, out var again);
+        Steps(Three with { NewIncarnation = "incarnation-2" }, EtcdTestStates.Foreign(3) with { Record = end.Record }, out var again);
         Assert.Equal((3, (ulong?)0xf), (again.Voters.Count(), again.Record!.ClusterId));
     }
 
     [Fact]
     public void Version_change_is_deferred_until_the_import_completes()
     {
-        var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any());
+        var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(3), live => live.Voters.Any());
 
-        var steps = Steps(Scene.Desired(3, version: "3.5.30").Importing(), joining, out var end);
+        var steps = Steps(EtcdTestStates.Desired(3, version: "3.5.30").Importing(), joining, out var end);
 
         Assert.True(
             steps.FindIndex(step => step is EtcdStep.UpdateMember) > steps.FindLastIndex(step => step is EtcdStep.RemoveForeignMember)
@@ -281,7 +299,7 @@ public sealed class ImportTests
     [Fact]
     public void Import_into_an_existing_cluster_is_rejected()
     {
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Three, Scene.Running(3)));
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(Three, EtcdTestStates.Running(3)));
 
         Assert.Equal("import-into-existing", refused.Cause.Rule);
     }
@@ -289,11 +307,11 @@ public sealed class ImportTests
     [Fact]
     public void Unconfirmed_removal_of_a_source_member_blocks_the_import_until_approved()
     {
-        var joined = Scene.Until(Three, Scene.Foreign(1), live => live.Voters.Any() && live.Settled);
-        var removed = joined with { Membership = joined.Membership!.Without(joined.ForeignVoters[0].Id), Import = new([]) };
-        removed = Scene.AtRest(Three, EtcdModel.ElectLeader(removed));
+        var joined = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(1), live => live.Voters.Any() && live.IsSettled);
+        var removed = joined with { Membership = joined.Membership!.WithoutMember(joined.ForeignVoters[0].Id), Import = new([]) };
+        removed = EtcdTestStates.AtRest(Three, EtcdModel.ElectLeader(removed));
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, removed));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Three, removed));
         Assert.Equal("departure-unconfirmed", blocked.Cause.Rule);
 
         Steps(Three with { Approvals = [RestoreTests.Approval(blocked)] }, removed, out var end);
@@ -304,8 +322,12 @@ public sealed class ImportTests
     [Fact]
     public void Status_reports_import_progress()
     {
-        var joining = Scene.Until(Three, Scene.Foreign(2), live => live.Voters.Count() == 1);
-        var leaving = Scene.Until(Three, joining, live => live.ForeignVoters.Length == 1 && live.Record!.Import!.Members.Count == 1);
+        var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(2), live => live.Voters.Count() == 1);
+        var leaving = EtcdTestStates.Until(
+            Three,
+            joining,
+            live => live.ForeignVoters.Length == 1 && live.Record!.Import!.Members.Count == 1
+        );
 
         Assert.Equal(
             (
@@ -333,16 +355,16 @@ public sealed class ImportTests
     [Fact]
     public void Peer_port_is_unrestricted_only_during_the_import()
     {
-        var joining = Scene.Until(Three, Scene.Foreign(1), live => live.Record is not null);
+        var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(1), live => live.Record is not null);
 
         Assert.Null(PeersAllowed(Three.GetEffectiveTarget(joining)));
-        Assert.NotNull(PeersAllowed(Three.GetEffectiveTarget(Scene.Running(3))));
+        Assert.NotNull(PeersAllowed(Three.GetEffectiveTarget(EtcdTestStates.Running(3))));
     }
 
     private static object? PeersAllowed(EtcdTarget desired) => EtcdRendering.RenderNetworkPolicy(desired).Spec.Ingress[0].FromProperty;
 
     private static EtcdLive Listed(Func<MemberEntry, MemberEntry> change) =>
-        Scene.Foreign(1) is { Membership: { } list } live
+        EtcdTestStates.Foreign(1) is { Membership: { } list } live
             ? live with
             {
                 Membership = list with { Entries = [change(list.Entries[0])] },
@@ -350,7 +372,7 @@ public sealed class ImportTests
             : throw new InvalidOperationException("It has a list");
 
     private static EtcdLive WithStatus(Func<EndpointStatus, EndpointStatus> change) =>
-        Scene.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Reachable(change(m.Status!)) });
+        EtcdTestStates.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Reachable(change(m.Status!)) });
 
     private static List<EtcdStep> Steps(EtcdDesired desired, EtcdLive live, out EtcdLive end) => RestoreTests.Steps(desired, live, out end);
 }

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class BootstrapTests
 {
-    private static readonly EtcdLive Stuck = Scene
-        .Until(Scene.Desired(3, version: "3.5.99"), Scene.Nothing, live => live.Members.Any(m => m.Pod is not null))
+    private static readonly EtcdLive Stuck = EtcdTestStates
+        .Until(EtcdTestStates.Desired(3, version: "3.5.99"), EtcdTestStates.Nothing, live => live.Members.Any(m => m.Pod is not null))
         .With(
             0,
             m =>
@@ -24,7 +24,7 @@ public sealed class BootstrapTests
     [Fact]
     public void Seed_that_cannot_start_is_reported_with_its_cause_and_fix()
     {
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3, version: "3.5.99"), Stuck));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3, version: "3.5.99"), Stuck));
 
         Assert.Equal("seed-does-not-start", blocked.Cause.Rule);
         Assert.Contains("its image cannot be pulled", blocked.Cause.Reason, StringComparison.Ordinal);
@@ -34,11 +34,11 @@ public sealed class BootstrapTests
     [Fact]
     public void Stuck_seed_is_recreated_from_a_corrected_manifest()
     {
-        var mended = Scene.Desired(3);
-        var model = new EtcdModel(mended, Scene.Hashes);
+        var mended = EtcdTestStates.Desired(3);
+        var model = new EtcdModel(mended, EtcdTestStates.Hashes);
         var live = Stuck;
         var steps = new List<EtcdStep>();
-        while (Scene.Next(mended, live) is Decision<EtcdStep>.Act { Step: var step } && step is not EtcdStep.StartSeed)
+        while (EtcdTestStates.Next(mended, live) is Decision<EtcdStep>.Act { Step: var step } && step is not EtcdStep.StartSeed)
         {
             steps.Add(step);
             live = model.ApplyTo(live, step);
@@ -49,7 +49,7 @@ public sealed class BootstrapTests
             [typeof(EtcdStep.WriteRecord), typeof(EtcdStep.DeleteMember), typeof(EtcdStep.DeleteClaim)],
             steps.Select(step => step.GetType())
         );
-        var running = Scene.AtRest(mended, live);
+        var running = EtcdTestStates.AtRest(mended, live);
         Assert.Equal(3, running.Voters.Count());
         Assert.All(running.Voters, voter => Assert.Equal("3.5.16", MemberHealth.GetVersion(voter)?.ToString()));
     }
@@ -57,12 +57,12 @@ public sealed class BootstrapTests
     [Fact]
     public void Size_change_does_not_recreate_a_stuck_seed()
     {
-        var five = Scene.Desired(5, version: "3.5.99");
-        var written = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(five, Stuck)).Step);
+        var five = EtcdTestStates.Desired(5, version: "3.5.99");
+        var written = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(five, Stuck)).Step);
 
         Assert.Equal(new EtcdIntent.Bootstrap(0), written.Record.Intent);
         Assert.IsNotType<EtcdStep.DeleteMember>(
-            (Scene.Next(five, new EtcdModel(five, Scene.Hashes).ApplyTo(Stuck, written)) as Decision<EtcdStep>.Act)?.Step
+            (EtcdTestStates.Next(five, new EtcdModel(five, EtcdTestStates.Hashes).ApplyTo(Stuck, written)) as Decision<EtcdStep>.Act)?.Step
         );
     }
 
@@ -72,9 +72,9 @@ public sealed class BootstrapTests
     [InlineData(false, true)]
     public void Seed_that_has_started_once_is_never_recreated(bool isSealed, bool isReady)
     {
-        var old = Stuck.With(0, m => m with { Boot = m.Boot! with { Sealed = isSealed }, Pod = m.Pod! with { Ready = isReady } });
+        var old = Stuck.With(0, m => m with { Boot = m.Boot! with { IsSealed = isSealed }, Pod = m.Pod! with { Ready = isReady } });
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), old));
+        Assert.IsNotType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(3), old));
     }
 
     /// <summary>
@@ -88,7 +88,7 @@ public sealed class BootstrapTests
             0,
             m => m with { Pod = m.Pod! with { Phase = PodPhase.Running, WaitingReason = null, Problem = null, Ready = true } }
         );
-        var newer = Scene.Desired(3, version: "3.5.99");
+        var newer = EtcdTestStates.Desired(3, version: "3.5.99");
         newer = newer with
         {
             Source = newer.Source with { BlobId = "newer", Spec = newer.Spec with { ImageRepository = "registry.example/etcd" } },
@@ -104,12 +104,12 @@ public sealed class BootstrapTests
     [Fact]
     public void Seed_PVC_is_not_deleted_if_its_UID_has_changed()
     {
-        var mended = Scene.Desired(3);
-        var accepted = (EtcdStep.WriteRecord)((Decision<EtcdStep>.Act)Scene.Next(mended, Stuck)).Step;
-        var other = new EtcdModel(mended, Scene.Hashes)
+        var mended = EtcdTestStates.Desired(3);
+        var accepted = (EtcdStep.WriteRecord)((Decision<EtcdStep>.Act)EtcdTestStates.Next(mended, Stuck)).Step;
+        var other = new EtcdModel(mended, EtcdTestStates.Hashes)
             .ApplyTo(Stuck, accepted)
             .With(0, m => new MemberLive(0) { Claim = m.Claim! with { Uid = "another" } });
 
-        Assert.IsType<EtcdStep.StartSeed>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(mended, other)).Step);
+        Assert.IsType<EtcdStep.StartSeed>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(mended, other)).Step);
     }
 }

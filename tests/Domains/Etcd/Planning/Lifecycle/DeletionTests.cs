@@ -22,7 +22,7 @@ public sealed class DeletionTests
     [InlineData("incarnation-2")]
     public void Tombstone_with_a_wrong_incarnation_is_blocked_and_shown_the_correct_value(string value)
     {
-        var (decision, rule) = EtcdPlanner.Decide(Dead(3, volumes: true, value), Scene.Running(3), Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(Dead(3, volumes: true, value), EtcdTestStates.Running(3), EtcdTestStates.Hashes);
 
         Assert.Equal("tombstone", rule);
         Assert.Contains(
@@ -35,7 +35,7 @@ public sealed class DeletionTests
     [Fact]
     public void Deletion_stops_client_traffic_first_then_removes_members_and_records_them()
     {
-        var (end, steps) = Walk(Dead(3, volumes: true), Scene.Running(3));
+        var (end, steps) = Walk(Dead(3, volumes: true), EtcdTestStates.Running(3));
 
         Assert.Equal(
             [
@@ -68,7 +68,7 @@ public sealed class DeletionTests
     [Fact]
     public void Volumes_are_retained_by_default_and_can_restore_the_cluster()
     {
-        var (end, steps) = Walk(Dead(3, volumes: false), Scene.Running(3));
+        var (end, steps) = Walk(Dead(3, volumes: false), EtcdTestStates.Running(3));
 
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim);
         Assert.All(end.Members, member => Assert.NotNull(member.Claim));
@@ -77,17 +77,17 @@ public sealed class DeletionTests
             EtcdReport.Create(Dead(3, volumes: false), end, new Decision<EtcdStep>.Converged(), null).Summary
         );
 
-        var (back, restored) = Walk(Scene.Desired(3), end);
+        var (back, restored) = Walk(EtcdTestStates.Desired(3), end);
         Assert.Equal(3, restored.Count(step => step is EtcdStep.RestoreMember));
         Assert.DoesNotContain(restored, step => step is EtcdStep.StartSeed or EtcdStep.AddLearner);
         Assert.Null(back.Record!.Deleted);
-        Assert.Equal(Scene.Running(3).Members.Select(member => member.Entry!.Id), back.Members.Select(member => member.Entry!.Id));
+        Assert.Equal(EtcdTestStates.Running(3).Members.Select(member => member.Entry!.Id), back.Members.Select(member => member.Entry!.Id));
     }
 
     [Fact]
     public void Retained_volumes_are_deleted_when_a_later_commit_requests_it()
     {
-        var (kept, _) = Walk(Dead(3, volumes: false), Scene.Running(3));
+        var (kept, _) = Walk(Dead(3, volumes: false), EtcdTestStates.Running(3));
 
         var (end, steps) = Walk(Dead(3, volumes: true), kept);
 
@@ -100,10 +100,10 @@ public sealed class DeletionTests
     public void Deletion_completes_after_an_interruption_at_any_step()
     {
         var dead = Dead(5, volumes: true);
-        var model = new EtcdModel(dead, Scene.Hashes);
-        var live = Scene.Running(5);
+        var model = new EtcdModel(dead, EtcdTestStates.Hashes);
+        var live = EtcdTestStates.Running(5);
         var taken = 0;
-        while (EtcdPlanner.Decide(dead, live, Scene.Hashes).Decision is var decision and not Decision<EtcdStep>.Converged)
+        while (EtcdPlanner.Decide(dead, live, EtcdTestStates.Hashes).Decision is var decision and not Decision<EtcdStep>.Converged)
         {
             live = decision is Decision<EtcdStep>.Act act ? model.ApplyTo(live, act.Step) : model.Advance(live);
             Assert.DoesNotContain(Walk(dead, live).End.Members, MemberHealth.HasObjects);
@@ -116,17 +116,17 @@ public sealed class DeletionTests
     [Fact]
     public void Removing_the_tombstone_after_full_deletion_creates_a_new_incarnation()
     {
-        var (end, _) = Walk(Dead(3, volumes: true), Scene.Running(3));
+        var (end, _) = Walk(Dead(3, volumes: true), EtcdTestStates.Running(3));
         var (same, _) = Walk(Dead(3, volumes: true), end);
         Assert.Equal(end.Record, same.Record);
 
-        var desired = Scene.Desired(3) with { NewIncarnation = "incarnation-2" };
+        var desired = EtcdTestStates.Desired(3) with { NewIncarnation = "incarnation-2" };
         var (anew, _) = Walk(desired, end with { Membership = null, Members = [] });
         Assert.Equal("incarnation-2", anew.Record!.Incarnation);
         Assert.Equal(3, anew.Members.Count(MemberHealth.IsHealthyVoter));
 
         // A leftover or restored tombstone for the first incarnation does not apply to the second incarnation.
-        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(Dead(3, volumes: true), anew, Scene.Hashes).Decision);
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(Dead(3, volumes: true), anew, EtcdTestStates.Hashes).Decision);
     }
 
     /// <summary>Older operator versions do not keep the bootstrap intent in the record of a deleted cluster.</summary>
@@ -135,12 +135,16 @@ public sealed class DeletionTests
     [InlineData(true)]
     public void Cluster_deleted_during_bootstrap_starts_again_when_the_tombstone_is_removed(bool isOld)
     {
-        var started = Scene.Until(Scene.Desired(1), Scene.Nothing, live => live.Members is [{ StatefulSet: not null, Claim: not null }]);
+        var started = EtcdTestStates.Until(
+            EtcdTestStates.Desired(1),
+            EtcdTestStates.Nothing,
+            live => live.Members is [{ StatefulSet: not null, Claim: not null }]
+        );
         var (end, _) = Walk(Dead(1, volumes: false), started.With(0, seed => seed.AsUnresponsive(beyondGrace: true)));
         Assert.NotNull(Assert.Single(end.Members).Claim);
 
         var (bootstrapped, steps) = Walk(
-            Scene.Desired(1, version: "3.5.30"),
+            EtcdTestStates.Desired(1, version: "3.5.30"),
             isOld ? end with { Record = end.Record! with { Intent = null } } : end
         );
 
@@ -152,17 +156,17 @@ public sealed class DeletionTests
     [Fact]
     public void Restored_cluster_deleted_during_bootstrap_comes_back_with_its_data()
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         var lost = RestoreTests.WithoutMajority(running);
-        var approved = Scene.Desired(3) with
+        var approved = EtcdTestStates.Desired(3) with
         {
-            Approvals = [RestoreTests.Approval(Scene.Next(Scene.Desired(3), lost))],
+            Approvals = [RestoreTests.Approval(EtcdTestStates.Next(EtcdTestStates.Desired(3), lost))],
             NewIncarnation = "incarnation-2",
         };
-        var started = Scene.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
+        var started = EtcdTestStates.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
         var (end, _) = Walk(Dead(3, volumes: false, "incarnation-2"), started.With(3, seed => seed.AsUnresponsive()));
 
-        var (back, steps) = Walk(Scene.Desired(3), end);
+        var (back, steps) = Walk(EtcdTestStates.Desired(3), end);
 
         Assert.True(steps.OfType<EtcdStep.StartSeed>().Single().IsRestored);
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim or EtcdStep.RestoreSnapshot);
@@ -173,7 +177,7 @@ public sealed class DeletionTests
     [Fact]
     public void Snapshot_and_restore_pods_are_deleted_before_the_members()
     {
-        var live = Scene.Running(3) with
+        var live = EtcdTestStates.Running(3) with
         {
             Snapshot = new("snapshot-1", "snapshot-1.db", SnapshotState.InProgress, Terminating: false),
             Restore = new("restore-1", "snapshot-1.db", SnapshotState.InProgress, Terminating: false),
@@ -196,14 +200,16 @@ public sealed class DeletionTests
     [Fact]
     public void Rejected_manifest_does_not_revive_a_deleted_cluster()
     {
-        var (kept, _) = Walk(Dead(3, volumes: false), Scene.Running(3));
+        var (kept, _) = Walk(Dead(3, volumes: false), EtcdTestStates.Running(3));
 
-        Assert.IsType<Decision<EtcdStep>.Refused>(EtcdPlanner.Decide(Scene.Desired(3, ephemeral: true), kept, Scene.Hashes).Decision);
+        Assert.IsType<Decision<EtcdStep>.Refused>(
+            EtcdPlanner.Decide(EtcdTestStates.Desired(3, ephemeral: true), kept, EtcdTestStates.Hashes).Decision
+        );
     }
 
     [Fact]
     public void New_manifest_with_a_tombstone_creates_no_cluster() =>
-        Assert.Equal("never-made", EtcdPlanner.Decide(Dead(3, volumes: true), Scene.Nothing, Scene.Hashes).Rule);
+        Assert.Equal("never-made", EtcdPlanner.Decide(Dead(3, volumes: true), EtcdTestStates.Nothing, EtcdTestStates.Hashes).Rule);
 
     [Fact]
     public void Suspended_cluster_is_not_deleted()
@@ -218,8 +224,8 @@ public sealed class DeletionTests
                     {
                         Source = dead.Source with { Spec = dead.Spec with { Suspend = true } },
                     },
-                    Scene.Running(3),
-                    Scene.Hashes
+                    EtcdTestStates.Running(3),
+                    EtcdTestStates.Hashes
                 )
                 .Rule
         );
@@ -228,7 +234,7 @@ public sealed class DeletionTests
     [Fact]
     public void Deletion_plan_reports_removed_members_and_data_loss()
     {
-        var plan = EtcdForecast.ComputePlan(Dead(3, volumes: true), Scene.Running(3), Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Dead(3, volumes: true), EtcdTestStates.Running(3), EtcdTestStates.Hashes);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(3, plan.Summary.Remove);
@@ -238,7 +244,7 @@ public sealed class DeletionTests
 
     private static EtcdDesired Dead(int size, bool volumes, string tombstone = Incarnation)
     {
-        var desired = Scene.Desired(size);
+        var desired = EtcdTestStates.Desired(size);
         return desired with
         {
             Tombstone = tombstone,
@@ -248,11 +254,11 @@ public sealed class DeletionTests
 
     private static (EtcdLive End, List<EtcdStep> Steps) Walk(EtcdDesired desired, EtcdLive live)
     {
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         var steps = new List<EtcdStep>();
         for (var turn = 0; turn < 500; turn++)
         {
-            switch (EtcdPlanner.Decide(desired, live, Scene.Hashes).Decision)
+            switch (EtcdPlanner.Decide(desired, live, EtcdTestStates.Hashes).Decision)
             {
                 case Decision<EtcdStep>.Act act:
                     steps.Add(act.Step);

@@ -15,17 +15,17 @@ public sealed class HibernationTests
     [Fact]
     public void Members_stop_after_a_snapshot_and_resume_unchanged()
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
 
-        var asleep = Scene.AtRest(Sleeping, running);
+        var asleep = EtcdTestStates.AtRest(Sleeping, running);
 
         Assert.Equal("snapshot-1.db", asleep.Record!.Snapshot?.File);
         Assert.Null(asleep.Snapshot);
         Assert.All(asleep.Members, member => Assert.True(member is { StatefulSet: null, Pod: null, Claim.Terminating: false }));
         Assert.Equal(3, asleep.Members.Length);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Sleeping, asleep));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(Sleeping, asleep));
 
-        var awake = Scene.AtRest(Scene.Desired(3), asleep);
+        var awake = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), asleep);
 
         Assert.Equal(running.Voters.Select(voter => voter.Index), awake.Voters.Select(voter => voter.Index));
         Assert.Equal(running.Record!.Incarnation, awake.Record!.Incarnation);
@@ -37,11 +37,11 @@ public sealed class HibernationTests
     [InlineData(3, true, "Accepted"), InlineData(5, true, "hibernating"), InlineData(5, false, "Accepted")]
     public void Change_is_reported_as_not_accepted_while_hibernation_defers_it(int size, bool hibernate, string reason)
     {
-        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(Sleeping, EtcdTestStates.Running(3));
         var spec = Sleeping.Spec with { Size = size, Hibernate = hibernate };
         var desired = Sleeping with { Source = Sleeping.Source with { Commit = "0123abcd", Spec = spec } };
 
-        var report = EtcdReport.Create(desired, asleep, Scene.Next(desired, asleep), note: null);
+        var report = EtcdReport.Create(desired, asleep, EtcdTestStates.Next(desired, asleep), note: null);
 
         var accepted = report.Conditions.Single(condition => condition.Type == "Accepted");
         Assert.Equal((reason, reason == "Accepted"), (accepted.Reason, accepted.Status == true));
@@ -51,7 +51,7 @@ public sealed class HibernationTests
     [Fact]
     public void Backups_continue_until_the_members_stop()
     {
-        var ready = Scene.Until(Sleeping, Scene.Running(3), live => live.Record!.Snapshot is not null);
+        var ready = EtcdTestStates.Until(Sleeping, EtcdTestStates.Running(3), live => live.Record!.Snapshot is not null);
         Assert.True(Assert.IsType<EtcdStep.WriteRecord>(Step(ready)).Record.Hibernates);
 
         Assert.Equal(
@@ -59,15 +59,15 @@ public sealed class HibernationTests
             Assert.IsType<EtcdStep.TakeSnapshot>(Step(ready with { RequestedSnapshot = "asked.db", Snapshot = null })).File
         );
 
-        static EtcdStep Step(EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Sleeping, live)).Step;
+        static EtcdStep Step(EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Sleeping, live)).Step;
     }
 
     [Fact]
     public void Degraded_cluster_is_repaired_before_it_hibernates()
     {
-        var down = Scene.Running(3).With(1, member => member.Wiped());
+        var down = EtcdTestStates.Running(3).With(1, member => member.Wiped());
 
-        var asleep = Scene.AtRest(Sleeping, down);
+        var asleep = EtcdTestStates.AtRest(Sleeping, down);
 
         Assert.Equal([0, 2, 3], asleep.Members.Select(member => member.Index));
     }
@@ -75,7 +75,7 @@ public sealed class HibernationTests
     [Fact]
     public void Hibernation_plan_reports_an_outage()
     {
-        var plan = EtcdForecast.ComputePlan(Sleeping, Scene.Running(3));
+        var plan = EtcdForecast.ComputePlan(Sleeping, EtcdTestStates.Running(3));
 
         Assert.Contains(plan.Steps, step => step.Risk == RiskClass.Outage);
     }
@@ -86,11 +86,15 @@ public sealed class HibernationTests
     [InlineData(true)]
     public void Cluster_hibernated_during_a_peer_TLS_migration_resumes_with_the_same_peer_URLs(bool isRollback)
     {
-        var plain = Tls(Scene.Desired(3), null);
-        var encrypted = Tls(Scene.Desired(3), new() { Clients = TlsMode.Allowed });
+        var plain = Tls(EtcdTestStates.Desired(3), null);
+        var encrypted = Tls(EtcdTestStates.Desired(3), new() { Clients = TlsMode.Allowed });
         var (from, to) = isRollback ? (encrypted, plain) : (plain, encrypted);
-        var before = Until(from, Scene.Nothing with { Certificates = new() }, _ => false);
-        var halfWay = Until(to, before, live => live is { Settled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2);
+        var before = Until(from, EtcdTestStates.Nothing with { Certificates = new() }, _ => false);
+        var halfWay = Until(
+            to,
+            before,
+            live => live is { IsSettled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2
+        );
         var addresses = Addresses(halfWay);
 
         var asleep = Until(Tls(Sleeping, to.Spec.Tls), halfWay, _ => false);
@@ -106,7 +110,7 @@ public sealed class HibernationTests
     public void Certificates_replaced_during_hibernation_are_distributed_before_members_start()
     {
         var external = new EtcdTls { Certificates = new("members", "operator") };
-        var awake = Until(Tls(Scene.Desired(3), external), Scene.Nothing with { Certificates = new() }, _ => false);
+        var awake = Until(Tls(EtcdTestStates.Desired(3), external), EtcdTestStates.Nothing with { Certificates = new() }, _ => false);
         var asleep = Until(Tls(Sleeping, external), awake, _ => false);
         var renewed = asleep with
         {
@@ -121,7 +125,11 @@ public sealed class HibernationTests
             },
         };
 
-        var started = Until(Tls(Scene.Desired(3), external), renewed, live => live.Members.Any(member => member.StatefulSet is not null));
+        var started = Until(
+            Tls(EtcdTestStates.Desired(3), external),
+            renewed,
+            live => live.Members.Any(member => member.StatefulSet is not null)
+        );
 
         Assert.All(started.Certificates!.Members.Values, certificate => Assert.Equal("2", certificate.Serial));
     }
@@ -130,18 +138,18 @@ public sealed class HibernationTests
     [Fact]
     public void Rejected_manifest_does_not_resume_a_hibernated_cluster()
     {
-        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(Sleeping, EtcdTestStates.Running(3));
 
-        Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Scene.Desired(3), new()), asleep));
+        Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(Tls(EtcdTestStates.Desired(3), new()), asleep));
     }
 
     /// <summary>The manifest would prevent the wake-up, so the status must not hide the rejection until then.</summary>
     [Fact]
     public void Hibernated_cluster_reports_a_rejected_manifest()
     {
-        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(Sleeping, EtcdTestStates.Running(3));
 
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Sleeping, new()), asleep));
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(Tls(Sleeping, new()), asleep));
 
         Assert.Equal(ReconcileBlockers.ClientsCutOff, refused.Cause.Kind);
     }
@@ -153,10 +161,10 @@ public sealed class HibernationTests
     [InlineData(false, "3.5.30", null)]
     public void Version_change_is_checked_during_hibernation(bool hibernate, string version, string? rule)
     {
-        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
-        var changed = Scene.Desired(3, version: version).Changed(spec => spec with { Hibernate = hibernate });
+        var asleep = EtcdTestStates.AtRest(Sleeping, EtcdTestStates.Running(3));
+        var changed = EtcdTestStates.Desired(3, version: version).Changed(spec => spec with { Hibernate = hibernate });
 
-        Assert.Equal(rule, Scene.Next(changed, asleep).Blocker?.Rule);
+        Assert.Equal(rule, EtcdTestStates.Next(changed, asleep).Blocker?.Rule);
     }
 
     /// <summary>Backups and certificates must not be reported as overdue while a cluster is hibernated.</summary>
@@ -167,7 +175,7 @@ public sealed class HibernationTests
         {
             Source = Sleeping.Source with { Spec = Sleeping.Spec with { Backup = new(new("0 3 * * *"), Keep: 7) } },
         };
-        var asleep = Scene.AtRest(backed, Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(backed, EtcdTestStates.Running(3));
 
         Assert.Null(EtcdReport.Create(backed, asleep, new Decision<EtcdStep>.Converged(), null).Backup);
     }
@@ -177,11 +185,13 @@ public sealed class HibernationTests
     [InlineData(true)]
     public void Cluster_hibernated_after_a_downgrade_resumes_with_the_older_version(bool hasRun)
     {
-        var older = Scene.Desired(3, version: "3.6.17");
-        var newer = Scene.Desired(3, version: "3.7.4");
-        var before = hasRun ? Scene.AtRest(newer, Scene.Nothing) : Scene.Accepting(newer, Scene.AtRest(older, Scene.Nothing));
+        var older = EtcdTestStates.Desired(3, version: "3.6.17");
+        var newer = EtcdTestStates.Desired(3, version: "3.7.4");
+        var before = hasRun
+            ? EtcdTestStates.AtRest(newer, EtcdTestStates.Nothing)
+            : EtcdTestStates.Accepting(newer, EtcdTestStates.AtRest(older, EtcdTestStates.Nothing));
 
-        var asleep = SeenWalk.Until(older.Changed(spec => spec with { Hibernate = true }), before, Scene.Hashes);
+        var asleep = ObservedStateWalk.Until(older.Changed(spec => spec with { Hibernate = true }), before, EtcdTestStates.Hashes);
 
         Assert.True(asleep.Record is { Hibernates: true, DowngradedFrom: null });
 
@@ -190,42 +200,53 @@ public sealed class HibernationTests
         {
             Record = asleep.Record with { DowngradedFrom = FormerRelease.FromSpec(newer.Spec) },
         };
-        var started = SeenWalk.Until(older, asleep, Scene.Hashes, live => live.Members.All(member => member.StatefulSet is not null));
+        var started = ObservedStateWalk.Until(
+            older,
+            asleep,
+            EtcdTestStates.Hashes,
+            live => live.Members.All(member => member.StatefulSet is not null)
+        );
         Assert.All(started.Members, member => Assert.Equal(older.Spec.Image, member.StatefulSet!.Image));
     }
 
     [Fact]
     public void Rejected_manifest_does_not_hibernate_the_cluster()
     {
-        var jump = Scene.Desired(3, version: "3.7.4").Changed(spec => spec with { Hibernate = true });
+        var jump = EtcdTestStates.Desired(3, version: "3.7.4").Changed(spec => spec with { Hibernate = true });
 
-        Assert.Equal("version-jump", Scene.Next(jump, Scene.Running(3, version: "3.5.32")).Blocker?.Rule);
+        Assert.Equal("version-jump", EtcdTestStates.Next(jump, EtcdTestStates.Running(3, version: "3.5.32")).Blocker?.Rule);
     }
 
     [Fact]
     public void Cluster_scaled_down_by_removing_lost_members_can_hibernate()
     {
-        var left = Scene.AtRest(Scene.Desired(3), Scene.Running(5).With(3, member => member.Wiped()).With(4, member => member.Wiped()));
+        var left = EtcdTestStates.AtRest(
+            EtcdTestStates.Desired(3),
+            EtcdTestStates.Running(5).With(3, member => member.Wiped()).With(4, member => member.Wiped())
+        );
 
         Assert.Equal(3, left.Record!.Voters);
-        Assert.True(Scene.AtRest(Sleeping, left).Record!.Hibernates);
+        Assert.True(EtcdTestStates.AtRest(Sleeping, left).Record!.Hibernates);
     }
 
     [Fact]
     public void Cluster_with_pending_hibernation_is_not_converged()
     {
-        var withoutImage = Scene
-            .Accepting(Sleeping, Scene.Running(3))
+        var withoutImage = EtcdTestStates
+            .Accepting(Sleeping, EtcdTestStates.Running(3))
             .With(1, member => member with { Pod = member.Pod! with { Image = null } });
 
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Sleeping, withoutImage));
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(Sleeping, withoutImage));
     }
 
     /// <summary>The snapshot became stale while hibernation waited for a maintenance window.</summary>
     [Fact]
     public void Stale_snapshot_is_retaken_before_the_members_stop()
     {
-        var ready = Scene.Until(Sleeping, Scene.Running(3), live => live.Record!.Snapshot is not null) with { IsSnapshotOld = true };
+        var ready = EtcdTestStates.Until(Sleeping, EtcdTestStates.Running(3), live => live.Record!.Snapshot is not null) with
+        {
+            IsSnapshotOld = true,
+        };
 
         var steps = RestoreTests.Steps(Sleeping, ready, out var end);
 
@@ -235,7 +256,7 @@ public sealed class HibernationTests
     }
 
     private static EtcdLive Until(EtcdDesired desired, EtcdLive live, Func<EtcdLive, bool> stop) =>
-        SeenWalk.Until(desired, live, EtcdHashes.Rendered, stop);
+        ObservedStateWalk.Until(desired, live, EtcdHashes.Rendered, stop);
 
     private static string[] Addresses(EtcdLive live) => [.. live.Members.Select(member => member.Entry?.PeerUrl ?? "")];
 
@@ -249,7 +270,7 @@ public sealed class HibernationTests
     {
         get
         {
-            var desired = Scene.Desired(3);
+            var desired = EtcdTestStates.Desired(3);
             return desired with { Source = desired.Source with { BlobId = "asleep", Spec = desired.Spec with { Hibernate = true } } };
         }
     }

@@ -16,7 +16,9 @@ public sealed class AlarmTests
     private const ulong RemovedMemberId = 0xdead;
 
     public static EtcdLive AlarmOfNobody =>
-        Scene.Running(3).With(0, m => WithStatus(m, status => status with { OtherAlarms = [new(RemovedMemberId, MemberAlarm.Corrupt)] }));
+        EtcdTestStates
+            .Running(3)
+            .With(0, m => WithStatus(m, status => status with { OtherAlarms = [new(RemovedMemberId, MemberAlarm.Corrupt)] }));
 
     public static EtcdLive Alarmed(EtcdLive live, string alarm, int index, long dbSize = long.MaxValue) =>
         live.With(index, m => WithStatus(m, status => status with { Alarms = [alarm], DbSizeBytes = dbSize, DbSizeInUseBytes = dbSize }));
@@ -26,11 +28,11 @@ public sealed class AlarmTests
     [InlineData("CORRUPT", "corrupt")]
     public void Cluster_with_an_alarm_is_blocked_degraded_and_not_ready(string alarm, string rule)
     {
-        var live = Alarmed(Scene.Running(3), alarm, 1) with { Hashes = Hashes(1, 2, 3) };
-        var decision = Scene.Next(Scene.Desired(3), live);
+        var live = Alarmed(EtcdTestStates.Running(3), alarm, 1) with { Hashes = Hashes(1, 2, 3) };
+        var decision = EtcdTestStates.Next(EtcdTestStates.Desired(3), live);
 
         Assert.Equal(rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).Cause.Rule);
-        var report = EtcdReport.Create(Scene.Desired(3), live, decision, note: null);
+        var report = EtcdReport.Create(EtcdTestStates.Desired(3), live, decision, note: null);
         Assert.Equal((false, true), (Condition(report, "Ready"), Condition(report, "Degraded")));
         Assert.Contains(alarm, report.Conditions.First(condition => condition.Type == "Ready").Message, StringComparison.Ordinal);
     }
@@ -42,12 +44,12 @@ public sealed class AlarmTests
         var full = Enumerable
             .Range(0, 3)
             .Aggregate(
-                Alarmed(Scene.Running(3), MemberAlarm.NoSpace, 1),
+                Alarmed(EtcdTestStates.Running(3), MemberAlarm.NoSpace, 1),
                 (live, index) =>
                     live.With(index, m => WithStatus(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
             );
 
-        var disarmed = Scene.Until(Scene.Desired(3), full, live => !live.Alarms.Any());
+        var disarmed = EtcdTestStates.Until(EtcdTestStates.Desired(3), full, live => !live.Alarms.Any());
 
         Assert.Empty(disarmed.Alarms);
         Assert.All(disarmed.Voters, voter => Assert.InRange(MemberHealth.GetStatus(voter)!.DbSizeBytes, 0, 1 << 20));
@@ -62,14 +64,18 @@ public sealed class AlarmTests
         var full = Enumerable
             .Range(0, 3)
             .Aggregate(
-                Scene.Running(3),
+                EtcdTestStates.Running(3),
                 (live, index) =>
                     Alarmed(live, MemberAlarm.NoSpace, index)
                         .With(index, m => WithStatus(m, status => status with { Revision = otherRevision }))
             )
             .With(0, m => WithStatus(m, status => status with { Revision = 7, DbSizeBytes = 1, DbSizeInUseBytes = 1 }));
 
-        var after = Scene.Until(Scene.Desired(3), full, live => Scene.Next(Scene.Desired(3), live) is not Decision<EtcdStep>.Act);
+        var after = EtcdTestStates.Until(
+            EtcdTestStates.Desired(3),
+            full,
+            live => EtcdTestStates.Next(EtcdTestStates.Desired(3), live) is not Decision<EtcdStep>.Act
+        );
 
         Assert.Equal(isDisarmed, !after.Alarms.Any());
     }
@@ -77,23 +83,29 @@ public sealed class AlarmTests
     [Fact]
     public void Rolling_restart_continues_during_a_NOSPACE_alarm()
     {
-        var desired = Scene.Desired(3, version: "3.5.30");
-        var live = Alarmed(Scene.Until(desired, Scene.Running(3), l => l.Record!.Accepted == desired.Source), "NOSPACE", 1);
+        var desired = EtcdTestStates.Desired(3, version: "3.5.30");
+        var live = Alarmed(
+            EtcdTestStates.Until(desired, EtcdTestStates.Running(3), l => l.Record!.Accepted == desired.Source),
+            "NOSPACE",
+            1
+        );
         live = live with { Record = live.Record! with { SnapshotDue = false } };
 
         Assert.Equal(
             new EtcdIntent.Update(1, MemberHealth.GetVersion(live.Members[1])),
-            Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step).Record.Intent
+            Assert
+                .IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step)
+                .Record.Intent
         );
     }
 
     [Fact]
     public void Corrupt_member_is_replaced_if_the_other_hashes_match()
     {
-        var desired = Scene.Desired(3);
-        var live = Alarmed(Scene.Running(3), MemberAlarm.Corrupt, 1) with { Hashes = Hashes(7, 8, 7) };
+        var desired = EtcdTestStates.Desired(3);
+        var live = Alarmed(EtcdTestStates.Running(3), MemberAlarm.Corrupt, 1) with { Hashes = Hashes(7, 8, 7) };
 
-        var after = Scene.AtRest(desired, live);
+        var after = EtcdTestStates.AtRest(desired, live);
 
         Assert.Equal([0, 2, 3], after.Voters.Select(voter => voter.Index));
         Assert.Empty(after.Alarms);
@@ -106,12 +118,15 @@ public sealed class AlarmTests
     [InlineData(1, new[] { 0 }, new uint[] { 7 })]
     public void Corrupt_member_is_not_replaced_without_a_healthy_quorum_of_matching_hashes(int size, int[] corrupt, uint[] hashes)
     {
-        var live = corrupt.Aggregate(Scene.Running(size), (all, index) => Alarmed(all, MemberAlarm.Corrupt, index)) with
+        var live = corrupt.Aggregate(EtcdTestStates.Running(size), (all, index) => Alarmed(all, MemberAlarm.Corrupt, index)) with
         {
             Hashes = Hashes(hashes),
         };
 
-        Assert.Equal("corrupt", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live)).Cause.Rule);
+        Assert.Equal(
+            "corrupt",
+            Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(size), live)).Cause.Rule
+        );
     }
 
     /// <summary>
@@ -124,9 +139,9 @@ public sealed class AlarmTests
     [InlineData(3, new uint[] { 7, 7, 7 }, new[] { 0, 1, 2 })]
     public void Unidentified_corrupt_member_is_found_by_comparing_hashes_and_replaced(int size, uint[] hashes, int[] left)
     {
-        var live = CorruptSomewhere(Scene.Running(size), hashes);
+        var live = CorruptSomewhere(EtcdTestStates.Running(size), hashes);
 
-        var after = Scene.AtRest(Scene.Desired(size), live);
+        var after = EtcdTestStates.AtRest(EtcdTestStates.Desired(size), live);
 
         Assert.Equal(left, after.Voters.Select(voter => voter.Index));
         Assert.Empty(after.Alarms);
@@ -138,13 +153,13 @@ public sealed class AlarmTests
     [InlineData(5, new uint[] { 7, 7, 8, 8, 9 })]
     public void Unidentified_corruption_without_a_hash_quorum_blocks_with_manual_instructions(int size, uint[] hashes)
     {
-        var live = CorruptSomewhere(Scene.Running(size), hashes);
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live));
+        var live = CorruptSomewhere(EtcdTestStates.Running(size), hashes);
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(size), live));
 
         Assert.Equal("corrupt", blocked.Cause.Rule);
         Assert.Contains("etcdctl member remove", blocked.Cause.Remediation, StringComparison.Ordinal);
         var ready = EtcdReport
-            .Create(Scene.Desired(size), live, blocked, note: null)
+            .Create(EtcdTestStates.Desired(size), live, blocked, note: null)
             .Conditions.First(condition => condition.Type == "Ready");
         Assert.Equal((false, "Corrupt"), (ready.Status, ready.Reason));
         Assert.Contains("unidentified member", ready.Message, StringComparison.Ordinal);
@@ -153,25 +168,25 @@ public sealed class AlarmTests
     [Fact]
     public void Corruption_alarm_blocks_member_additions_and_restarts()
     {
-        var live = CorruptSomewhere(Scene.Running(3), 7, 7, 7) with { Hashes = null };
-        var context = EtcdPlanner.CreateContext(Scene.Desired(3), live);
+        var live = CorruptSomewhere(EtcdTestStates.Running(3), 7, 7, 7) with { Hashes = null };
+        var context = EtcdPlanner.CreateContext(EtcdTestStates.Desired(3), live);
 
-        IGatedStep[] closed = [new EtcdStep.AddLearner(3), new EtcdStep.UpdateMember(1, From: null, new(3, 5, 30), NoReturn: false)];
+        IGatedStep[] closed = [new EtcdStep.AddLearner(3), new EtcdStep.UpdateMember(1, From: null, new(3, 5, 30), IsIrreversible: false)];
         Assert.All(closed, step => Assert.Equal("no-alarm", QuorumGateChecks.CheckStep(context, step).FirstBlocker?.Rule.Id));
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), live));
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live));
     }
 
     /// <summary>A lost member never returns a hash, and it cannot be replaced until the alarm is disarmed.</summary>
     [Fact]
     public void Hash_comparison_does_not_wait_for_a_lost_member()
     {
-        var live = CorruptSomewhere(Scene.Running(3), 7, 7) with { Settled = true };
+        var live = CorruptSomewhere(EtcdTestStates.Running(3), 7, 7) with { IsSettled = true };
         var lost = live with { Members = [.. live.Members.Take(2), live.Members[2].AsUnresponsive(beyondGrace: true)] };
         var away = live with { Members = [.. live.Members.Take(2), live.Members[2].AsUnresponsive()] };
 
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), away));
-        Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), lost));
-        var after = Scene.AtRest(Scene.Desired(3), lost);
+        Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(EtcdTestStates.Desired(3), away));
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(3), lost));
+        var after = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), lost);
         Assert.Equal(3, after.Voters.Count());
         Assert.Empty(after.Alarms);
     }
@@ -182,7 +197,7 @@ public sealed class AlarmTests
     [Fact]
     public void Member_whose_compact_revision_differs_from_the_quorum_is_replaced()
     {
-        var live = CorruptSomewhere(Scene.Running(3), 7, 7, 7);
+        var live = CorruptSomewhere(EtcdTestStates.Running(3), 7, 7, 7);
         var behind = live with
         {
             Hashes = new(
@@ -194,16 +209,16 @@ public sealed class AlarmTests
             ),
         };
 
-        Assert.Equal([0, 2, 3], Scene.AtRest(Scene.Desired(3), behind).Voters.Select(voter => voter.Index));
+        Assert.Equal([0, 2, 3], EtcdTestStates.AtRest(EtcdTestStates.Desired(3), behind).Voters.Select(voter => voter.Index));
     }
 
     [Fact]
     public void Failed_hash_request_is_reported_with_the_member_and_its_error()
     {
-        var live = CorruptSomewhere(Scene.Running(3), 7, 7) with { Settled = true };
+        var live = CorruptSomewhere(EtcdTestStates.Running(3), 7, 7) with { IsSettled = true };
         var refusing = live with { Hashes = live.Hashes! with { Refusals = new Dictionary<int, string> { [2] = "permission denied" } } };
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), refusing));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), refusing));
         Assert.Contains("orders-2's data hash: permission denied", blocked.Cause.Reason, StringComparison.Ordinal);
     }
 
@@ -212,8 +227,12 @@ public sealed class AlarmTests
     [InlineData(false)]
     public void Running_learner_is_removed_when_a_corrupt_member_is_replaced(bool isNamed)
     {
-        var desired = Scene.Desired(5);
-        var joining = Scene.Until(desired, Scene.Running(3), live => live.Members is [_, _, _, { Entry.Started: true, Boot.Sealed: true }]);
+        var desired = EtcdTestStates.Desired(5);
+        var joining = EtcdTestStates.Until(
+            desired,
+            EtcdTestStates.Running(3),
+            live => live.Members is [_, _, _, { Entry.Started: true, Boot.IsSealed: true }]
+        );
         Assert.True(joining.Members[3].Entry!.IsLearner);
         var live = isNamed
             ? Alarmed(joining, MemberAlarm.Corrupt, 1) with
@@ -222,7 +241,7 @@ public sealed class AlarmTests
             }
             : CorruptSomewhere(joining, 7, 8, 7);
 
-        var after = Scene.AtRest(desired, live);
+        var after = EtcdTestStates.AtRest(desired, live);
 
         Assert.Equal([0, 2, 4, 5, 6], after.Voters.Select(voter => voter.Index));
         Assert.Empty(after.Alarms);
@@ -235,13 +254,15 @@ public sealed class AlarmTests
     [InlineData(1000, null)]
     public void Quota_too_small_for_the_current_data_is_rejected(long mebibytes, string? rule)
     {
-        var usual = Scene
+        var usual = EtcdTestStates
             .Desired(3)
             .Changed(spec => spec with { Storage = new MemberStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
         var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
-        var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => WithStatus(m, status => status with { DbSizeBytes = mebibytes << 20 }));
+        var live = EtcdTestStates
+            .AtRest(raised, EtcdTestStates.Nothing)
+            .With(1, m => WithStatus(m, status => status with { DbSizeBytes = mebibytes << 20 }));
 
-        Assert.Equal(rule, Scene.Next(usual, live).Blocker?.Rule);
+        Assert.Equal(rule, EtcdTestStates.Next(usual, live).Blocker?.Rule);
     }
 
     private static EtcdLive CorruptSomewhere(EtcdLive live, params uint[] hashes) =>

@@ -14,7 +14,7 @@ public sealed class MaintenanceTests
     public void NOSPACE_recovery_compacts_first_and_defragments_the_leader_last()
     {
         // A 1 GiB volume has a quota of 268 MiB.
-        var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with
+        var full = Holding(EtcdTestStates.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with
         {
             HasHistory = true,
         };
@@ -26,9 +26,9 @@ public sealed class MaintenanceTests
     [Fact]
     public void NOSPACE_recovery_removes_an_unschedulable_learner()
     {
-        var joining = Scene.Until(
-            Scene.Desired(4),
-            Scene.Running(3),
+        var joining = EtcdTestStates.Until(
+            EtcdTestStates.Desired(4),
+            EtcdTestStates.Running(3),
             now => now.Members.Any(member => member is { Index: 3, Pod: not null })
         );
         var full = Holding(joining, size: 640, inUse: 10, MemberAlarm.NoSpace)
@@ -39,8 +39,10 @@ public sealed class MaintenanceTests
 
         static EtcdStep Step(EtcdLive live)
         {
-            var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(4), live)).Step;
-            return step is EtcdStep.ApplyShared ? Step(new EtcdModel(Scene.Desired(4), Scene.Hashes).ApplyTo(live, step)) : step;
+            var step = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(4), live)).Step;
+            return step is EtcdStep.ApplyShared
+                ? Step(new EtcdModel(EtcdTestStates.Desired(4), EtcdTestStates.Hashes).ApplyTo(live, step))
+                : step;
         }
     }
 
@@ -48,11 +50,13 @@ public sealed class MaintenanceTests
     [Fact]
     public void Failed_defragmentation_is_reported_and_other_members_still_proceed()
     {
-        var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace)
+        var full = Holding(EtcdTestStates.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace)
             .With(1, member => member with { DefragmentationError = "no space left on device" });
 
         Assert.Equal(["Defragment 2", "Defragment 0"], Steps(full));
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), Scene.AtRest(Scene.Desired(3), full)));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), EtcdTestStates.AtRest(EtcdTestStates.Desired(3), full))
+        );
         Assert.Equal("no-space", blocked.Cause.Rule);
         Assert.Contains("failed on orders-1", blocked.Cause.Reason, StringComparison.Ordinal);
         Assert.Contains("no space left on device", blocked.Cause.Reason, StringComparison.Ordinal);
@@ -62,13 +66,16 @@ public sealed class MaintenanceTests
     [Fact]
     public void Scheduled_defragmentation_does_not_wait_for_a_maintenance_window()
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with { MaintenanceDue = Night };
-        var model = new EtcdModel(Maintained, Scene.Hashes);
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
+        {
+            MaintenanceDueAt = Night,
+        };
+        var model = new EtcdModel(Maintained, EtcdTestStates.Hashes);
         var steps = 0;
-        while (Scene.Next(Maintained, live) is Decision<EtcdStep>.Act { Step: var step })
+        while (EtcdTestStates.Next(Maintained, live) is Decision<EtcdStep>.Act { Step: var step })
         {
             Assert.False(step.Describe(live).IsDisruptive, step.Describe(live).Sentence);
-            live = model.ApplyTo(live, step) with { Settled = true };
+            live = model.ApplyTo(live, step) with { IsSettled = true };
             steps++;
         }
 
@@ -78,9 +85,9 @@ public sealed class MaintenanceTests
     [Fact]
     public void Quota_filled_by_live_data_blocks_without_compaction_or_defragmentation()
     {
-        var full = Holding(Scene.Running(3), size: 640, inUse: 630, MemberAlarm.NoSpace);
+        var full = Holding(EtcdTestStates.Running(3), size: 640, inUse: 630, MemberAlarm.NoSpace);
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), full));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), full));
 
         Assert.Equal("no-space", blocked.Cause.Rule);
     }
@@ -91,9 +98,9 @@ public sealed class MaintenanceTests
     [InlineData(15, 1, new[] { "WriteRecord" })]
     public void Scheduled_maintenance_defragments_only_heavily_fragmented_members(int size, int inUse, string[] steps)
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size, inUse);
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size, inUse);
 
-        Assert.Equal(steps, Steps(live with { MaintenanceDue = Night }));
+        Assert.Equal(steps, Steps(live with { MaintenanceDueAt = Night }));
         Assert.Empty(Steps(live));
     }
 
@@ -101,48 +108,52 @@ public sealed class MaintenanceTests
     [Fact]
     public void Member_that_was_already_attempted_does_not_block_defragmenting_the_others()
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with { MaintenanceDue = Night };
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
+        {
+            MaintenanceDueAt = Night,
+        };
         var tried = live with { Record = live.Record! with { Defragmented = new([1]) } };
 
         Assert.Equal(["Defragment 2", "MoveLeader", "Defragment 0", "WriteRecord"], Steps(tried));
-        Assert.Null(Scene.AtRest(Maintained, tried).Record!.Defragmented);
+        Assert.Null(EtcdTestStates.AtRest(Maintained, tried).Record!.Defragmented);
     }
 
     [Fact]
     public void Defragmentation_waits_while_a_member_is_down()
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10).With(2, member => member.AsUnresponsive()) with
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10)
+            .With(2, member => member.AsUnresponsive()) with
         {
-            MaintenanceDue = Night,
+            MaintenanceDueAt = Night,
         };
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live));
+        Assert.IsNotType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Maintained, live));
     }
 
     /// <summary>During defragmentation, etcd holds all of its locks while it waits for snapshot readers to finish.</summary>
     [Fact]
     public void Defragmentation_waits_while_a_snapshot_is_being_saved()
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
         {
-            MaintenanceDue = Night,
+            MaintenanceDueAt = Night,
             RequestedSnapshot = "asked.db",
             Snapshot = new("pod", "asked.db", SnapshotState.InProgress, Terminating: false),
         };
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live));
-        Assert.Equal("Defragment 1", Steps(live with { Snapshot = live.Snapshot with { Taken = Night } })[0]);
+        Assert.IsNotType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Maintained, live));
+        Assert.Equal("Defragment 1", Steps(live with { Snapshot = live.Snapshot with { TakenAt = Night } })[0]);
     }
 
     /// <summary>The operator was restarted during the defragmentation.</summary>
     [Fact]
     public void Defragmentation_marker_is_cleared_when_the_member_responds()
     {
-        var live = Scene.AtRest(Maintained, Scene.Nothing);
+        var live = EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing);
         live = live with { Record = live.Record! with { Defragmenting = 1 } };
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live.With(1, member => member.AsUnresponsive())));
-        Assert.Null(Scene.AtRest(Maintained, live).Record!.Defragmenting);
+        Assert.IsNotType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(Maintained, live.With(1, member => member.AsUnresponsive())));
+        Assert.Null(EtcdTestStates.AtRest(Maintained, live).Record!.Defragmenting);
     }
 
     [Theory]
@@ -163,7 +174,7 @@ public sealed class MaintenanceTests
         string schedule = "0 4 * * 0"
     )
     {
-        var record = Scene.Running(1).Record!;
+        var record = EtcdTestStates.Running(1).Record!;
         record = record with
         {
             Accepted = record.Accepted! with { Spec = record.Accepted.Spec with { Maintenance = new(schedule) } },
@@ -180,7 +191,7 @@ public sealed class MaintenanceTests
     {
         get
         {
-            var desired = Scene.Desired(3);
+            var desired = EtcdTestStates.Desired(3);
             return desired with { Source = desired.Source with { Spec = desired.Spec with { Maintenance = new("0 4 * * 0") } } };
         }
     }
@@ -211,11 +222,11 @@ public sealed class MaintenanceTests
     private static List<string> Steps(EtcdLive live)
     {
         var steps = new List<string>();
-        var desired = live.Record!.Accepted == Maintained.Source ? Maintained : Scene.Desired(3);
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var desired = live.Record!.Accepted == Maintained.Source ? Maintained : EtcdTestStates.Desired(3);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         for (var round = 0; round < 100; round++)
         {
-            var next = Scene.Next(desired, live) switch
+            var next = EtcdTestStates.Next(desired, live) switch
             {
                 Decision<EtcdStep>.Act { Step: var step } => Taken(step),
                 Decision<EtcdStep>.Progress => model.Advance(live),

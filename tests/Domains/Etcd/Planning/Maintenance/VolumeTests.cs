@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests changes to the volume size and storage class.</summary>
 public sealed class VolumeTests
 {
-    private static readonly EtcdLive Running = Scene.AtRestAsRendered(Scene.Desired(3));
+    private static readonly EtcdLive Running = EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3));
 
     [Fact]
     public void Volumes_expand_in_place_before_a_rolling_restart()
@@ -33,7 +33,7 @@ public sealed class VolumeTests
             ],
             plan.MajorSteps.Select(step => step.Kind)
         );
-        var end = Scene.Until(Of("2Gi"), Running, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(Of("2Gi"), Running, _ => false, EtcdHashes.Rendered);
         Assert.All(end.Members, member => Assert.Equal((Size("2Gi"), Size("2Gi")), (member.Claim!.Size, member.StatefulSet!.ClaimSize)));
     }
 
@@ -41,9 +41,14 @@ public sealed class VolumeTests
     public void Size_increase_can_be_reverted_before_any_volume_has_expanded()
     {
         // If the storage class does not support expansion, the user must be able to revert the change.
-        var accepted = Scene.Until(Of("2Gi"), Running, live => live.Record!.Accepted == Of("2Gi").Source, EtcdHashes.Rendered);
-        Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered).Rule);
-        Assert.Null(EtcdPlanner.DecideNextStep(Scene.Desired(3), accepted).Blocker);
+        var accepted = EtcdTestStates.Until(Of("2Gi"), Running, live => live.Record!.Accepted == Of("2Gi").Source, EtcdHashes.Rendered);
+        Assert.Equal(
+            "converged",
+            EtcdPlanner
+                .Decide(EtcdTestStates.Desired(3), EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3)), EtcdHashes.Rendered)
+                .Rule
+        );
+        Assert.Null(EtcdPlanner.DecideNextStep(EtcdTestStates.Desired(3), accepted).Blocker);
     }
 
     [Theory]
@@ -54,7 +59,7 @@ public sealed class VolumeTests
         var desired = Of(size, storageClass);
 
         var plan = EtcdForecast.ComputePlan(desired, Running, EtcdHashes.Rendered);
-        var end = Scene.Until(desired, Running, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(desired, Running, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(new(Add: 0, Remove: 0, Replace: 3, Restart: 0), plan.Summary);
@@ -84,10 +89,18 @@ public sealed class VolumeTests
     [Fact]
     public void Changing_size_and_class_together_replaces_members_without_expansion()
     {
-        var from = Scene.Until(Of("1Gi", "slow"), Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var from = EtcdTestStates.Until(
+            Of("1Gi", "slow"),
+            EtcdTestStates.Nothing with
+            {
+                Certificates = new(),
+            },
+            _ => false,
+            EtcdHashes.Rendered
+        );
 
         var plan = EtcdForecast.ComputePlan(Of("2Gi", "fast"), from, EtcdHashes.Rendered);
-        var end = Scene.Until(Of("2Gi", "fast"), from, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(Of("2Gi", "fast"), from, _ => false, EtcdHashes.Rendered);
 
         Assert.DoesNotContain(plan.Steps, step => step.Kind == nameof(EtcdStep.GrowClaim));
         Assert.Equal(new(Add: 0, Remove: 0, Replace: 3, Restart: 0), plan.Summary);
@@ -100,10 +113,23 @@ public sealed class VolumeTests
     [Fact]
     public void Storage_class_migration_survives_a_recreated_StatefulSet()
     {
-        var from = Scene.Until(Of("1Gi", "slow"), Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
-        var moving = Scene.Until(Of("1Gi", "fast"), from, live => live.Record!.Accepted == Of("1Gi", "fast").Source, EtcdHashes.Rendered);
+        var from = EtcdTestStates.Until(
+            Of("1Gi", "slow"),
+            EtcdTestStates.Nothing with
+            {
+                Certificates = new(),
+            },
+            _ => false,
+            EtcdHashes.Rendered
+        );
+        var moving = EtcdTestStates.Until(
+            Of("1Gi", "fast"),
+            from,
+            live => live.Record!.Accepted == Of("1Gi", "fast").Source,
+            EtcdHashes.Rendered
+        );
 
-        var end = Scene.Until(
+        var end = EtcdTestStates.Until(
             Of("1Gi", "fast"),
             moving.With(1, member => member with { StatefulSet = null }),
             _ => false,
@@ -121,7 +147,7 @@ public sealed class VolumeTests
             (live, member) => live.With(member.Index, m => m with { Claim = m.Claim! with { Size = Size("4Gi") } })
         );
 
-        var end = Scene.Until(Scene.Desired(3, version: "3.5.30"), enlarged, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(EtcdTestStates.Desired(3, version: "3.5.30"), enlarged, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal([0, 1, 2], end.Voters.Select(voter => voter.Index));
         Assert.All(end.Members, member => Assert.Equal(Size("4Gi"), member.Claim!.Size));
@@ -131,10 +157,10 @@ public sealed class VolumeTests
     [Fact]
     public void Failed_volume_expansion_does_not_block_other_changes()
     {
-        var large = Refusing(Scene.AtRestAsRendered(Of("8Gi")), "16Gi");
+        var large = Refusing(EtcdTestStates.AtRestAsRendered(Of("8Gi")), "16Gi");
         var desired = Of("16Gi") with { Source = Of("16Gi").Source with { Spec = Of("16Gi").Spec with { Size = 5 } } };
 
-        var end = Scene.Until(desired, large, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(desired, large, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal(5, end.Voters.Count());
         var blocker = EtcdPlanner.DecideNextStep(desired, end).Blocker!;
@@ -158,10 +184,13 @@ public sealed class VolumeTests
     {
         var desired = Of("2Gi") with
         {
-            Source = Of("2Gi").Source with { Spec = Of("2Gi").Spec with { Version = Scene.Desired(3, version: "3.5.30").Spec.Version } },
+            Source = Of("2Gi").Source with
+            {
+                Spec = Of("2Gi").Spec with { Version = EtcdTestStates.Desired(3, version: "3.5.30").Spec.Version },
+            },
         };
 
-        var end = Scene.Until(desired, Refusing(Running, "2Gi"), _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(desired, Refusing(Running, "2Gi"), _ => false, EtcdHashes.Rendered);
 
         Assert.Equal("volume-not-enlarged", EtcdPlanner.DecideNextStep(desired, end).Blocker?.Rule);
         Assert.All(
@@ -175,8 +204,8 @@ public sealed class VolumeTests
     [InlineData("1Gi", "fast")]
     public void Storage_change_committed_during_a_restart_replaces_the_members(string size, string? storageClass)
     {
-        var restarting = Scene.Until(
-            Scene.Desired(3, version: "3.5.30"),
+        var restarting = EtcdTestStates.Until(
+            EtcdTestStates.Desired(3, version: "3.5.30"),
             Running,
             live => live.Members.Any(member => member.Pod is { Terminating: true }),
             EtcdHashes.Rendered
@@ -184,10 +213,13 @@ public sealed class VolumeTests
         var desired = Of(size, storageClass);
         desired = desired with
         {
-            Source = desired.Source with { Spec = desired.Spec with { Version = Scene.Desired(3, version: "3.5.30").Spec.Version } },
+            Source = desired.Source with
+            {
+                Spec = desired.Spec with { Version = EtcdTestStates.Desired(3, version: "3.5.30").Spec.Version },
+            },
         };
 
-        var end = Scene.Until(desired, restarting, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(desired, restarting, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
         Assert.All(end.Members, member => Assert.Equal(storageClass, member.StatefulSet!.StorageClass));
@@ -196,22 +228,22 @@ public sealed class VolumeTests
     [Fact]
     public void Switch_to_persistent_storage_can_be_reverted_until_a_voter_uses_it()
     {
-        var ephemeral = Scene.Desired(3, ephemeral: true);
+        var ephemeral = EtcdTestStates.Desired(3, ephemeral: true);
         var persistent = Of("8Gi");
-        var before = Scene.AtRestAsRendered(ephemeral);
-        var joining = Scene.Until(persistent, before, live => live.Members is [_, _, _, { Pod: not null }], EtcdHashes.Rendered);
+        var before = EtcdTestStates.AtRestAsRendered(ephemeral);
+        var joining = EtcdTestStates.Until(persistent, before, live => live.Members is [_, _, _, { Pod: not null }], EtcdHashes.Rendered);
         var pending = joining.With(
             3,
             m => m.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no claim is bound" })
         );
 
-        var end = Scene.Until(ephemeral, pending, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(ephemeral, pending, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal(ephemeral.Source, end.Record!.Accepted);
         Assert.Equal([0, 1, 2], end.Members.Select(member => member.Index));
 
-        var joined = Scene.Until(persistent, before, live => live.Voters.Count() == 4, EtcdHashes.Rendered);
-        var refused = Scene.Until(ephemeral, joined, _ => false, EtcdHashes.Rendered);
+        var joined = EtcdTestStates.Until(persistent, before, live => live.Voters.Count() == 4, EtcdHashes.Rendered);
+        var refused = EtcdTestStates.Until(ephemeral, joined, _ => false, EtcdHashes.Rendered);
         Assert.Equal("storage-change", EtcdPlanner.DecideNextStep(ephemeral, refused).Blocker?.Rule);
     }
 
@@ -226,7 +258,7 @@ public sealed class VolumeTests
 
     private static EtcdDesired Of(string size, string? storageClass = null)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         return desired with
         {
             Source = desired.Source with

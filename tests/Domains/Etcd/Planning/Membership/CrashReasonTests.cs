@@ -21,9 +21,9 @@ public sealed class CrashReasonTests
     [InlineData("simple token is not cryptographically signed", true, "OOMKilled: raise spec.resources.limits.memory", "token")]
     public void Lost_quorum_is_reported_with_the_cause_of_the_crash(string log, bool wasOomKilled, string cause, string misleading)
     {
-        var live = Scene.Running(1).With(0, Crash) with { Membership = null };
+        var live = EtcdTestStates.Running(1).With(0, Crash) with { Membership = null };
 
-        var blocker = Scene.Next(Scene.Desired(1), SeenWalk.See(Scene.Desired(1), live)).Blocker;
+        var blocker = EtcdTestStates.Next(EtcdTestStates.Desired(1), ObservedStateWalk.See(EtcdTestStates.Desired(1), live)).Blocker;
 
         Assert.Equal("quorum-lost", blocker?.Rule);
         Assert.Contains(cause, blocker!.Reason, StringComparison.Ordinal);

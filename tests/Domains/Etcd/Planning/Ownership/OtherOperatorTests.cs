@@ -8,9 +8,9 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>A manifest written for another operator must not create a second cluster while that operator's cluster still exists.</summary>
 public sealed class OtherOperatorTests
 {
-    private static readonly EtcdDesired Foreign = Scene.Desired(3) with { WrittenFor = "another operator" };
+    private static readonly EtcdDesired Foreign = EtcdTestStates.Desired(3) with { ThirdPartyOperatorName = "another operator" };
 
-    private static readonly EtcdLive WithForeignService = Scene.Nothing with { Namesake = "Service/orders" };
+    private static readonly EtcdLive WithForeignService = EtcdTestStates.Nothing with { SameNamedObject = "Service/orders" };
 
     [Theory]
     [InlineData("Service/orders")]
@@ -18,9 +18,9 @@ public sealed class OtherOperatorTests
     public void Cluster_is_not_created_while_the_cluster_of_the_other_operator_exists(string namesake)
     {
         // The CoreOS operator also creates a client Service with the same name as this operator's Service. The decision must not change.
-        foreach (var live in new[] { WithForeignService, WithForeignService with { Foreign = ["Service/orders-client"] } })
+        foreach (var live in new[] { WithForeignService, WithForeignService with { ForeignObjects = ["Service/orders-client"] } })
         {
-            var (decision, rule) = EtcdPlanner.Decide(Foreign, live with { Namesake = namesake }, Scene.Hashes);
+            var (decision, rule) = EtcdPlanner.Decide(Foreign, live with { SameNamedObject = namesake }, EtcdTestStates.Hashes);
 
             Assert.Equal("cluster-of-other-operator", rule);
             var refused = Assert.IsType<Decision<EtcdStep>.Refused>(decision).Cause;
@@ -31,15 +31,17 @@ public sealed class OtherOperatorTests
 
     [Fact]
     public void Cluster_is_created_after_the_cluster_of_the_other_operator_is_gone() =>
-        Assert.Equal(3, Scene.AtRest(Foreign, Scene.Nothing).Members.Length);
+        Assert.Equal(3, EtcdTestStates.AtRest(Foreign, EtcdTestStates.Nothing).Members.Length);
 
     /// <summary>Users can create this Service so that existing clients can keep using the old name.</summary>
     [Fact]
     public void Service_with_the_cluster_name_is_ignored_once_the_cluster_exists() =>
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Foreign, Scene.Running(3) with { Namesake = "Service/orders" }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(
+            EtcdTestStates.Next(Foreign, EtcdTestStates.Running(3) with { SameNamedObject = "Service/orders" })
+        );
 
     /// <summary>A manifest in this operator's own format shows that the user intends to create a separate cluster.</summary>
     [Fact]
     public void Native_manifest_is_applied_alongside_the_cluster_of_the_other_operator() =>
-        Assert.Equal("new-cluster", EtcdPlanner.Decide(Scene.Desired(3), WithForeignService, Scene.Hashes).Rule);
+        Assert.Equal("new-cluster", EtcdPlanner.Decide(EtcdTestStates.Desired(3), WithForeignService, EtcdTestStates.Hashes).Rule);
 }

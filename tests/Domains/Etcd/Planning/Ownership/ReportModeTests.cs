@@ -14,34 +14,42 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class ReportModeTests
 {
-    private static readonly EtcdDesired Reporting = With(Scene.Desired(3), spec => spec);
+    private static readonly EtcdDesired Reporting = With(EtcdTestStates.Desired(3), spec => spec);
 
     [Fact]
     public void Hibernated_cluster_resumes_all_members()
     {
-        var asleep = Scene.AtRest(With(Scene.Desired(3), spec => spec with { Hibernate = true }), Scene.Running(3));
+        var asleep = EtcdTestStates.AtRest(
+            With(EtcdTestStates.Desired(3), spec => spec with { Hibernate = true }),
+            EtcdTestStates.Running(3)
+        );
 
-        Assert.Equal(3, Scene.AtRest(Reporting, asleep).Voters.Count(MemberHealth.IsHealthyVoter));
+        Assert.Equal(3, EtcdTestStates.AtRest(Reporting, asleep).Voters.Count(MemberHealth.IsHealthyVoter));
     }
 
     [Fact]
     public void Deleted_cluster_restores_all_members_from_retained_volumes()
     {
-        var dead = With(Scene.Desired(3), spec => spec with { MayBeDeleted = true }) with { Tombstone = "incarnation-1" };
+        var dead = With(EtcdTestStates.Desired(3), spec => spec with { MayBeDeleted = true }) with { Tombstone = "incarnation-1" };
 
-        Assert.Equal(3, Scene.AtRest(Reporting, Scene.AtRest(dead, Scene.Running(3))).Voters.Count(MemberHealth.IsHealthyVoter));
+        Assert.Equal(
+            3,
+            EtcdTestStates
+                .AtRest(Reporting, EtcdTestStates.AtRest(dead, EtcdTestStates.Running(3)))
+                .Voters.Count(MemberHealth.IsHealthyVoter)
+        );
     }
 
     /// <summary>A user has deleted the client Service, and report mode does not recreate it.</summary>
     [Fact]
     public void Uncorrected_drift_does_not_block_certificate_renewal()
     {
-        var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
-        var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var encrypted = With(EtcdTestStates.Desired(3), spec => spec with { Tls = new() });
+        var live = EtcdTestStates.Until(encrypted, EtcdTestStates.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var due = live with
         {
             Shared = live.Shared with { ClientServiceHash = null },
-            Certificates = live.Certificates! with { Clients = live.Certificates.Clients! with { IsDue = true } },
+            Certificates = live.Certificates! with { Clients = live.Certificates.Clients! with { IsRenewalDue = true } },
         };
 
         Assert.IsType<EtcdStep.IssueCertificate>(Step(encrypted, due));
@@ -52,24 +60,24 @@ public sealed class ReportModeTests
     [Fact]
     public void Previous_CA_is_removed_from_members_when_the_overlap_ends()
     {
-        var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
-        var rotated = With(Scene.Desired(3), spec => spec with { Tls = new() { Rotate = "again" } });
-        var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
-        var both = Scene.Until(rotated, live, _ => false, EtcdHashes.Rendered);
+        var encrypted = With(EtcdTestStates.Desired(3), spec => spec with { Tls = new() });
+        var rotated = With(EtcdTestStates.Desired(3), spec => spec with { Tls = new() { Rotate = "again" } });
+        var live = EtcdTestStates.Until(encrypted, EtcdTestStates.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var both = EtcdTestStates.Until(rotated, live, _ => false, EtcdHashes.Rendered);
         var former = live.Certificates!.Authority!.KeyId;
-        Assert.Contains(former, both.Certificates!.Authority!.Trusted.Keys);
+        Assert.Contains(former, both.Certificates!.Authority!.TrustedKeys.Keys);
 
-        var end = Scene.Until(
+        var end = EtcdTestStates.Until(
             rotated,
             both with
             {
-                Certificates = both.Certificates with { Authority = both.Certificates.Authority with { Leaving = new([former]) } },
+                Certificates = both.Certificates with { Authority = both.Certificates.Authority with { KeysPastOverlap = new([former]) } },
             },
             _ => false,
             EtcdHashes.Rendered
         );
 
-        Assert.All(end.Members, member => Assert.Equal([end.Certificates!.Authority!.KeyId], member.Pod!.Trusted!.Keys));
+        Assert.All(end.Members, member => Assert.Equal([end.Certificates!.Authority!.KeyId], member.Pod!.TrustedKeys!.Keys));
         Assert.False(end.Record!.IsPartlyApplied);
     }
 
@@ -77,8 +85,8 @@ public sealed class ReportModeTests
     [Fact]
     public void CA_renewed_with_the_same_key_is_rolled_out_to_members()
     {
-        var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
-        var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var encrypted = With(EtcdTestStates.Desired(3), spec => spec with { Tls = new() });
+        var live = EtcdTestStates.Until(encrypted, EtcdTestStates.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var authority = live.Certificates!.Authority!;
         var renewed = live with
         {
@@ -96,7 +104,7 @@ public sealed class ReportModeTests
         };
         Assert.NotEqual(authority.Bundle, renewed.Certificates.Authority.Bundle);
 
-        var end = Scene.Until(encrypted, renewed, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(encrypted, renewed, _ => false, EtcdHashes.Rendered);
 
         var before = Assert.Single(live.Members.Select(member => member.StatefulSet!.TrustDigest).Distinct());
         Assert.All(end.Members, member => Assert.NotEqual(before, member.StatefulSet!.TrustDigest));
@@ -106,23 +114,25 @@ public sealed class ReportModeTests
     [Fact]
     public void Switch_to_report_mode_still_routes_clients_to_a_new_voter()
     {
-        var promoted = EtcdModel.WithVoterLabel(Scene.Running(3), 2, voter: false);
-        var reporting = With(Scene.Desired(3), spec => spec);
+        var promoted = EtcdModel.WithVoterLabel(EtcdTestStates.Running(3), 2, voter: false);
+        var reporting = With(EtcdTestStates.Desired(3), spec => spec);
 
-        var end = Scene.Until(reporting, promoted, _ => false);
+        var end = EtcdTestStates.Until(reporting, promoted, _ => false);
 
-        Assert.All(end.Members, member => Assert.True(member.Pod!.VoterRole));
+        Assert.All(end.Members, member => Assert.True(member.Pod!.HasVoterRole));
         Assert.False(end.Record!.IsPartlyApplied);
     }
 
     [Fact]
     public void Snapshot_cleanup_and_scheduled_maintenance_run_despite_drift()
     {
-        var maintained = With(Scene.Desired(3), spec => spec with { Maintenance = new("0 4 * * *") });
-        var live = Scene.AtRest(maintained, Scene.Nothing);
+        var maintained = With(EtcdTestStates.Desired(3), spec => spec with { Maintenance = new("0 4 * * *") });
+        var live = EtcdTestStates.AtRest(maintained, EtcdTestStates.Nothing);
         var drifted = live with { Shared = live.Shared with { ClientServiceHash = null } };
 
-        Assert.IsType<EtcdStep.WriteRecord>(Step(maintained, drifted with { MaintenanceDue = new(2026, 12, 20, 4, 0, 0, TimeSpan.Zero) }));
+        Assert.IsType<EtcdStep.WriteRecord>(
+            Step(maintained, drifted with { MaintenanceDueAt = new(2026, 12, 20, 4, 0, 0, TimeSpan.Zero) })
+        );
         Assert.IsType<EtcdStep.EndSnapshot>(
             Step(maintained, drifted with { Snapshot = new("snapshot-1", "snapshot-1.db", SnapshotState.Verified, Terminating: false) })
         );
@@ -132,7 +142,7 @@ public sealed class ReportModeTests
     public void Lost_member_is_reported_but_not_replaced() =>
         Assert.Equal(
             "report-only",
-            Decide(Reporting, Scene.AtRest(Reporting, Scene.Running(3)).With(1, member => member.Wiped())).Blocker?.Rule
+            Decide(Reporting, EtcdTestStates.AtRest(Reporting, EtcdTestStates.Running(3)).With(1, member => member.Wiped())).Blocker?.Rule
         );
 
     private static EtcdDesired With(EtcdDesired desired, Func<EtcdSpec, EtcdSpec> change) =>
@@ -142,7 +152,7 @@ public sealed class ReportModeTests
         };
 
     private static Decision<EtcdStep> Decide(EtcdDesired desired, EtcdLive live) =>
-        EtcdPlanner.Decide(desired, live, desired.Spec.Tls is null ? Scene.Hashes : EtcdHashes.Rendered).Decision;
+        EtcdPlanner.Decide(desired, live, desired.Spec.Tls is null ? EtcdTestStates.Hashes : EtcdHashes.Rendered).Decision;
 
     private static EtcdStep Step(EtcdDesired desired, EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(Decide(desired, live)).Step;
 }

@@ -14,10 +14,10 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 public sealed class HistoryChoiceTests
 {
     /// <summary>A cluster in which orders-0 runs on an old copy of its volume and lists only itself as a member.</summary>
-    private static readonly EtcdLive OldVolume = Scene.Running(3) is var three
+    private static readonly EtcdLive OldVolume = EtcdTestStates.Running(3) is var three
         ? three with
         {
-            OtherLists = [new(0, Moves.SeenBy(three, 0, m => m).Membership)],
+            DivergentMemberLists = [new(0, EtcdTransitions.SeenBy(three, 0, m => m).Membership)],
         }
         : throw new InvalidOperationException();
 
@@ -25,7 +25,7 @@ public sealed class HistoryChoiceTests
     /// A cluster in which orders-2 was forced into a single-member cluster. The other members exited after orders-2 reported them as
     /// removed.
     /// </summary>
-    private static EtcdLive Forced => Moves.SeenBy(Scene.Running(3), 2, m => m.AsUnresponsive(beyondGrace: true));
+    private static EtcdLive Forced => EtcdTransitions.SeenBy(EtcdTestStates.Running(3), 2, m => m.AsUnresponsive(beyondGrace: true));
 
     [Fact]
     public void Approving_the_majority_history_replaces_the_diverged_member()
@@ -71,9 +71,9 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Wiped_member_and_discarded_member_are_both_replaced()
     {
-        var five = Scene.Running(5);
-        var two = five with { OtherLists = [new(0, Moves.SeenBy(five, 0, m => m).Membership)] };
-        var (_, end) = Carried(Scene.Desired(5) with { Approvals = [Annotation(two, 0)] }, two.With(1, m => m.Wiped()));
+        var five = EtcdTestStates.Running(5);
+        var two = five with { DivergentMemberLists = [new(0, EtcdTransitions.SeenBy(five, 0, m => m).Membership)] };
+        var (_, end) = Carried(EtcdTestStates.Desired(5) with { Approvals = [Annotation(two, 0)] }, two.With(1, m => m.Wiped()));
 
         Assert.Equal([2, 3, 4, 5, 6], end.Members.Select(m => m.Index));
     }
@@ -82,14 +82,18 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Pending_join_and_removal_of_a_discarded_member_both_complete()
     {
-        var joining = Scene.Until(Scene.Desired(4), Scene.Running(3), live => live.Members.Any(m => m.Entry is { IsLearner: true }));
+        var joining = EtcdTestStates.Until(
+            EtcdTestStates.Desired(4),
+            EtcdTestStates.Running(3),
+            live => live.Members.Any(m => m.Entry is { IsLearner: true })
+        );
         var two = joining with
         {
             Record = joining.Record! with { Intent = null },
-            OtherLists = [new(0, Moves.SeenBy(joining, 0, m => m).Membership)],
-            Settled = true,
+            DivergentMemberLists = [new(0, EtcdTransitions.SeenBy(joining, 0, m => m).Membership)],
+            IsSettled = true,
         };
-        var (_, end) = Carried(Scene.Desired(4) with { Approvals = [Annotation(two, 0)] }, two);
+        var (_, end) = Carried(EtcdTestStates.Desired(4) with { Approvals = [Annotation(two, 0)] }, two);
 
         Assert.Equal([1, 2, 3, 4], end.Members.Select(m => m.Index));
     }
@@ -111,7 +115,7 @@ public sealed class HistoryChoiceTests
     {
         var forced = Forced with { Record = Forced.Record! with { LastLogPosition = null } };
 
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), forced));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), forced));
     }
 
     /// <summary>The member lists of the stopped members are unknown until those members respond again.</summary>
@@ -123,8 +127,8 @@ public sealed class HistoryChoiceTests
         var steps = new List<string>();
         for (var i = 0; i < 10; i++)
         {
-            live = HistoryChoice.MaskDiscarded(approved, live);
-            var decision = Scene.Next(approved, live);
+            live = HistoryChoice.MaskDiscardedMembers(approved, live);
+            var decision = EtcdTestStates.Next(approved, live);
             steps.Add(Brief(decision));
             live = Next(approved, live, decision);
         }
@@ -132,7 +136,7 @@ public sealed class HistoryChoiceTests
         Assert.Equal("DeleteMember 2", steps[1]);
         Assert.DoesNotContain(steps, step => step.StartsWith("DeleteClaim", StringComparison.Ordinal));
 
-        var back = Scene.Running(3) with { Record = live.Record };
+        var back = EtcdTestStates.Running(3) with { Record = live.Record };
         var (rest, end) = Carried(approved, back.With(2, m => m.AsUnresponsive() with { StatefulSet = null, Boot = null, Pod = null }));
         Assert.Equal(["RemoveMember 2", "DeleteClaim 2"], rest.Where(step => step is "RemoveMember 2" or "DeleteClaim 2"));
         Assert.Equal([0, 1, 3], end.Members.Select(m => m.Index));
@@ -146,7 +150,7 @@ public sealed class HistoryChoiceTests
     {
         var departure = Approved(Annotation(Forced, 0));
         var behind = Forced with { Record = Forced.Record! with { LastLogPosition = new(2, 2420) } };
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(departure, behind));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(departure, behind));
 
         Assert.Matches("at Raft index 1000, .* recorded index 2420", blocked.Cause.Reason);
         Assert.Matches(
@@ -161,31 +165,34 @@ public sealed class HistoryChoiceTests
     {
         var approved = Approved(Annotation(OldVolume, 0));
         var another = OldVolume.With(0, m => m with { Claim = m.Claim! with { Uid = "another" } });
-        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(approved, another)).Cause.Rule);
+        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(approved, another)).Cause.Rule);
 
-        var chosen = Next(approved, OldVolume, Scene.Next(approved, OldVolume));
+        var chosen = Next(approved, OldVolume, EtcdTestStates.Next(approved, OldVolume));
         Assert.NotNull(chosen.Record!.Discarded);
-        Assert.Same(chosen, HistoryChoice.MaskDiscarded(Scene.Desired(3), chosen));
-        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), chosen)).Cause.Rule);
-        Assert.Empty(HistoryChoice.MaskDiscarded(approved, chosen).OtherLists);
+        Assert.Same(chosen, HistoryChoice.MaskDiscardedMembers(EtcdTestStates.Desired(3), chosen));
+        Assert.Equal(
+            "two-histories",
+            Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), chosen)).Cause.Rule
+        );
+        Assert.Empty(HistoryChoice.MaskDiscardedMembers(approved, chosen).DivergentMemberLists);
     }
 
     /// <summary>A user who can edit the record but not the Git repository must not be able to discard a member.</summary>
     [Fact]
     public void Edited_record_cannot_discard_a_member_without_approval()
     {
-        var three = Scene.Running(3);
+        var three = EtcdTestStates.Running(3);
         var edited = three with { Record = three.Record! with { Discarded = new([], [new(1, three.Members[1].Claim!.Uid)]) } };
 
-        Assert.Same(edited, HistoryChoice.MaskDiscarded(Scene.Desired(3), edited));
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), edited));
+        Assert.Same(edited, HistoryChoice.MaskDiscardedMembers(EtcdTestStates.Desired(3), edited));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), edited));
         var removing = edited with
         {
             Record = edited.Record! with { Intent = new EtcdIntent.Remove(1, three.Members[1].Entry!.Id, RemovalReason.Discarded) },
         };
         Assert.Equal(
             "WriteRecord: keeping orders-1 because the approval to discard it was withdrawn",
-            Brief(Scene.Next(Scene.Desired(3), removing))
+            Brief(EtcdTestStates.Next(EtcdTestStates.Desired(3), removing))
         );
     }
 
@@ -197,16 +204,16 @@ public sealed class HistoryChoiceTests
     [InlineData(1, 1001)]
     public void Cluster_behind_its_recorded_log_position_is_blocked_until_approved(ulong term, ulong index)
     {
-        var three = Scene.Running(3);
+        var three = EtcdTestStates.Running(3);
         Assert.Equal(new LogPosition(1, 1000), three.Record!.LastLogPosition);
         var older = three with { Record = three.Record with { LastLogPosition = new(term, index) } };
 
-        Assert.Equal("Progress", Brief(Scene.Next(Scene.Desired(3), older with { Settled = false })));
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5), older));
+        Assert.Equal("Progress", Brief(EtcdTestStates.Next(EtcdTestStates.Desired(3), older with { IsSettled = false })));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(5), older));
         Assert.Equal("older-history", blocked.Cause.Rule);
-        var approved = Scene.Desired(5) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
-        Assert.Equal(5, Scene.AtRest(approved, older).Members.Length);
-        Assert.Equal(new LogPosition(1, 1000), Scene.AtRest(approved, older).Record!.LastLogPosition);
+        var approved = EtcdTestStates.Desired(5) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
+        Assert.Equal(5, EtcdTestStates.AtRest(approved, older).Members.Length);
+        Assert.Equal(new LogPosition(1, 1000), EtcdTestStates.AtRest(approved, older).Record!.LastLogPosition);
     }
 
     /// <summary>
@@ -217,7 +224,7 @@ public sealed class HistoryChoiceTests
     [InlineData(5)]
     public void Plan_completes_for_a_cluster_with_a_high_Raft_term(int size)
     {
-        var live = Scene.Running(3, version: "3.5.32");
+        var live = EtcdTestStates.Running(3, version: "3.5.32");
         var later = live with
         {
             Record = live.Record! with { LastLogPosition = new(7, 1000) },
@@ -232,7 +239,10 @@ public sealed class HistoryChoiceTests
             ],
         };
 
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Scene.Desired(size, version: "3.5.33"), later, Scene.Hashes).Verdict);
+        Assert.Equal(
+            PlanVerdict.Changes,
+            EtcdForecast.ComputePlan(EtcdTestStates.Desired(size, version: "3.5.33"), later, EtcdTestStates.Hashes).Verdict
+        );
     }
 
     /// <summary>
@@ -242,20 +252,23 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Leader_with_an_older_term_is_behind_regardless_of_its_index()
     {
-        var far = At(Scene.Running(3), 4002);
+        var far = At(EtcdTestStates.Running(3), 4002);
         var behind = far with { Record = far.Record! with { LastLogPosition = new(2, 1000) } };
 
-        Assert.Equal("older-history", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), behind)).Cause.Rule);
-        Assert.Equal(PlanVerdict.Waits, EtcdForecast.ComputePlan(Scene.Desired(5), behind, Scene.Hashes).Verdict);
+        Assert.Equal(
+            "older-history",
+            Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), behind)).Cause.Rule
+        );
+        Assert.Equal(PlanVerdict.Waits, EtcdForecast.ComputePlan(EtcdTestStates.Desired(5), behind, EtcdTestStates.Hashes).Verdict);
     }
 
     [Fact]
     public void Log_position_is_recorded_when_the_index_has_doubled()
     {
-        var three = Scene.Running(3);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), At(three, 4001)));
+        var three = EtcdTestStates.Running(3);
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), At(three, 4001)));
         var written = Assert.IsType<EtcdStep.WriteRecord>(
-            Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), At(three, 4002))).Step
+            Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(3), At(three, 4002))).Step
         );
         Assert.Equal(new LogPosition(1, 4002), written.Record.LastLogPosition);
     }
@@ -263,7 +276,7 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Volume_of_a_replaced_voter_is_deleted_after_its_replacement_is_promoted()
     {
-        var (steps, end) = Carried(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped()));
+        var (steps, end) = Carried(EtcdTestStates.Desired(3), EtcdTestStates.Running(3).With(1, m => m.Wiped()));
 
         Assert.True(steps.IndexOf("PromoteLearner 3") < steps.IndexOf("DeleteClaim 1"), string.Join('\n', steps));
         Assert.Equal([0, 2, 3], end.Members.Select(m => m.Index));
@@ -275,13 +288,17 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Retained_volume_is_not_a_member_and_is_deleted_with_the_cluster()
     {
-        var waiting = Scene.Until(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped()), live => !live.RetainedVolumes.IsEmpty);
+        var waiting = EtcdTestStates.Until(
+            EtcdTestStates.Desired(3),
+            EtcdTestStates.Running(3).With(1, m => m.Wiped()),
+            live => !live.RetainedVolumes.IsEmpty
+        );
 
         Assert.Equal([0, 2], waiting.Members.Select(m => m.Index));
         Assert.Equal([1], waiting.RetainedVolumes.Select(kept => kept.Index));
         Assert.Equal([1], waiting.Record!.Retained!.Members.Select(volume => volume.Index));
-        var tombstone = Scene.Desired(3) with { Tombstone = waiting.Record.Incarnation };
-        var deleting = Scene.AtRest(
+        var tombstone = EtcdTestStates.Desired(3) with { Tombstone = waiting.Record.Incarnation };
+        var deleting = EtcdTestStates.AtRest(
             tombstone with
             {
                 Source = tombstone.Source with { Spec = tombstone.Spec with { DeleteVolumes = true } },
@@ -297,9 +314,11 @@ public sealed class HistoryChoiceTests
     /// value's zero-based position in the text.
     /// </summary>
     private static string Annotation(EtcdLive live, int which) =>
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live)).Cause.Remediation.Split('"')[(2 * which) + 1];
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), live)).Cause.Remediation.Split('"')[
+            (2 * which) + 1
+        ];
 
-    private static EtcdDesired Approved(string approval) => Scene.Desired(3) with { Approvals = [approval] };
+    private static EtcdDesired Approved(string approval) => EtcdTestStates.Desired(3) with { Approvals = [approval] };
 
     private static EtcdLive At(EtcdLive live, ulong index) =>
         live with
@@ -320,8 +339,8 @@ public sealed class HistoryChoiceTests
         var steps = new List<string>();
         for (var i = 0; i < 300; i++)
         {
-            live = HistoryChoice.MaskDiscarded(desired, live);
-            var decision = Scene.Next(desired, live);
+            live = HistoryChoice.MaskDiscardedMembers(desired, live);
+            var decision = EtcdTestStates.Next(desired, live);
             if (decision is Decision<EtcdStep>.Converged)
             {
                 return (steps, live);
@@ -339,7 +358,7 @@ public sealed class HistoryChoiceTests
     }
 
     private static EtcdLive Next(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) =>
-        new EtcdModel(desired, Scene.Hashes) is var model && decision is Decision<EtcdStep>.Act { Step: var step }
+        new EtcdModel(desired, EtcdTestStates.Hashes) is var model && decision is Decision<EtcdStep>.Act { Step: var step }
             ? model.ApplyTo(live, step)
             : model.Advance(live);
 

@@ -20,7 +20,7 @@ public sealed partial class RestoreTests
     [Fact]
     public void New_cluster_restores_the_snapshot_before_its_seed_starts()
     {
-        var steps = Steps(Restoring(3), Scene.Nothing, out var end);
+        var steps = Steps(Restoring(3), EtcdTestStates.Nothing, out var end);
 
         Assert.Equal(
             [typeof(EtcdStep.RestoreSnapshot), typeof(EtcdStep.StartSeed)],
@@ -41,17 +41,17 @@ public sealed partial class RestoreTests
     public void Snapshot_from_a_newer_minor_version_blocks_the_bootstrap(string version)
     {
         var restore = new EtcdRestore("others-snapshots", "snapshot-2.db");
-        var desired = Scene.Desired(1, version: version) is var plain
+        var desired = EtcdTestStates.Desired(1, version: version) is var plain
             ? plain with
             {
                 Source = plain.Source with { Spec = plain.Spec with { Restore = restore } },
             }
             : plain;
-        var kept = Scene.Nothing with { KeptElsewhere = new(restore.File, new(3, 7, 1)) };
+        var kept = EtcdTestStates.Nothing with { SnapshotInOtherCluster = new(restore.File, new(3, 7, 1)) };
 
-        var end = Scene.AtRest(desired, kept);
+        var end = EtcdTestStates.AtRest(desired, kept);
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, end)).Cause;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, end)).Cause;
         Assert.Equal("version-downgrade", blocked.Rule);
         Assert.Contains("spec.version to 3.7.1", blocked.Remediation, StringComparison.Ordinal);
         Assert.Null(end.Restore);
@@ -61,21 +61,21 @@ public sealed partial class RestoreTests
     public void Changing_credentials_of_a_completed_restore_needs_no_approval()
     {
         var stored = Backup with { Store = new("backups") { Secret = "old" } };
-        _ = Steps(Restoring(1, stored), Scene.Nothing, out var end);
+        _ = Steps(Restoring(1, stored), EtcdTestStates.Nothing, out var end);
 
         Assert.All(
             Steps(Restoring(1, stored with { Store = stored.Store with { Secret = "new" } }), end, out _),
             step => Assert.IsType<EtcdStep.WriteRecord>(step)
         );
         Assert.IsType<Decision<EtcdStep>.Refused>(
-            Scene.Next(Restoring(1, stored with { Store = stored.Store with { Bucket = "others" } }), end)
+            EtcdTestStates.Next(Restoring(1, stored with { Store = stored.Store with { Bucket = "others" } }), end)
         );
     }
 
     [Fact]
     public void Interrupted_restore_starts_over_with_a_new_volume()
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
 
         var steps = Steps(Restoring(1), restoring with { Restore = null }, out var end);
 
@@ -88,7 +88,7 @@ public sealed partial class RestoreTests
     [Fact]
     public void Restore_recreates_a_volume_that_is_missing_after_an_operator_crash()
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
 
         var steps = Steps(Restoring(1), restoring with { Members = [] }, out var end);
 
@@ -102,7 +102,7 @@ public sealed partial class RestoreTests
     [InlineData(SnapshotState.Failed)]
     public void Newer_manifest_unblocks_a_stuck_initial_restore(SnapshotState state)
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
         var stuck = restoring with
         {
             Restore = restoring.Restore! with { State = state, WaitingReason = "no node fits", CannotStart = true },
@@ -123,17 +123,20 @@ public sealed partial class RestoreTests
     [InlineData("3.5.16", false)]
     public void Restore_is_repeated_if_the_version_changes_before_the_seed_starts(string version, bool isAnew)
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
         var done = restoring with
         {
-            Restore = restoring.Restore! with { State = SnapshotState.Verified, RestoredBy = Restoring(1).Spec.Image },
+            Restore = restoring.Restore! with { State = SnapshotState.Verified, RestoreImage = Restoring(1).Spec.Image },
         };
         var newer = Restoring(3);
 
         var steps = Steps(
             newer with
             {
-                Source = newer.Source with { Spec = newer.Spec with { Version = Scene.Desired(1, version: version).Spec.Version } },
+                Source = newer.Source with
+                {
+                    Spec = newer.Spec with { Version = EtcdTestStates.Desired(1, version: version).Spec.Version },
+                },
             },
             done,
             out _
@@ -145,12 +148,16 @@ public sealed partial class RestoreTests
     [Fact]
     public void Newer_manifest_unblocks_a_stuck_quorum_recovery()
     {
-        var lost = WithoutMajority(Scene.Running(3));
-        var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
-        var restoring = Scene.Until(approved, lost, live => live.Restore is not null);
+        var lost = WithoutMajority(EtcdTestStates.Running(3));
+        var approved = EtcdTestStates.Desired(3) with
+        {
+            Approvals = [Digest(Reason(EtcdTestStates.Desired(3), lost))],
+            NewIncarnation = "incarnation-2",
+        };
+        var restoring = EtcdTestStates.Until(approved, lost, live => live.Restore is not null);
         var stuck = restoring with { Restore = restoring.Restore! with { WaitingReason = "no node fits", CannotStart = true } };
 
-        var steps = Steps(approved with { Source = Scene.Desired(5).Source }, stuck, out var end);
+        var steps = Steps(approved with { Source = EtcdTestStates.Desired(5).Source }, stuck, out var end);
 
         Assert.Contains(steps, step => step is EtcdStep.RestoreSnapshot);
         Assert.Equal(5, end.Voters.Count());
@@ -159,13 +166,13 @@ public sealed partial class RestoreTests
     [Fact]
     public void Failed_restore_reports_its_error_and_retries_with_a_different_file()
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
         var failed = restoring with
         {
             Restore = restoring.Restore! with { State = SnapshotState.Failed, Error = "status: snapshot file integrity check failed" },
         };
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Restoring(1), failed));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Restoring(1), failed));
         Assert.Equal("restore-failed", blocked.Cause.Rule);
         Assert.Contains("integrity check failed", blocked.Cause.Reason, StringComparison.Ordinal);
 
@@ -178,11 +185,11 @@ public sealed partial class RestoreTests
     [Fact]
     public void Failed_restore_is_retried_after_a_version_change()
     {
-        var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Restore is not null);
         var image = Restoring(1).Spec.Image;
-        var failed = restoring with { Restore = restoring.Restore! with { State = SnapshotState.Failed, RestoredBy = image } };
+        var failed = restoring with { Restore = restoring.Restore! with { State = SnapshotState.Failed, RestoreImage = image } };
 
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Restoring(1), failed));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Restoring(1), failed));
 
         var same = Restoring(1);
         var other = same.Source with { BlobId = "other", Spec = same.Spec with { Version = new(3, 5, 99) } };
@@ -192,8 +199,8 @@ public sealed partial class RestoreTests
     [Fact]
     public void Restoring_a_running_cluster_requires_approval_and_retains_the_old_volumes()
     {
-        var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Restoring(3), running));
+        var running = EtcdTestStates.Running(3) with { SnapshotClaim = Snapshots };
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(Restoring(3), running));
         Assert.Equal("needs-approval", refused.Cause.Rule);
         var approved = Restoring(3) with { Approvals = [Digest(refused.Cause.Remediation)] };
 
@@ -210,7 +217,7 @@ public sealed partial class RestoreTests
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
         Assert.Equal([0, 1, 2], end.FormerVolumes.Select(kept => kept.Index));
         Assert.NotEqual(running.Record!.Incarnation, end.Record!.Incarnation);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(approved, end));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(approved, end));
         Assert.Contains(EtcdForecast.ComputePlan(approved, running).Steps, step => step.Risk == RiskClass.Data);
     }
 
@@ -224,13 +231,13 @@ public sealed partial class RestoreTests
         var then = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
         var approved = desired with { Approvals = [Digest(Reason(desired, Holding(then)))] };
 
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, Holding(then.AddDays(2)))).Cause;
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(approved, Holding(then.AddDays(2)))).Cause;
 
         Assert.Equal("needs-approval", refused.Rule);
         Assert.Contains("2026-12-23 03:00 UTC", refused.Reason, StringComparison.Ordinal);
 
         // The file can also be overwritten while the restore is in progress.
-        var restoring = Scene.Until(approved, Holding(then), live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(approved, Holding(then), live => live.Restore is not null);
         var steps = Steps(approved, Holding(then.AddDays(2), restoring), out var end);
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteMember);
         Assert.Equal([0, 1, 2], end.Voters.Select(voter => voter.Index));
@@ -241,8 +248,16 @@ public sealed partial class RestoreTests
         EtcdLive Holding(DateTimeOffset taken, EtcdLive? before = null)
         {
             var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 16)) { TakenAt = taken, Claim = Snapshots.Uid };
-            var live = (before ?? Scene.Running(3)) with { SnapshotClaim = Snapshots };
-            return claim is null ? live with { Record = live.Record! with { Snapshot = kept } } : live with { KeptElsewhere = kept };
+            var live = (before ?? EtcdTestStates.Running(3)) with { SnapshotClaim = Snapshots };
+            return claim is null
+                ? live with
+                {
+                    Record = live.Record! with { Snapshot = kept },
+                }
+                : live with
+                {
+                    SnapshotInOtherCluster = kept,
+                };
         }
     }
 
@@ -252,8 +267,8 @@ public sealed partial class RestoreTests
     [InlineData(true, 1)]
     public void Restored_data_is_kept_on_an_image_change_but_not_on_a_storage_class_change(bool isOtherVolume, int again)
     {
-        var opening = Scene
-            .Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Pod: not null }])
+        var opening = EtcdTestStates
+            .Until(Restoring(1), EtcdTestStates.Nothing, live => live.Members is [{ Pod: not null }])
             .With(0, member => member.AsUnresponsive());
         var newer = Restoring(1);
         var storage = (MemberStorage.Persistent)newer.Spec.Storage;
@@ -280,12 +295,12 @@ public sealed partial class RestoreTests
     [Fact]
     public void Adding_a_removed_restore_field_again_requests_a_new_restore()
     {
-        _ = Steps(Restoring(1), Scene.Nothing, out var restored);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Restoring(1), restored));
+        _ = Steps(Restoring(1), EtcdTestStates.Nothing, out var restored);
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(Restoring(1), restored));
 
-        _ = Steps(Scene.Desired(1), restored, out var without);
+        _ = Steps(EtcdTestStates.Desired(1), restored, out var without);
 
-        Assert.Equal("needs-approval", (Scene.Next(Restoring(1), without) as Decision<EtcdStep>.Refused)?.Cause.Rule);
+        Assert.Equal("needs-approval", (EtcdTestStates.Next(Restoring(1), without) as Decision<EtcdStep>.Refused)?.Cause.Rule);
     }
 
     /// <summary>If the incompatibility were detected later, the existing members would already be stopped.</summary>
@@ -297,7 +312,7 @@ public sealed partial class RestoreTests
     public void Incompatible_restore_is_rejected_before_any_member_stops(string change, string message)
     {
         var kept = new KeptSnapshot(Backup.File, change == "snapshot" ? new(3, 6, 14) : new(3, 5, 16));
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         running = running with { SnapshotClaim = Snapshots, Record = running.Record! with { Snapshot = kept } };
         var desired = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
         var spec = change switch
@@ -308,7 +323,7 @@ public sealed partial class RestoreTests
             _ => desired.Spec with { Version = new(3, 4, 37) },
         };
 
-        var refused = Scene.Next(desired with { Source = desired.Source with { Spec = spec } }, running);
+        var refused = EtcdTestStates.Next(desired with { Source = desired.Source with { Spec = spec } }, running);
 
         Assert.Contains(message, Assert.IsType<Decision<EtcdStep>.Refused>(refused).Cause.Reason, StringComparison.Ordinal);
     }
@@ -317,7 +332,7 @@ public sealed partial class RestoreTests
     public void Quorum_loss_offers_a_separate_approval_for_each_recovery_source()
     {
         var kept = new KeptSnapshot("snapshot-2.db", new(3, 5, 16)) { Object = "shop/orders/2.db", Store = new("backups") };
-        var lost = WithoutMajority(Scene.Running(3));
+        var lost = WithoutMajority(EtcdTestStates.Running(3));
         lost = lost with { SnapshotClaim = Snapshots, Record = lost.Record! with { Snapshot = kept } };
         var desired = Restoring(3, new(null, "snapshot-7.db"));
 
@@ -327,7 +342,7 @@ public sealed partial class RestoreTests
         EtcdRestore?[] started =
         [
             .. digests.Select(digest =>
-                Scene
+                EtcdTestStates
                     .Until(desired with { Approvals = [digest] }, lost, live => live.Record!.Successor is { From: not null })
                     .Record!.Successor!.From
             ),
@@ -346,11 +361,11 @@ public sealed partial class RestoreTests
     [Fact]
     public void Withdrawing_approval_before_members_stop_leaves_the_cluster_unchanged()
     {
-        var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
+        var running = EtcdTestStates.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
-        var restoring = Scene.Until(approved, running, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(approved, running, live => live.Restore is not null);
 
-        var steps = Steps(Scene.Desired(3), restoring, out var end);
+        var steps = Steps(EtcdTestStates.Desired(3), restoring, out var end);
 
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteMember);
         Assert.Equal([0, 1, 2], end.Members.Select(member => member.Index));
@@ -367,14 +382,14 @@ public sealed partial class RestoreTests
     [InlineData("snapshot-7.db", false)]
     public void Removing_or_changing_the_restore_request_keeps_the_original_cluster(string? other, bool hasStopped)
     {
-        var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
+        var running = EtcdTestStates.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
-        var restoring = Scene.Until(
+        var restoring = EtcdTestStates.Until(
             approved,
             running,
             live => hasStopped ? live.Members.Any(member => member.StatefulSet is { Terminating: true }) : live.Restore is not null
         );
-        var newer = other is null ? Scene.Desired(3) : Restoring(3, new(null, other));
+        var newer = other is null ? EtcdTestStates.Desired(3) : Restoring(3, new(null, other));
 
         var steps = Steps(newer with { Approvals = approved.Approvals }, restoring, out var end);
 
@@ -390,11 +405,18 @@ public sealed partial class RestoreTests
     {
         var desired = Restoring(3, new("shop-snapshots", Backup.File));
         var kept = new KeptSnapshot(Backup.File, new(3, 5, 16)) { TakenAt = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero) };
-        var running = Scene.Running(3) with { KeptElsewhere = kept };
+        var running = EtcdTestStates.Running(3) with { SnapshotInOtherCluster = kept };
         var approved = desired with { Approvals = [Digest(Reason(desired, running))] };
-        var restoring = Scene.Until(approved, running, live => live.Restore is not null) with { KeptElsewhere = null };
+        var restoring = EtcdTestStates.Until(approved, running, live => live.Restore is not null) with { SnapshotInOtherCluster = null };
         var record = restoring.Record!;
-        var stored = EtcdDesired.FromRecord(Scene.Orders, desired.Owner, desired.Repository, record, wasSuspended: false, "unused")!;
+        var stored = EtcdDesired.FromRecord(
+            EtcdTestStates.Orders,
+            desired.Owner,
+            desired.Repository,
+            record,
+            wasSuspended: false,
+            "unused"
+        )!;
 
         var steps = Steps(stored, restoring, out var end);
 
@@ -413,7 +435,7 @@ public sealed partial class RestoreTests
     public void Outdated_restored_seed_is_deleted_before_its_volume(string file, string? storageClass)
     {
         var responsive = EtcdModel.WithoutMembership(
-            Scene.Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Endpoint: EndpointLive.Reachable }])
+            EtcdTestStates.Until(Restoring(1), EtcdTestStates.Nothing, live => live.Members is [{ Endpoint: EndpointLive.Reachable }])
         );
         var newer = Restoring(1, new(null, file));
         var storage = (MemberStorage.Persistent)newer.Spec.Storage with { StorageClassName = storageClass };
@@ -423,7 +445,7 @@ public sealed partial class RestoreTests
             Source = newer.Source with { BlobId = "newer", Spec = newer.Spec with { Storage = storage, ImageRepository = image } },
         };
         var opening = responsive.With(0, member => member.AsUnresponsive());
-        var accepted = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(newer, opening)).Step);
+        var accepted = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(newer, opening)).Step);
 
         var steps = Steps(newer, responsive with { Record = accepted.Record }, out var end);
 
@@ -440,7 +462,7 @@ public sealed partial class RestoreTests
     [Fact]
     public void Reverting_to_a_record_from_before_the_restore_does_not_disrupt_the_cluster()
     {
-        _ = Steps(Restoring(1), Scene.Nothing, out var running);
+        _ = Steps(Restoring(1), EtcdTestStates.Nothing, out var running);
         var old = running.Record! with
         {
             ClusterId = null,
@@ -457,10 +479,10 @@ public sealed partial class RestoreTests
     [Fact]
     public void Approved_quorum_recovery_restores_from_the_most_current_member()
     {
-        var lost = WithoutMajority(Scene.Running(3));
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
+        var lost = WithoutMajority(EtcdTestStates.Running(3));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(EtcdTestStates.Desired(3), lost));
         Assert.Equal("quorum-lost", blocked.Cause.Rule);
-        var approved = Scene.Desired(3) with { Approvals = [Digest(blocked.Cause.Remediation)], NewIncarnation = "incarnation-2" };
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [Digest(blocked.Cause.Remediation)], NewIncarnation = "incarnation-2" };
 
         var steps = Steps(approved, lost, out var end);
 
@@ -481,15 +503,19 @@ public sealed partial class RestoreTests
     [InlineData(true)]
     public void Plan_does_not_assume_that_crashing_members_restore_quorum(bool areRestarting)
     {
-        var justSeen = EtcdModel.WithoutMembership(WithoutMajority(Scene.Running(3))).With(1, Crashing).With(2, Crashing);
+        var justSeen = EtcdModel.WithoutMembership(WithoutMajority(EtcdTestStates.Running(3))).With(1, Crashing).With(2, Crashing);
         var lost = justSeen.With(1, UnresponsiveMember.MakeUnresponsiveForLong).With(2, UnresponsiveMember.MakeUnresponsiveForLong);
-        var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
+        var approved = EtcdTestStates.Desired(3) with
+        {
+            Approvals = [Digest(Reason(EtcdTestStates.Desired(3), lost))],
+            NewIncarnation = "incarnation-2",
+        };
 
         Assert.Equal(
-            EtcdForecast.ComputePlan(approved, lost, Scene.Hashes).Steps.Length,
-            EtcdForecast.ComputePlan(approved, justSeen with { Settled = false }, Scene.Hashes).Steps.Length
+            EtcdForecast.ComputePlan(approved, lost, EtcdTestStates.Hashes).Steps.Length,
+            EtcdForecast.ComputePlan(approved, justSeen with { IsSettled = false }, EtcdTestStates.Hashes).Steps.Length
         );
-        Assert.Equal(areRestarting, new EtcdModel(approved, Scene.Hashes).RegainQuorum(justSeen, appliedAuth: null) is not null);
+        Assert.Equal(areRestarting, new EtcdModel(approved, EtcdTestStates.Hashes).RegainQuorum(justSeen, appliedAuth: null) is not null);
 
         MemberLive Crashing(MemberLive member) =>
             member.AsUnresponsive() with
@@ -501,14 +527,18 @@ public sealed partial class RestoreTests
     [Fact]
     public void Approved_recovery_plan_is_the_same_before_and_after_the_grace_period()
     {
-        var justSeen = WithoutMajority(Scene.Running(3)).With(1, member => member.Wiped()).With(2, member => member.Wiped());
+        var justSeen = WithoutMajority(EtcdTestStates.Running(3)).With(1, member => member.Wiped()).With(2, member => member.Wiped());
         var lost = justSeen.With(1, UnresponsiveMember.MakeUnresponsiveForLong).With(2, UnresponsiveMember.MakeUnresponsiveForLong);
-        var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
+        var approved = EtcdTestStates.Desired(3) with
+        {
+            Approvals = [Digest(Reason(EtcdTestStates.Desired(3), lost))],
+            NewIncarnation = "incarnation-2",
+        };
 
-        var plan = EtcdForecast.ComputePlan(approved, justSeen, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(approved, justSeen, EtcdTestStates.Hashes);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
-        Assert.Equal(Sentences(EtcdForecast.ComputePlan(approved, lost, Scene.Hashes)), Sentences(plan));
+        Assert.Equal(Sentences(EtcdForecast.ComputePlan(approved, lost, EtcdTestStates.Hashes)), Sentences(plan));
 
         static IEnumerable<string> Sentences(PlanForecast plan) => plan.Steps.Select(step => step.Sentence);
     }
@@ -523,9 +553,9 @@ public sealed partial class RestoreTests
     public void Approved_recovery_source_takes_precedence_over_the_restore_field(bool isFirst)
     {
         var stored = new EtcdRestore(null, "old.db") { Store = new("backups") { Secret = "old" } };
-        _ = Steps(isFirst ? Restoring(3, stored) : Scene.Desired(3), Scene.Nothing, out var running);
+        _ = Steps(isFirst ? Restoring(3, stored) : EtcdTestStates.Desired(3), EtcdTestStates.Nothing, out var running);
         var desired = Restoring(3, stored with { Store = stored.Store with { Secret = "new" } });
-        var lost = Scene.AtRest(desired, WithoutMajority(running));
+        var lost = EtcdTestStates.AtRest(desired, WithoutMajority(running));
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))], NewIncarnation = "incarnation-3" };
 
         var steps = Steps(approved, lost, out var end);
@@ -534,19 +564,19 @@ public sealed partial class RestoreTests
         Assert.Equal(new(null, end.Record!.Snapshot!.File), steps.OfType<EtcdStep.RestoreSnapshot>().Single().From);
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim);
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
-        Assert.Equal(isFirst ? null : "needs-approval", (Scene.Next(approved, end) as Decision<EtcdStep>.Refused)?.Cause.Rule);
+        Assert.Equal(isFirst ? null : "needs-approval", (EtcdTestStates.Next(approved, end) as Decision<EtcdStep>.Refused)?.Cause.Rule);
     }
 
     [Fact]
     public void Restored_seed_that_fails_to_start_is_replaced_from_a_snapshot_after_approval()
     {
-        var lost = WithoutMajority(Scene.Running(3));
+        var lost = WithoutMajority(EtcdTestStates.Running(3));
         var desired = Restoring(3, new(null, "snapshot-7.db"));
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))] };
-        var started = Scene.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
+        var started = EtcdTestStates.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
         var unresponsive = started.With(3, member => member.AsUnresponsive(beyondGrace: true));
 
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, unresponsive)).Cause;
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(EtcdTestStates.Next(approved, unresponsive)).Cause;
 
         Assert.Equal("needs-approval", refused.Rule);
         Assert.Contains("orders-3 did not respond", refused.Reason, StringComparison.Ordinal);
@@ -570,11 +600,15 @@ public sealed partial class RestoreTests
     [InlineData("3.5.16", "3.5.30", true)]
     public void Recovery_adopts_a_new_version_only_if_the_data_is_compatible(string was, string version, bool isTaken)
     {
-        var lost = WithoutMajority(Scene.Running(3, version: was));
-        var desired = Scene.Desired(3, version: version);
+        var lost = WithoutMajority(EtcdTestStates.Running(3, version: was));
+        var desired = EtcdTestStates.Desired(3, version: version);
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))], NewIncarnation = "incarnation-2" };
 
-        var bootstrapped = Scene.Until(approved, lost, live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null });
+        var bootstrapped = EtcdTestStates.Until(
+            approved,
+            lost,
+            live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null }
+        );
 
         Assert.Equal(isTaken ? version : was, bootstrapped.Record!.Accepted!.Spec.Version.ToString());
     }
@@ -582,10 +616,10 @@ public sealed partial class RestoreTests
     [Fact]
     public void Recovery_is_cancelled_if_the_majority_returns_in_time()
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         var lost = WithoutMajority(running);
-        var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))] };
-        var restoring = Scene.Until(approved, lost, live => live.Restore is not null);
+        var approved = EtcdTestStates.Desired(3) with { Approvals = [Digest(Reason(EtcdTestStates.Desired(3), lost))] };
+        var restoring = EtcdTestStates.Until(approved, lost, live => live.Restore is not null);
 
         var back = restoring with { Members = [.. running.Members, restoring.Members.Last()], Membership = running.Membership };
         var steps = Steps(approved, back, out var end);
@@ -599,7 +633,7 @@ public sealed partial class RestoreTests
     [Fact]
     public void Forged_record_cannot_trigger_a_restore_or_deletion()
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         var anew = running with { Record = running.Record! with { Deleted = new([], []) { IsRecreated = true } } };
         var successor = running with
         {
@@ -612,7 +646,7 @@ public sealed partial class RestoreTests
 
         foreach (var forged in new[] { anew, successor })
         {
-            Assert.All(Steps(Scene.Desired(3), forged, out var end), step => Assert.IsType<EtcdStep.WriteRecord>(step));
+            Assert.All(Steps(EtcdTestStates.Desired(3), forged, out var end), step => Assert.IsType<EtcdStep.WriteRecord>(step));
             Assert.Equal(3, end.Members.Count(MemberHealth.IsHealthyVoter));
         }
     }
@@ -623,13 +657,13 @@ public sealed partial class RestoreTests
     [InlineData("3.5.33")]
     public void Recovery_uses_the_version_that_Git_reverted_to(string accepted)
     {
-        var former = Scene.Desired(3, version: "3.6.17");
-        var other = Scene.Desired(3, version: accepted);
-        var lost = WithoutMajority(Scene.Accepting(other, Scene.Running(3, version: "3.6.17")));
+        var former = EtcdTestStates.Desired(3, version: "3.6.17");
+        var other = EtcdTestStates.Desired(3, version: accepted);
+        var lost = WithoutMajority(EtcdTestStates.Accepting(other, EtcdTestStates.Running(3, version: "3.6.17")));
         var approved = other with { Approvals = [Digest(Reason(other, lost))], NewIncarnation = "incarnation-2" };
-        var saved = Scene.Until(approved, lost, live => live.Record!.Successor is { From: not null });
+        var saved = EtcdTestStates.Until(approved, lost, live => live.Record!.Successor is { From: not null });
 
-        var restoring = Scene.Until(approved with { Source = former.Source }, saved, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(approved with { Source = former.Source }, saved, live => live.Restore is not null);
 
         Assert.NotNull(restoring.Restore);
         Assert.Equal(former.Source, restoring.Record!.Successor!.Accepted);
@@ -641,14 +675,14 @@ public sealed partial class RestoreTests
         var (approved, failed) = Restored(new(null, "nosuch.db"), SnapshotState.Failed);
         var broken = failed.With(1, member => member.Wiped()) with { RequestedSnapshot = "asked.db", Shared = new(null, null, null) };
 
-        var end = Scene.AtRest(approved, broken);
+        var end = EtcdTestStates.AtRest(approved, broken);
 
         Assert.Equal([0, 2, 4], end.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
         Assert.Equal(failed.Shared, end.Shared);
         Assert.Equal(new("asked.db", null) { Path = "snapshot-1.db" }, end.Record!.LastRequestResult);
         Assert.Equal(failed.Record!.Successor, end.Record.Successor);
         Assert.NotNull(end.Members.Single(member => member.Index == 3).Claim);
-        Assert.Equal("restore-failed", Scene.Next(approved, end).Blocker?.Rule);
+        Assert.Equal("restore-failed", EtcdTestStates.Next(approved, end).Blocker?.Rule);
 
         // The member that joined during the restore belongs to the previous incarnation, although its index is higher than the seed's.
         _ = Steps(approved, end with { Restore = null }, out var restored);
@@ -661,7 +695,7 @@ public sealed partial class RestoreTests
     {
         var (approved, failed) = Restored(Backup, SnapshotState.Failed);
 
-        var end = Scene.AtRest(approved, failed with { RequestedSnapshot = "asked.db" });
+        var end = EtcdTestStates.AtRest(approved, failed with { RequestedSnapshot = "asked.db" });
 
         Assert.Contains("overwrite snapshot-1.db", end.Record!.LastRequestResult!.Error, StringComparison.Ordinal);
     }
@@ -671,14 +705,14 @@ public sealed partial class RestoreTests
     {
         var (approved, waiting) = Restored(Backup, SnapshotState.Verified);
         var live = waiting.With(1, member => member.Wiped());
-        var model = new EtcdModel(approved, Scene.Hashes);
+        var model = new EtcdModel(approved, EtcdTestStates.Hashes);
 
         for (var round = 0; round < 100; round++)
         {
-            var decision = Scene.Next(approved, live);
+            var decision = EtcdTestStates.Next(approved, live);
             if (decision is Decision<EtcdStep>.Act { Step: var first } && !MayRun(first))
             {
-                decision = EtcdPlanner.DecideWhilePostponed(approved, live, Scene.Hashes, MayRun)?.Decision;
+                decision = EtcdPlanner.DecideWhilePostponed(approved, live, EtcdTestStates.Hashes, MayRun)?.Decision;
             }
 
             live = decision is Decision<EtcdStep>.Act { Step: var step } ? model.ApplyTo(live, step) : model.Advance(live);
@@ -695,11 +729,11 @@ public sealed partial class RestoreTests
     [InlineData(true)]
     public void Rollout_in_progress_does_not_let_a_restore_bypass_the_maintenance_window(bool isOldCopy)
     {
-        var from = isOldCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup;
+        var from = isOldCopy ? new(null, "copy.db") { Etcd = EtcdTestStates.Shop } : Backup;
         var (approved, waiting) = Restored(from, SnapshotState.Verified);
         var live = waiting with { Record = waiting.Record! with { HasStarted = true }, IsRestoreOld = isOldCopy };
 
-        var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
+        var step = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(approved, live)).Step;
 
         Assert.True(step.Describe(live).IsDisruptive);
         Assert.Equal((false, false), EtcdUrgency.Classify(live, step));
@@ -711,7 +745,7 @@ public sealed partial class RestoreTests
     [InlineData(false, 0)]
     public void Stale_copy_of_a_running_etcd_is_retaken_before_the_cutover(bool isCopy, int again)
     {
-        var (approved, waiting) = Restored(isCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup, SnapshotState.Verified);
+        var (approved, waiting) = Restored(isCopy ? new(null, "copy.db") { Etcd = EtcdTestStates.Shop } : Backup, SnapshotState.Verified);
 
         var steps = Steps(approved, waiting with { IsRestoreOld = true }, out var end);
 
@@ -725,10 +759,10 @@ public sealed partial class RestoreTests
     [InlineData("snapshot-1.db", false)]
     public void Approval_prompt_for_an_unknown_file_lists_the_known_snapshots(string file, bool isListed)
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         running = running with { SnapshotClaim = Snapshots, Record = running.Record! with { Snapshot = new(Backup.File, new(3, 5, 16)) } };
 
-        var reason = Scene.Next(Restoring(3, new(null, file)), running).Blocker!.Reason;
+        var reason = EtcdTestStates.Next(Restoring(3, new(null, file)), running).Blocker!.Reason;
 
         Assert.Equal(isListed, reason.Contains($"{file} on that PVC (known snapshots: snapshot-1.db)", StringComparison.Ordinal));
     }
@@ -736,9 +770,9 @@ public sealed partial class RestoreTests
     /// <summary>Returns a running cluster with an approved restore whose pod has finished in the given state.</summary>
     private static (EtcdDesired Approved, EtcdLive Live) Restored(EtcdRestore from, SnapshotState state)
     {
-        var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
+        var running = EtcdTestStates.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3, from) with { Approvals = [Digest(Reason(Restoring(3, from), running))] };
-        var restoring = Scene.Until(approved, running, live => live.Restore is not null);
+        var restoring = EtcdTestStates.Until(approved, running, live => live.Restore is not null);
         return (approved, restoring with { Restore = restoring.Restore! with { State = state } });
     }
 
@@ -754,7 +788,7 @@ public sealed partial class RestoreTests
                         Endpoint = new EndpointLive.Reachable(
                             MemberHealth.GetStatus(member)! with
                             {
-                                LinearizableRead = false,
+                                ServesLinearizableReads = false,
                                 LeaderId = 0,
                             }
                         ),
@@ -766,7 +800,7 @@ public sealed partial class RestoreTests
 
     private static EtcdDesired Restoring(int size, EtcdRestore? from = null)
     {
-        var desired = Scene.Desired(size);
+        var desired = EtcdTestStates.Desired(size);
         return desired with
         {
             NewIncarnation = "incarnation-2",
@@ -778,7 +812,7 @@ public sealed partial class RestoreTests
         };
     }
 
-    private static string Reason(EtcdDesired desired, EtcdLive live) => Remediation(Scene.Next(desired, live));
+    private static string Reason(EtcdDesired desired, EtcdLive live) => Remediation(EtcdTestStates.Next(desired, live));
 
     /// <summary>Returns the approval value that a decision requests, or the first value if the decision offers several.</summary>
     internal static string Approval(Decision<EtcdStep> decision) => Digest(Remediation(decision));
@@ -797,10 +831,10 @@ public sealed partial class RestoreTests
     internal static List<EtcdStep> Steps(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
         var steps = new List<EtcdStep>();
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         for (var round = 0; round < 500; round++)
         {
-            var next = Scene.Next(desired, live) switch
+            var next = EtcdTestStates.Next(desired, live) switch
             {
                 Decision<EtcdStep>.Act { Step: var step } => Taken(step),
                 Decision<EtcdStep>.Progress => model.Advance(live),

@@ -13,21 +13,21 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class DowngradeTests
 {
-    private static readonly EtcdDesired Newer = Scene.Desired(3, version: "3.6.12");
-    private static readonly EtcdDesired Older = Scene.Desired(3, version: "3.5.33");
+    private static readonly EtcdDesired Newer = EtcdTestStates.Desired(3, version: "3.6.12");
+    private static readonly EtcdDesired Older = EtcdTestStates.Desired(3, version: "3.5.33");
 
     /// <summary>A three-member cluster in which one member has been downgraded.</summary>
     internal static EtcdLive HalfWay =>
-        Scene.Until(
+        EtcdTestStates.Until(
             Older,
-            Scene.Running(3, version: "3.6.12"),
+            EtcdTestStates.Running(3, version: "3.6.12"),
             live => Versions(live).Distinct().Count() == 2 && live.Record!.Intent is null
         );
 
     [Fact]
     public void Snapshot_and_data_migration_precede_the_first_member_downgrade()
     {
-        var steps = StepsTo(Older, Scene.Running(3, version: "3.6.12"), out var end);
+        var steps = StepsTo(Older, EtcdTestStates.Running(3, version: "3.6.12"), out var end);
 
         Assert.Equal(
             ["TakeSnapshot", "EnableDowngrade", "UpdateMember", "UpdateMember", "MoveLeader", "UpdateMember"],
@@ -36,10 +36,10 @@ public sealed class DowngradeTests
         Assert.All(Versions(end), version => Assert.Equal("3.5.33", version));
         Assert.Null(end.Record!.DowngradedFrom);
 
-        var enabled = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => FindTarget(live) is not null);
+        var enabled = EtcdTestStates.Until(Older, EtcdTestStates.Running(3, version: "3.6.12"), live => FindTarget(live) is not null);
         Assert.Equal(
             "etcd to migrate the data on orders-0, orders-1, orders-2 to version 3.5",
-            Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Older, enabled)).Expected
+            Assert.IsType<Decision<EtcdStep>.Progress>(EtcdTestStates.Next(Older, enabled)).Expected
         );
     }
 
@@ -60,10 +60,12 @@ public sealed class DowngradeTests
     [Fact]
     public void Manually_enabled_downgrade_is_cancelled_or_reported_in_report_mode()
     {
-        var byHand = EtcdModel.WithDowngradeTarget(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
+        var byHand = EtcdModel.WithDowngradeTarget(EtcdTestStates.Running(3, version: "3.6.12"), new(3, 5, 0));
 
         Assert.Equal(new EtcdStep.CancelDowngrade(new(3, 5, 0), "because the manifest does not request it"), Act(Newer, byHand));
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer with { RepositoryMode = DriftMode.Report }, byHand)).Cause;
+        var blocked = Assert
+            .IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Newer with { RepositoryMode = DriftMode.Report }, byHand))
+            .Cause;
         Assert.Equal("report-only", blocked.Rule);
         Assert.Contains("cancel the downgrade to etcd 3.5", blocked.Reason, StringComparison.Ordinal);
     }
@@ -72,7 +74,7 @@ public sealed class DowngradeTests
     [Fact]
     public void Plan_completes_if_members_report_no_storage_version()
     {
-        var live = EtcdModel.WithDowngradeTarget(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
+        var live = EtcdModel.WithDowngradeTarget(EtcdTestStates.Running(3, version: "3.6.12"), new(3, 5, 0));
         var unresponsive = live with
         {
             Members =
@@ -86,8 +88,8 @@ public sealed class DowngradeTests
             ],
         };
 
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Newer, unresponsive, Scene.Hashes).Verdict);
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Older, unresponsive, Scene.Hashes).Verdict);
+        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Newer, unresponsive, EtcdTestStates.Hashes).Verdict);
+        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Older, unresponsive, EtcdTestStates.Hashes).Verdict);
     }
 
     [Theory]
@@ -95,7 +97,7 @@ public sealed class DowngradeTests
     [InlineData(true, "3.5.33")]
     public void Member_lost_during_a_downgrade_is_replaced_with_a_compatible_version(bool isHalfWay, string joins)
     {
-        var live = isHalfWay ? HalfWay : Scene.Until(Older, Scene.Running(3, version: "3.6.12"), IsReady);
+        var live = isHalfWay ? HalfWay : EtcdTestStates.Until(Older, EtcdTestStates.Running(3, version: "3.6.12"), IsReady);
         Assert.NotNull(FindTarget(live));
 
         var steps = StepsTo(Older, live.With(2, m => m.Wiped()), out var end);
@@ -104,22 +106,26 @@ public sealed class DowngradeTests
         var added = steps.FindIndex(s => s is EtcdStep.AddLearner);
         Assert.True(cancelled >= 0 && cancelled < added);
         Assert.All(Versions(end), version => Assert.Equal("3.5.33", version));
-        var started = Scene.Until(Older, live.With(2, m => m.Wiped()), l => l.Members.Any(m => m is { Index: 3, Pod: not null }));
+        var started = EtcdTestStates.Until(Older, live.With(2, m => m.Wiped()), l => l.Members.Any(m => m is { Index: 3, Pod: not null }));
         Assert.EndsWith(joins, started.Members.Single(m => m.Index == 3).Pod!.Image, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Member_lost_during_a_second_downgrade_is_replaced_with_a_compatible_version()
     {
-        var back = Scene.Until(
+        var back = EtcdTestStates.Until(
             Newer,
-            Scene.Running(3, version: "3.7.0"),
+            EtcdTestStates.Running(3, version: "3.7.0"),
             live => Versions(live).All(version => version == "3.6.12") && live.Record!.Intent is EtcdIntent.Update
         );
-        var further = Scene.Until(Older, back, IsReady);
+        var further = EtcdTestStates.Until(Older, back, IsReady);
         Assert.Equal(new(3, 6, 12), further.Record!.DowngradedFrom!.Version);
 
-        var started = Scene.Until(Older, further.With(2, m => m.Wiped()), l => l.Members.Any(m => m is { Index: 3, Pod: not null }));
+        var started = EtcdTestStates.Until(
+            Older,
+            further.With(2, m => m.Wiped()),
+            l => l.Members.Any(m => m is { Index: 3, Pod: not null })
+        );
 
         Assert.EndsWith("3.6.12", started.Members.Single(m => m.Index == 3).Pod!.Image, StringComparison.Ordinal);
     }
@@ -127,11 +133,11 @@ public sealed class DowngradeTests
     [Fact]
     public void Recreated_member_keeps_the_newer_version_until_its_data_is_migrated()
     {
-        var accepted = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => live.Record!.SnapshotDue);
+        var accepted = EtcdTestStates.Until(Older, EtcdTestStates.Running(3, version: "3.6.12"), live => live.Record!.SnapshotDue);
 
-        var restored = new EtcdModel(Older, Scene.Hashes).ApplyTo(
+        var restored = new EtcdModel(Older, EtcdTestStates.Hashes).ApplyTo(
             accepted.With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null }),
-            new EtcdStep.RestoreMember(1, VoterRole: true)
+            new EtcdStep.RestoreMember(1, HasVoterRole: true)
         );
 
         Assert.EndsWith("3.6.12", restored.Members[1].StatefulSet!.Image, StringComparison.Ordinal);
@@ -143,15 +149,15 @@ public sealed class DowngradeTests
     [Fact]
     public void Last_member_of_an_upgrade_rolls_back_without_a_downgrade_if_it_fails_to_start()
     {
-        var last = Scene.Until(
+        var last = EtcdTestStates.Until(
             Newer,
-            Scene.Running(3, version: "3.5.33"),
+            EtcdTestStates.Running(3, version: "3.5.33"),
             live =>
                 live.Record!.Intent is EtcdIntent.Update && Versions(live).Count(v => v == "3.6.12") == 2 && Versions(live).Contains(null)
         );
         var failed = last with
         {
-            Settled = true,
+            IsSettled = true,
             Members = [.. last.Members.Select(m => MemberHealth.IsUnresponsive(m) ? m.AsUnresponsive(beyondGrace: true) : m)],
         };
 
@@ -167,7 +173,10 @@ public sealed class DowngradeTests
     {
         var refused = Assert
             .IsType<Decision<EtcdStep>.Refused>(
-                Scene.Next(Scene.Desired(3, ephemeral: true, version: "3.5.33"), Scene.Running(3, ephemeral: true, version: "3.6.12"))
+                EtcdTestStates.Next(
+                    EtcdTestStates.Desired(3, ephemeral: true, version: "3.5.33"),
+                    EtcdTestStates.Running(3, ephemeral: true, version: "3.6.12")
+                )
             )
             .Cause;
 
@@ -178,11 +187,11 @@ public sealed class DowngradeTests
     [Fact]
     public void Downgrade_is_deferred_while_a_restarted_member_is_down()
     {
-        var restarting = Scene.Running(3, version: "3.6.12");
+        var restarting = EtcdTestStates.Running(3, version: "3.6.12");
         restarting = restarting with { Record = restarting.Record! with { Intent = new EtcdIntent.Update(1, new(3, 6, 12)) } };
 
         var blocked = Assert
-            .IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Older, restarting.With(1, m => m.AsUnresponsive(beyondGrace: true))))
+            .IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(Older, restarting.With(1, m => m.AsUnresponsive(beyondGrace: true))))
             .Cause;
 
         Assert.Equal("update-failed", blocked.Rule);
@@ -198,10 +207,10 @@ public sealed class DowngradeTests
     [InlineData("3.5.33", "3.6.12")]
     public void Version_that_no_member_ran_is_not_recorded_as_the_downgrade_source(string version, string? from)
     {
-        var untried = Scene.Accepting(Scene.Desired(3, version: "3.7.4"), Scene.Running(3, version: "3.6.12"));
-        var desired = Scene.Desired(3, version: version);
+        var untried = EtcdTestStates.Accepting(EtcdTestStates.Desired(3, version: "3.7.4"), EtcdTestStates.Running(3, version: "3.6.12"));
+        var desired = EtcdTestStates.Desired(3, version: version);
 
-        var back = Scene.Accepting(desired, untried);
+        var back = EtcdTestStates.Accepting(desired, untried);
 
         Assert.Equal(desired.Source, back.Record!.Accepted);
         Assert.Equal(from, back.Record.DowngradedFrom?.Version.ToString());
@@ -210,21 +219,24 @@ public sealed class DowngradeTests
     [Fact]
     public void Upgrade_that_no_member_ran_is_reverted_without_a_downgrade_if_a_webhook_rewrites_images()
     {
-        var untried = Scene.Accepting(Scene.Desired(3, version: "3.7.4"), Scene.Running(3, version: "3.6.12"));
+        var untried = EtcdTestStates.Accepting(EtcdTestStates.Desired(3, version: "3.7.4"), EtcdTestStates.Running(3, version: "3.6.12"));
         var mirrored = untried.Members.Aggregate(
             untried,
             (live, member) => live.With(member.Index, m => m with { Pod = m.Pod! with { Image = $"mirror/{m.Pod.Image}@sha256:0a" } })
         );
 
-        Assert.Null(Scene.Accepting(Newer, mirrored).Record!.DowngradedFrom);
+        Assert.Null(EtcdTestStates.Accepting(Newer, mirrored).Record!.DowngradedFrom);
     }
 
     [Fact]
     public void Backup_during_a_pending_downgrade_records_the_running_version()
     {
-        var requested = Scene.Accepting(Older, Scene.Running(3, version: "3.6.12")) with { RequestedSnapshot = "asked.db" };
+        var requested = EtcdTestStates.Accepting(Older, EtcdTestStates.Running(3, version: "3.6.12")) with
+        {
+            RequestedSnapshot = "asked.db",
+        };
 
-        var completed = Scene.Until(Older, requested, live => live.Record!.LastRequestResult is not null);
+        var completed = EtcdTestStates.Until(Older, requested, live => live.Record!.LastRequestResult is not null);
 
         Assert.Equal(Newer.Spec.Version, completed.Record!.Snapshot!.Version);
     }
@@ -232,7 +244,7 @@ public sealed class DowngradeTests
     private static bool IsReady(EtcdLive live) => live.Members.All(m => MemberHealth.GetStatus(m)?.StorageVersion is { Minor: 5 });
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+        Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step;
 
     private static EtcdVersion? FindTarget(EtcdLive live) =>
         live.Members.Select(m => MemberHealth.GetStatus(m)?.DowngradeTarget).FirstOrDefault(target => target is not null);
@@ -243,12 +255,12 @@ public sealed class DowngradeTests
     private static List<EtcdStep> StepsTo(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
         var steps = new List<EtcdStep>();
-        end = Scene.Until(
+        end = EtcdTestStates.Until(
             desired,
             live,
             at =>
             {
-                if (Scene.Next(desired, at) is Decision<EtcdStep>.Act { Step: var step })
+                if (EtcdTestStates.Next(desired, at) is Decision<EtcdStep>.Act { Step: var step })
                 {
                     steps.Add(step);
                 }
@@ -256,7 +268,7 @@ public sealed class DowngradeTests
                 return false;
             }
         );
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(desired, end));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(desired, end));
         return steps;
     }
 }

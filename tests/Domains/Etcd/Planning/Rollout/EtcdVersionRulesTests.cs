@@ -43,7 +43,7 @@ public sealed class EtcdVersionRulesTests
     [InlineData("3.5.16", "4.0.0", "version-unknown")]
     [InlineData("2.3.8", "3.5.16", "version-unknown")]
     public void Version_change_is_allowed_or_rejected_by_the_expected_rule(string running, string desired, string? rule) =>
-        Assert.Equal(rule, EtcdVersionRules.CheckChange([.. running.Split(' ').Select(Version)], Version(desired))?.Rule);
+        Assert.Equal(rule, EtcdVersionRules.FindChangeBlocker([.. running.Split(' ').Select(Version)], Version(desired))?.Rule);
 
     [Theory]
     [InlineData("3.4.23", "3.6.12", "3.4.23, 3.5.32 or later, 3.6.12")]
@@ -56,7 +56,7 @@ public sealed class EtcdVersionRulesTests
 
         Assert.Equal(hops, string.Join(", ", named));
         var versions = named.Select(hop => Version(hop.Split(' ')[0])).ToArray();
-        Assert.All(versions.Zip(versions.Skip(1)), hop => Assert.Null(EtcdVersionRules.CheckChange([hop.First], hop.Second)));
+        Assert.All(versions.Zip(versions.Skip(1)), hop => Assert.Null(EtcdVersionRules.FindChangeBlocker([hop.First], hop.Second)));
     }
 
     [Theory]
@@ -64,11 +64,11 @@ public sealed class EtcdVersionRulesTests
     [InlineData("3.7.1", "3.5.16", "3.7.1 -> 3.6.11 or later -> 3.5.32 or later")]
     public void Rejected_downgrade_suggests_a_path_of_allowed_steps(string from, string to, string hops)
     {
-        var refused = EtcdVersionRules.CheckChange([Version(from)], Version(to))!;
+        var refused = EtcdVersionRules.FindChangeBlocker([Version(from)], Version(to))!;
 
         Assert.EndsWith($": {hops}", refused.Remediation, StringComparison.Ordinal);
         var versions = hops.Split(" -> ").Select(hop => Version(hop.Split(' ')[0])).ToArray();
-        Assert.All(versions.Zip(versions.Skip(1)), hop => Assert.Null(EtcdVersionRules.CheckChange([hop.First], hop.Second)));
+        Assert.All(versions.Zip(versions.Skip(1)), hop => Assert.Null(EtcdVersionRules.FindChangeBlocker([hop.First], hop.Second)));
     }
 
     [Fact]
@@ -77,13 +77,13 @@ public sealed class EtcdVersionRulesTests
         foreach (var release in EtcdReleases.Known)
         {
             var version = new EtcdVersion(release.Major, release.Minor, 99);
-            var desired = Scene.Desired(1, version: version.ToString());
+            var desired = EtcdTestStates.Desired(1, version: version.ToString());
             var flags = EtcdRendering
                 .RenderStatefulSet(desired.ToTarget(), 0, voter: true)
                 .Spec.Template.Spec.Containers[0]
                 .Args.Select(argument => argument.Split('=')[0]);
 
-            Assert.All(flags, flag => Assert.Null(EtcdFlags.FindError(flag[2..], version)));
+            Assert.All(flags, flag => Assert.Null(EtcdFlags.FindUnsupportedFlagError(flag[2..], version)));
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class EtcdVersionRulesTests
     [InlineData("max-txn-op", "3.5.30", "Did you mean max-txn-ops?")]
     public void Flag_unsupported_by_the_release_is_rejected(string flag, string version, string? refusal)
     {
-        var found = EtcdFlags.FindError(flag, Version(version));
+        var found = EtcdFlags.FindUnsupportedFlagError(flag, Version(version));
         Assert.Equal(refusal is null, found is null);
         Assert.Contains(refusal ?? "", found ?? "", StringComparison.Ordinal);
     }

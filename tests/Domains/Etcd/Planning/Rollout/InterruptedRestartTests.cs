@@ -16,10 +16,13 @@ public sealed class InterruptedRestartTests
     [InlineData(false, false, false)]
     public void Member_at_its_previous_peer_URL_is_restarted_if_quorum_does_not_need_it(bool isCutOff, bool isPeerDown, bool isRestarted)
     {
-        var desired = Scene.Desired(3).Changed(spec => spec with { Tls = new() });
-        var live = Scene.Until(desired, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
+        var desired = EtcdTestStates.Desired(3).Changed(spec => spec with { Tls = new() });
+        var live = EtcdTestStates.Until(desired, EtcdTestStates.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var target = desired.GetEffectiveTarget(live);
-        var former = target with { Transport = target.Transport with { Addresses = target.Transport.Addresses.SetItem(1, false) } };
+        var former = target with
+        {
+            Transport = target.Transport with { IsEncryptedByIndex = target.Transport.IsEncryptedByIndex.SetItem(1, false) },
+        };
         var hashes = EtcdHashes.Rendered;
         live = live.With(
             1,
@@ -28,17 +31,17 @@ public sealed class InterruptedRestartTests
                 {
                     Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.Desired(former, 1) },
                     Endpoint = isCutOff
-                        ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, LinearizableRead = false })
+                        ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, ServesLinearizableReads = false })
                         : member.Endpoint,
                 }
         );
         live = live.With(2, member => isPeerDown ? member.AsUnresponsive() : member) with
         {
             Record = live.Record! with { Intent = new EtcdIntent.Update(1) },
-            Settled = false,
+            IsSettled = false,
         };
 
-        var next = FailedRestartRules.HandleFailedRestart(new(desired, live, hashes, QuorumGateChecks.CheckStep));
+        var next = FailedRestartRules.DecideForFailedRestart(new(desired, live, hashes, QuorumGateChecks.CheckStep));
 
         Assert.Equal(isRestarted, next is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember { Index: 1 } });
     }
@@ -49,7 +52,7 @@ public sealed class InterruptedRestartTests
     [InlineData(false, false, true)]
     public void Version_of_a_member_that_is_shutting_down_does_not_block_the_cluster(bool isSetDeleted, bool isPodDeleted, bool isBlocked)
     {
-        var live = Scene
+        var live = EtcdTestStates
             .Running(3)
             .With(
                 1,
@@ -62,7 +65,9 @@ public sealed class InterruptedRestartTests
                     }
             );
 
-        var next = RollingRestartRules.CheckRunningVersions(new(Scene.Desired(3), live, Scene.Hashes, QuorumGateChecks.CheckStep));
+        var next = RollingRestartRules.DecideVersionMismatchBlocker(
+            new(EtcdTestStates.Desired(3), live, EtcdTestStates.Hashes, QuorumGateChecks.CheckStep)
+        );
 
         Assert.Equal(isBlocked, next is Decision<EtcdStep>.Blocked);
     }

@@ -19,12 +19,12 @@ public sealed class MaintenanceWindowTests
     [MemberData(nameof(Changes))]
     public void Members_are_unchanged_until_the_window_opens(string change)
     {
-        var before = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
+        var before = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), EtcdTestStates.Running(3));
         var desired = change switch
         {
-            "another version" => Scene.Desired(3, version: "3.5.34"),
-            "a smaller size" => Scene.Desired(1),
-            _ => Deleted(Scene.Desired(3), before),
+            "another version" => EtcdTestStates.Desired(3, version: "3.5.34"),
+            "a smaller size" => EtcdTestStates.Desired(1),
+            _ => Deleted(EtcdTestStates.Desired(3), before),
         };
 
         var waiting = WithoutDisruption(desired, before);
@@ -41,13 +41,15 @@ public sealed class MaintenanceWindowTests
     [InlineData(5, "3.5.30", true)]
     public void Commit_during_a_rollout_counts_as_started_only_if_members_already_match_it(int size, string version, bool hasStarted)
     {
-        var half = Scene.Until(
-            Scene.Desired(3, version: "3.5.30"),
-            Scene.Running(3),
+        var half = EtcdTestStates.Until(
+            EtcdTestStates.Desired(3, version: "3.5.30"),
+            EtcdTestStates.Running(3),
             live => live.Record is { HasStarted: true, Intent: null }
         );
 
-        var accepted = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(size, version: version), half)).Step;
+        var accepted = Assert
+            .IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(EtcdTestStates.Desired(size, version: version), half))
+            .Step;
 
         Assert.Equal(hasStarted, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.HasStarted);
     }
@@ -56,14 +58,17 @@ public sealed class MaintenanceWindowTests
     [Fact]
     public void Cluster_scales_up_while_its_restarts_wait_for_the_window()
     {
-        var before = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
-        var desired = Scene.Desired(5, version: "3.5.34");
+        var before = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), EtcdTestStates.Running(3));
+        var desired = EtcdTestStates.Desired(5, version: "3.5.34");
 
         var waiting = WithoutDisruption(desired, before);
 
         Assert.Equal(5, waiting.Voters.Count(MemberHealth.IsHealthyVoter));
         Assert.All(waiting.Voters, voter => Assert.Equal(new(3, 5, 16), MemberHealth.GetVersion(voter)));
-        Assert.Equal(5, Scene.AtRest(desired, waiting).Voters.Count(voter => MemberHealth.GetVersion(voter) == new EtcdVersion(3, 5, 34)));
+        Assert.Equal(
+            5,
+            EtcdTestStates.AtRest(desired, waiting).Voters.Count(voter => MemberHealth.GetVersion(voter) == new EtcdVersion(3, 5, 34))
+        );
     }
 
     /// <summary>
@@ -75,22 +80,22 @@ public sealed class MaintenanceWindowTests
     [InlineData("3.5.31", "3.5.34")]
     public void Replacement_keeps_the_version_of_an_upgrade_that_a_newer_commit_has_overtaken(string overtaking, string pending)
     {
-        var first = Scene.Desired(3, version: "3.5.30").Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var last = Scene.Until(
+        var first = EtcdTestStates.Desired(3, version: "3.5.30").Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+        var last = EtcdTestStates.Until(
             first,
-            Scene.Running(3),
+            EtcdTestStates.Running(3),
             live => live.Record is { Intent: EtcdIntent.Update { Index: var index }, Waiting.Indexes: [var only] } && index == only
         );
-        var second = Scene.Desired(3, version: overtaking);
-        var accepted = Scene.Accepting(second, last);
+        var second = EtcdTestStates.Desired(3, version: overtaking);
+        var accepted = EtcdTestStates.Accepting(second, last);
         var resumed = accepted with { Record = accepted.Record! with { Intent = last.Record!.Intent, SnapshotDue = false } };
-        var overtaken = Scene.Until(second, resumed, live => live.Record is { Intent: null, Waiting.Indexes.Count: 2 });
+        var overtaken = EtcdTestStates.Until(second, resumed, live => live.Record is { Intent: null, Waiting.Indexes.Count: 2 });
         Assert.DoesNotContain(new EtcdVersion(3, 5, 16), overtaken.Voters.Select(MemberHealth.GetVersion));
-        var desired = Scene.Desired(3, version: pending);
+        var desired = EtcdTestStates.Desired(3, version: pending);
 
-        var repaired = Scene.Until(
+        var repaired = EtcdTestStates.Until(
             desired,
-            Scene.Accepting(desired, overtaken).With(0, member => member.Wiped()),
+            EtcdTestStates.Accepting(desired, overtaken).With(0, member => member.Wiped()),
             live => live.Voters.Any(voter => voter.Index == 3)
         );
 
@@ -100,18 +105,18 @@ public sealed class MaintenanceWindowTests
     [Fact]
     public void Disruptive_record_write_names_the_affected_member_or_cluster()
     {
-        var live = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
-        var newer = Scene.Desired(3).Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var accepted = Scene.Accepting(newer, live);
+        var live = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), EtcdTestStates.Running(3));
+        var newer = EtcdTestStates.Desired(3).Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+        var accepted = EtcdTestStates.Accepting(newer, live);
         var unfounded = live with { Record = live.Record! with { ClusterId = null } };
 
         Assert.Equal(("orders-1", true), Of(newer, accepted));
-        Assert.Equal(("orders", true), Of(Deleted(Scene.Desired(3), live), live));
-        Assert.Equal(("orders", false), Of(Deleted(Scene.Desired(3), live), unfounded));
+        Assert.Equal(("orders", true), Of(Deleted(EtcdTestStates.Desired(3), live), live));
+        Assert.Equal(("orders", false), Of(Deleted(EtcdTestStates.Desired(3), live), unfounded));
 
         static (string Subject, bool IsDisruptive) Of(EtcdDesired desired, EtcdLive live)
         {
-            var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+            var step = Assert.IsType<Decision<EtcdStep>.Act>(EtcdTestStates.Next(desired, live)).Step;
             var description = Assert.IsType<EtcdStep.WriteRecord>(step).Describe(live);
             return (description.Subject, description.IsDisruptive);
         }
@@ -123,10 +128,10 @@ public sealed class MaintenanceWindowTests
     [InlineData(true, false)]
     public void Stopped_member_begins_an_upgrade_only_with_a_fresh_snapshot(bool isSnapshotOld, bool begins)
     {
-        var desired = Scene.Desired(3, version: "3.5.34");
-        var waiting = WithoutDisruption(desired, Scene.Running(3));
+        var desired = EtcdTestStates.Desired(3, version: "3.5.34");
+        var waiting = WithoutDisruption(desired, EtcdTestStates.Running(3));
 
-        var decision = Scene.Next(desired, waiting.With(1, member => member.HeldUp()) with { IsSnapshotOld = isSnapshotOld });
+        var decision = EtcdTestStates.Next(desired, waiting.With(1, member => member.HeldUp()) with { IsSnapshotOld = isSnapshotOld });
 
         Assert.Equal(begins, decision is Decision<EtcdStep>.Act);
     }
@@ -135,16 +140,16 @@ public sealed class MaintenanceWindowTests
     [Fact]
     public void Repair_does_not_replace_a_pod_whose_StatefulSet_has_another_version()
     {
-        var desired = Scene.Desired(3, version: "3.5.34");
-        var accepted = Scene.Accepting(desired, Scene.Running(3));
-        var updated = new EtcdModel(desired, Scene.Hashes).CreateStatefulSet(desired.ToTarget(), 1, voter: true);
+        var desired = EtcdTestStates.Desired(3, version: "3.5.34");
+        var accepted = EtcdTestStates.Accepting(desired, EtcdTestStates.Running(3));
+        var updated = new EtcdModel(desired, EtcdTestStates.Hashes).CreateStatefulSet(desired.ToTarget(), 1, voter: true);
 
         var stopped = accepted.With(
             1,
             member => member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with { StatefulSet = updated }
         );
 
-        Assert.Equal(EtcdBlockers.MemberCannotStart, Scene.Next(desired, stopped).Blocker?.Kind);
+        Assert.Equal(EtcdBlockers.MemberCannotStart, EtcdTestStates.Next(desired, stopped).Blocker?.Kind);
     }
 
     private static EtcdDesired Deleted(EtcdDesired desired, EtcdLive live) =>
@@ -157,13 +162,13 @@ public sealed class MaintenanceWindowTests
     /// <summary>Returns the state that the cluster reaches without running any step that requires a maintenance window.</summary>
     private static EtcdLive WithoutDisruption(EtcdDesired desired, EtcdLive live)
     {
-        var model = new EtcdModel(desired, Scene.Hashes);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
         for (var step = 0; step < 300; step++)
         {
-            var decision = Scene.Next(desired, live);
+            var decision = EtcdTestStates.Next(desired, live);
             if (decision is Decision<EtcdStep>.Act { Step: var disruptive } && !MayRun(disruptive))
             {
-                decision = EtcdPlanner.DecideWhilePostponed(desired, live, Scene.Hashes, MayRun)?.Decision;
+                decision = EtcdPlanner.DecideWhilePostponed(desired, live, EtcdTestStates.Hashes, MayRun)?.Decision;
                 if (decision is null)
                 {
                     return live;

@@ -15,7 +15,7 @@ public sealed class RestartAdviceTests
     [InlineData(3, PodPhase.Running, true)]
     public void Advice_deletes_a_PVC_only_if_etcd_has_run_and_a_quorum_has_the_data(int size, PodPhase? phase, bool deletes)
     {
-        var blocker = Scene.Next(Scene.Desired(size, version: "3.6.12"), FailRestart(size, phase)).Blocker!;
+        var blocker = EtcdTestStates.Next(EtcdTestStates.Desired(size, version: "3.6.12"), FailRestart(size, phase)).Blocker!;
 
         Assert.Equal(EtcdBlockers.UpdateFailed, blocker.Kind);
         Assert.Equal(deletes, blocker.Remediation.Contains("delete", StringComparison.Ordinal));
@@ -24,9 +24,9 @@ public sealed class RestartAdviceTests
     [Fact]
     public void Recovery_advice_replaces_an_existing_approval()
     {
-        var desired = Scene.Desired(2, version: "3.6.12") with { Approvals = ["0123456789abcdef"] };
+        var desired = EtcdTestStates.Desired(2, version: "3.6.12") with { Approvals = ["0123456789abcdef"] };
 
-        var blocker = Scene.Next(desired, FailRestart(2, PodPhase.Running)).Blocker!;
+        var blocker = EtcdTestStates.Next(desired, FailRestart(2, PodPhase.Running)).Blocker!;
 
         Assert.Contains("replace the approval annotation with", blocker.Remediation, StringComparison.Ordinal);
     }
@@ -34,7 +34,7 @@ public sealed class RestartAdviceTests
     /// <param name="phase">The phase of the restarted member's pod, or null if it has no pod.</param>
     private static EtcdLive FailRestart(int size, PodPhase? phase)
     {
-        var live = Scene.Running(size, version: "3.6.12");
+        var live = EtcdTestStates.Running(size, version: "3.6.12");
         live = live with { Record = live.Record! with { Intent = new EtcdIntent.Update(size - 1, new(3, 6, 12)) } };
         return (size < 3 ? EtcdModel.WithoutMembership(live) : live).With(size - 1, Fail);
 

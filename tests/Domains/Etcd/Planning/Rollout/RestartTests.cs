@@ -20,47 +20,52 @@ public sealed class RestartTests
     /// <summary>The cluster changes to test, each with its initial state.</summary>
     private static readonly Dictionary<string, (EtcdLive Start, EtcdDesired Desired)> Changes = new()
     {
-        ["is founded"] = (Scene.Nothing, Scene.Desired(3)),
-        ["grows"] = (Scene.Running(3), Scene.Desired(5)),
-        ["shrinks"] = (Scene.Running(5), Scene.Desired(3)),
-        ["goes to another version"] = (Scene.Running(3), Scene.Desired(3, version: "3.5.30")),
-        ["replaces a member"] = (Scene.Running(3).With(1, member => member.Wiped()), Scene.Desired(3)),
-        ["is suspended"] = (Scene.Running(3), Scene.Desired(3, suspend: true)),
-        ["is suspended in the middle of a change"] = (Growing, Scene.Desired(5, suspend: true)),
-        ["falls asleep"] = (Scene.Running(3), Spec(Scene.Desired(3), spec => spec with { Hibernate = true })),
-        ["wakes"] = (Asleep, Scene.Desired(3)),
-        ["is deleted"] = (Scene.Running(3), Dead(deleteVolumes: false)),
-        ["is deleted with its volumes"] = (Scene.Running(3), Dead(deleteVolumes: true)),
-        ["comes back from its volumes"] = (Scene.AtRest(Dead(deleteVolumes: false), Scene.Running(3)), Scene.Desired(3)),
-        ["goes on with a survivor"] = Approved(Scene.Desired(3), RestoreTests.WithoutMajority(Scene.Running(3))),
+        ["is founded"] = (EtcdTestStates.Nothing, EtcdTestStates.Desired(3)),
+        ["grows"] = (EtcdTestStates.Running(3), EtcdTestStates.Desired(5)),
+        ["shrinks"] = (EtcdTestStates.Running(5), EtcdTestStates.Desired(3)),
+        ["goes to another version"] = (EtcdTestStates.Running(3), EtcdTestStates.Desired(3, version: "3.5.30")),
+        ["replaces a member"] = (EtcdTestStates.Running(3).With(1, member => member.Wiped()), EtcdTestStates.Desired(3)),
+        ["is suspended"] = (EtcdTestStates.Running(3), EtcdTestStates.Desired(3, suspend: true)),
+        ["is suspended in the middle of a change"] = (Growing, EtcdTestStates.Desired(5, suspend: true)),
+        ["falls asleep"] = (EtcdTestStates.Running(3), Spec(EtcdTestStates.Desired(3), spec => spec with { Hibernate = true })),
+        ["wakes"] = (Asleep, EtcdTestStates.Desired(3)),
+        ["is deleted"] = (EtcdTestStates.Running(3), Dead(deleteVolumes: false)),
+        ["is deleted with its volumes"] = (EtcdTestStates.Running(3), Dead(deleteVolumes: true)),
+        ["comes back from its volumes"] = (
+            EtcdTestStates.AtRest(Dead(deleteVolumes: false), EtcdTestStates.Running(3)),
+            EtcdTestStates.Desired(3)
+        ),
+        ["goes on with a survivor"] = Approved(EtcdTestStates.Desired(3), RestoreTests.WithoutMajority(EtcdTestStates.Running(3))),
         ["is put back"] = Approved(
-            Spec(Scene.Desired(3), spec => spec with { Restore = new(null, "snapshot-1.db") }),
-            Scene.Running(3) with
+            Spec(EtcdTestStates.Desired(3), spec => spec with { Restore = new(null, "snapshot-1.db") }),
+            EtcdTestStates.Running(3) with
             {
                 SnapshotClaim = new("claim-snapshots", Terminating: false),
             }
         ),
         ["discards a history"] = Approved(
-            Scene.Desired(3),
-            Scene.Running(3) with
+            EtcdTestStates.Desired(3),
+            EtcdTestStates.Running(3) with
             {
-                OtherLists = [new(0, Moves.SeenBy(Scene.Running(3), 0, member => member).Membership)],
+                DivergentMemberLists = [new(0, EtcdTransitions.SeenBy(EtcdTestStates.Running(3), 0, member => member).Membership)],
             }
         ),
-        ["takes another cluster over"] = (Scene.Foreign(3), Scene.Desired(3).Importing()),
+        ["takes another cluster over"] = (EtcdTestStates.Foreign(3), EtcdTestStates.Desired(3).Importing()),
         ["gives another cluster back"] = (
-            Scene.Until(Scene.Desired(3).Importing(), Scene.Foreign(3), live => live.Voters.Count() == 2),
-            Scene.Desired(3).Importing() with
+            EtcdTestStates.Until(EtcdTestStates.Desired(3).Importing(), EtcdTestStates.Foreign(3), live => live.Voters.Count() == 2),
+            EtcdTestStates.Desired(3).Importing() with
             {
                 Tombstone = Incarnation,
             }
         ),
-        ["reports drift"] = (Scene.Running(3), Spec(Scene.Desired(5), spec => spec with { Mode = DriftMode.Report })),
+        ["reports drift"] = (EtcdTestStates.Running(3), Spec(EtcdTestStates.Desired(5), spec => spec with { Mode = DriftMode.Report })),
     };
 
-    private static EtcdLive Growing => Scene.Until(Scene.Desired(5), Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Add);
+    private static EtcdLive Growing =>
+        EtcdTestStates.Until(EtcdTestStates.Desired(5), EtcdTestStates.Running(3), live => live.Record!.Intent is EtcdIntent.Add);
 
-    private static EtcdLive Asleep => Scene.AtRest(Spec(Scene.Desired(3), spec => spec with { Hibernate = true }), Scene.Running(3));
+    private static EtcdLive Asleep =>
+        EtcdTestStates.AtRest(Spec(EtcdTestStates.Desired(3), spec => spec with { Hibernate = true }), EtcdTestStates.Running(3));
 
     public static TheoryData<string> Names() => [.. Changes.Keys];
 
@@ -70,7 +75,7 @@ public sealed class RestartTests
     {
         var (start, desired) = Changes[change];
         var states = new List<(EtcdLive Truth, Decision<EtcdStep> Decision)>();
-        var end = SeenWalk.Until(desired, start, Scene.Hashes, look: (seen, decision) => states.Add((seen, decision)));
+        var end = ObservedStateWalk.Until(desired, start, EtcdTestStates.Hashes, look: (seen, decision) => states.Add((seen, decision)));
         var steps = states.Select(state => Words(state.Decision)).ToHashSet();
 
         // Skip states whose next step writes the record, because the manifest may not be accepted yet. Snapshot cleanup is always allowed.
@@ -80,7 +85,7 @@ public sealed class RestartTests
             )
         )
         {
-            var after = EtcdPlanner.Decide(Recorded(seen), SeenWalk.See(Recorded(seen), seen), Scene.Hashes).Decision;
+            var after = EtcdPlanner.Decide(Recorded(seen), ObservedStateWalk.See(Recorded(seen), seen), EtcdTestStates.Hashes).Decision;
             Assert.True(
                 after is not Decision<EtcdStep>.Act { Step: not EtcdStep.EndSnapshot } || steps.Contains(Words(after)),
                 $"{Words(after)}, which is none of {string.Join("; ", steps)}"
@@ -88,7 +93,7 @@ public sealed class RestartTests
         }
 
         Assert.IsNotType<Decision<EtcdStep>.Act>(
-            EtcdPlanner.Decide(Recorded(end), SeenWalk.See(Recorded(end), end), Scene.Hashes).Decision
+            EtcdPlanner.Decide(Recorded(end), ObservedStateWalk.See(Recorded(end), end), EtcdTestStates.Hashes).Decision
         );
     }
 
@@ -98,10 +103,10 @@ public sealed class RestartTests
     [InlineData(true, "suspended")]
     public void Older_record_without_a_suspend_flag_keeps_the_previous_suspend_state(bool wasSuspended, string rule)
     {
-        var live = Scene.Running(3);
+        var live = EtcdTestStates.Running(3);
         var old = live with { Record = live.Record! with { Suspended = null } };
 
-        Assert.Equal(rule, EtcdPlanner.Decide(Recorded(old, wasSuspended), old, Scene.Hashes).Rule);
+        Assert.Equal(rule, EtcdPlanner.Decide(Recorded(old, wasSuspended), old, EtcdTestStates.Hashes).Rule);
     }
 
     private static EtcdDesired Recorded(EtcdLive live, bool wasSuspended = false) =>
@@ -121,14 +126,14 @@ public sealed class RestartTests
         };
 
     private static EtcdDesired Dead(bool deleteVolumes) =>
-        Spec(Scene.Desired(3), spec => spec with { MayBeDeleted = true, DeleteVolumes = deleteVolumes }) with
+        Spec(EtcdTestStates.Desired(3), spec => spec with { MayBeDeleted = true, DeleteVolumes = deleteVolumes }) with
         {
             Tombstone = Incarnation,
         };
 
     /// <summary>Adds the approval that the cluster status requests.</summary>
     private static (EtcdLive Start, EtcdDesired Desired) Approved(EtcdDesired desired, EtcdLive live) =>
-        (live, desired with { Approvals = [RestoreTests.Approval(Scene.Next(desired, live))], NewIncarnation = "incarnation-2" });
+        (live, desired with { Approvals = [RestoreTests.Approval(EtcdTestStates.Next(desired, live))], NewIncarnation = "incarnation-2" });
 
     private static string Words(Decision<EtcdStep> decision) =>
         decision switch

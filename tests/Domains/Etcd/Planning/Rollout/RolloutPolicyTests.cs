@@ -13,40 +13,45 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests an upgrade to an operator version that renders the same manifests differently.</summary>
 public sealed class RolloutPolicyTests
 {
-    private static readonly EtcdHashes Newer = Scene.Hashes with
+    private static readonly EtcdHashes Newer = EtcdTestStates.Hashes with
     {
-        StatefulSet = (desired, index) => $"newer {Scene.Hashes.StatefulSet(desired, index)}",
+        StatefulSet = (desired, index) => $"newer {EtcdTestStates.Hashes.StatefulSet(desired, index)}",
     };
 
     [Fact]
     public void Operator_upgrade_restarts_no_members_by_default() =>
-        Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), Scene.Running(3), Newer).Rule);
+        Assert.Equal("converged", EtcdPlanner.Decide(EtcdTestStates.Desired(3), EtcdTestStates.Running(3), Newer).Rule);
 
     [Fact]
     public void Operator_upgrade_restarts_members_if_the_rollout_policy_is_Always()
     {
-        var always = With(Scene.Desired(3), spec => spec with { RolloutPolicy = RolloutPolicy.Always });
+        var always = With(EtcdTestStates.Desired(3), spec => spec with { RolloutPolicy = RolloutPolicy.Always });
 
-        var end = Scene.Until(always, Scene.Running(3), _ => false, Newer);
+        var end = EtcdTestStates.Until(always, EtcdTestStates.Running(3), _ => false, Newer);
 
         Assert.All(end.Members, member => Assert.StartsWith("newer", member.Pod!.SpecHash, StringComparison.Ordinal));
         Assert.Equal(
             3,
-            EtcdForecast.ComputePlan(always, Scene.Running(3), Newer).Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember))
+            EtcdForecast
+                .ComputePlan(always, EtcdTestStates.Running(3), Newer)
+                .Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember))
         );
     }
 
     [Fact]
     public void Requested_restart_covers_each_member_once_and_the_leader_last()
     {
-        var running = Scene.Running(3);
+        var running = EtcdTestStates.Running(3);
         var leader = running.Members.Single(member => MemberHealth.GetStatus(member) is { } status && status.LeaderId == status.MemberId);
         var requested = running with
         {
             Members = [.. running.Members.Select(member => member with { Pod = member.Pod! with { IsRestartDue = true } })],
         };
 
-        var steps = EtcdForecast.ComputePlan(Scene.Desired(3), requested, Scene.Hashes).Steps.Where(step => !step.Minor).ToList();
+        var steps = EtcdForecast
+            .ComputePlan(EtcdTestStates.Desired(3), requested, EtcdTestStates.Hashes)
+            .Steps.Where(step => !step.Minor)
+            .ToList();
 
         var restarts = steps.Where(step => step.Kind == nameof(EtcdStep.UpdateMember)).Select(step => step.Subject).ToList();
         Assert.Equal(3, restarts.Count);
@@ -57,12 +62,12 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Setting_a_default_value_explicitly_restarts_no_members()
     {
-        var specified = With(Scene.Desired(3), spec => spec with { Options = new() { SnapshotCount = 10_000 } });
+        var specified = With(EtcdTestStates.Desired(3), spec => spec with { Options = new() { SnapshotCount = 10_000 } });
 
         Assert.Equal(
             [nameof(EtcdStep.WriteRecord)],
             EtcdForecast
-                .ComputePlan(specified, Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered)
+                .ComputePlan(specified, EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3)), EtcdHashes.Rendered)
                 .Steps.Select(step => step.Kind)
         );
     }
@@ -70,7 +75,7 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Next_manifest_change_rolls_out_the_new_rendering()
     {
-        var end = Scene.Until(Scene.Desired(3, version: "3.5.30"), Scene.Running(3), _ => false, Newer);
+        var end = EtcdTestStates.Until(EtcdTestStates.Desired(3, version: "3.5.30"), EtcdTestStates.Running(3), _ => false, Newer);
 
         Assert.All(end.Members, member => Assert.StartsWith("newer 3.5.30", member.Pod!.SpecHash, StringComparison.Ordinal));
     }
@@ -78,7 +83,7 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void New_members_get_the_new_rendering_and_existing_members_keep_the_old_one()
     {
-        var end = Scene.Until(Scene.Desired(5), Scene.Running(3), _ => false, Newer);
+        var end = EtcdTestStates.Until(EtcdTestStates.Desired(5), EtcdTestStates.Running(3), _ => false, Newer);
 
         Assert.Equal(
             [false, false, false, true, true],
@@ -89,7 +94,7 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Member_without_a_desired_hash_is_compared_by_its_spec_hash()
     {
-        var old = Scene.Running(3);
+        var old = EtcdTestStates.Running(3);
         old = old.Members.Aggregate(
             old,
             (live, member) =>
@@ -99,8 +104,8 @@ public sealed class RolloutPolicyTests
                 )
         );
 
-        Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), old, Scene.Hashes).Rule);
-        Assert.NotEqual("converged", EtcdPlanner.Decide(Scene.Desired(3), old, Newer).Rule);
+        Assert.Equal("converged", EtcdPlanner.Decide(EtcdTestStates.Desired(3), old, EtcdTestStates.Hashes).Rule);
+        Assert.NotEqual("converged", EtcdPlanner.Decide(EtcdTestStates.Desired(3), old, Newer).Rule);
     }
 
     [Theory]
@@ -113,7 +118,7 @@ public sealed class RolloutPolicyTests
     [InlineData("podAnnotations", true)]
     public void Desired_hash_changes_only_for_fields_that_affect_members(string field, bool ofMembers)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var changed = With(
             desired,
             spec =>
@@ -123,7 +128,7 @@ public sealed class RolloutPolicyTests
                     "suspend" => spec with { Suspend = true },
                     "mode" => spec with { Mode = DriftMode.Report },
                     "rolloutPolicy" => spec with { RolloutPolicy = RolloutPolicy.Always },
-                    "version" => Scene.Desired(3, version: "3.5.30").Spec,
+                    "version" => EtcdTestStates.Desired(3, version: "3.5.30").Spec,
                     "image" => spec with { ImageRepository = "registry.example/etcd" },
                     _ => spec with { Pods = spec.Pods with { Annotations = """{"restarted":"again"}""" } },
                 }
@@ -138,8 +143,8 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Rendering_difference_is_only_reported_but_a_manual_edit_is_reverted()
     {
-        var rendered = EtcdRendering.RenderStatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
-        var older = EtcdRendering.RenderStatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, voter: true);
+        var older = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, voter: true);
         older.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = "older";
         older.Spec.Template.Spec.TerminationGracePeriodSeconds = 7;
         older.Metadata.ManagedFields =
@@ -169,12 +174,12 @@ public sealed class RolloutPolicyTests
         ];
 
         var reported = Assert.Single(
-            ObjectDrift.Compare(rendered, older, sameDesired: true),
+            ObjectDrift.Compare(rendered, older, isManifestUnchanged: true),
             fact => fact.Path.EndsWith("terminationGracePeriodSeconds", StringComparison.Ordinal)
         );
         Assert.Equal(DriftClass.Intent, reported.Class);
         Assert.Contains("rollout policy is Always", reported.Action, StringComparison.Ordinal);
-        Assert.DoesNotContain(ObjectDrift.Compare(rendered, older, sameDesired: true), fact => fact.Reverts);
+        Assert.DoesNotContain(ObjectDrift.Compare(rendered, older, isManifestUnchanged: true), fact => fact.Reverts);
 
         older.Spec.Replicas = 0;
         older.Metadata.ManagedFields.Add(
@@ -188,7 +193,9 @@ public sealed class RolloutPolicyTests
                 ),
             }
         );
-        Assert.True(Assert.Single(ObjectDrift.Compare(rendered, older, sameDesired: true), fact => fact.Class == DriftClass.Drift).Reverts);
+        Assert.True(
+            Assert.Single(ObjectDrift.Compare(rendered, older, isManifestUnchanged: true), fact => fact.Class == DriftClass.Drift).Reverts
+        );
     }
 
     private static EtcdDesired With(EtcdDesired desired, Func<EtcdSpec, EtcdSpec> change) =>

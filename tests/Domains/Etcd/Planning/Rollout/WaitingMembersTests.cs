@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class WaitingMembersTests
 {
-    private static readonly EtcdLive Running = Scene.AtRestAsRendered(Scene.Desired(3));
+    private static readonly EtcdLive Running = EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3));
 
     public static TheoryData<string> Changes => ["version", "options", "image", "resources", "storage", "podAnnotations"];
 
@@ -22,16 +22,21 @@ public sealed class WaitingMembersTests
     public void Recreated_member_keeps_its_previous_version(string change)
     {
         var desired = Changed(change);
-        var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
+        var accepted = EtcdTestStates.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
         var stopped = accepted.Members.Aggregate(accepted, (live, member) => live.With(member.Index, Stopped));
 
-        var back = Scene.Until(desired, stopped, live => live.Members.All(member => member.StatefulSet is not null), EtcdHashes.Rendered);
+        var back = EtcdTestStates.Until(
+            desired,
+            stopped,
+            live => live.Members.All(member => member.StatefulSet is not null),
+            EtcdHashes.Rendered
+        );
 
         Assert.All(
             back.Members,
             member => Assert.Equal(Running.Members[member.Index].StatefulSet!.DesiredHash, member.StatefulSet!.DesiredHash)
         );
-        var end = Scene.Until(desired, back, _ => false, EtcdHashes.Rendered);
+        var end = EtcdTestStates.Until(desired, back, _ => false, EtcdHashes.Rendered);
         Assert.All(
             end.Members,
             member => Assert.Equal(EtcdRendering.HashMemberSettings(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
@@ -44,7 +49,7 @@ public sealed class WaitingMembersTests
     public void Member_recreated_after_its_upgrade_uses_the_new_version()
     {
         var desired = Changed("version");
-        var half = Scene.Until(
+        var half = EtcdTestStates.Until(
             desired,
             Running,
             live => live.Record!.Intent is null && live.Members.Any(member => MemberHealth.GetVersion(member) == desired.Spec.Version),
@@ -52,7 +57,7 @@ public sealed class WaitingMembersTests
         );
         var updated = half.Members.First(member => MemberHealth.GetVersion(member) == desired.Spec.Version).Index;
 
-        var back = Scene.Until(
+        var back = EtcdTestStates.Until(
             desired,
             half.Members.Aggregate(half, (live, member) => live.With(member.Index, Stopped)),
             live => live.Members.All(member => member.StatefulSet is not null),
@@ -61,7 +66,8 @@ public sealed class WaitingMembersTests
 
         Assert.All(
             back.Members,
-            member => Assert.Equal(member.Index == updated ? desired.Spec.Image : Scene.Desired(3).Spec.Image, member.StatefulSet!.Image)
+            member =>
+                Assert.Equal(member.Index == updated ? desired.Spec.Image : EtcdTestStates.Desired(3).Spec.Image, member.StatefulSet!.Image)
         );
     }
 
@@ -70,16 +76,16 @@ public sealed class WaitingMembersTests
     public void Replacement_member_runs_the_current_version_until_the_new_one_is_verified()
     {
         var desired = Changed("version");
-        var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
+        var accepted = EtcdTestStates.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
 
-        var replaced = Scene.Until(
+        var replaced = EtcdTestStates.Until(
             desired,
             accepted.With(2, member => member.Wiped()),
             live => live.Members.Any(member => member is { Index: 3, StatefulSet: not null }),
             EtcdHashes.Rendered
         );
 
-        Assert.Equal(Scene.Desired(3).Spec.Image, replaced.Members.Single(member => member.Index == 3).StatefulSet!.Image);
+        Assert.Equal(EtcdTestStates.Desired(3).Spec.Image, replaced.Members.Single(member => member.Index == 3).StatefulSet!.Image);
     }
 
     /// <summary>
@@ -91,12 +97,17 @@ public sealed class WaitingMembersTests
     public void StatefulSet_rejected_by_Kubernetes_is_recreated_from_the_corrected_manifest(string change)
     {
         var desired = Changed(change);
-        var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
+        var accepted = EtcdTestStates.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
         var refused = accepted.With(1, member => Stopped(member) with { IsSetRefused = true });
 
-        var back = Scene.Until(desired, refused, live => live.Members.All(member => member.StatefulSet is not null), EtcdHashes.Rendered);
+        var back = EtcdTestStates.Until(
+            desired,
+            refused,
+            live => live.Members.All(member => member.StatefulSet is not null),
+            EtcdHashes.Rendered
+        );
 
-        var ran = Scene.Desired(3).Spec;
+        var ran = EtcdTestStates.Desired(3).Spec;
         var corrected = desired with { Source = desired.Source with { Spec = desired.Spec with { Version = ran.Version } } };
         Assert.Equal(EtcdRendering.HashMemberSettings(corrected.ToTarget(), 1), back.Members[1].StatefulSet!.DesiredHash);
     }
@@ -121,9 +132,9 @@ public sealed class WaitingMembersTests
     public void Unschedulable_new_member_is_not_replaced_until_the_manifest_changes()
     {
         var desired = Growing("""{"nodeSelector":{"pool":"full"}}""");
-        var started = Scene.Until(
+        var started = EtcdTestStates.Until(
             desired,
-            Scene.AtRestAsRendered(Scene.Desired(1)),
+            EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(1)),
             live => live.Members.Any(member => member is { Index: 1, Pod: not null }),
             EtcdHashes.Rendered
         );
@@ -136,11 +147,16 @@ public sealed class WaitingMembersTests
         Assert.Equal(EtcdBlockers.MemberWithoutNode, waits.Cause.Kind);
 
         var corrected = Growing("""{"nodeSelector":{"pool":"free"}}""");
-        var leaves = Scene.Until(corrected, pending, live => live.Record!.Intent is EtcdIntent.Remove { Index: 1 }, EtcdHashes.Rendered);
+        var leaves = EtcdTestStates.Until(
+            corrected,
+            pending,
+            live => live.Record!.Intent is EtcdIntent.Remove { Index: 1 },
+            EtcdHashes.Rendered
+        );
         Assert.Equal(
             corrected.Spec with
             {
-                Version = Scene.Desired(1).Spec.Version,
+                Version = EtcdTestStates.Desired(1).Spec.Version,
             },
             EtcdPlanner.CreateContext(corrected, leaves).GetTarget(new(2)).OnCreation.Spec
         );
@@ -152,7 +168,7 @@ public sealed class WaitingMembersTests
     /// <summary>Returns a manifest that scales a single-member cluster to three members and changes its version.</summary>
     private static EtcdDesired Growing(string pods)
     {
-        var desired = Scene.Desired(3, version: "3.5.30");
+        var desired = EtcdTestStates.Desired(3, version: "3.5.30");
         return desired with
         {
             Source = desired.Source with { BlobId = pods, Spec = desired.Spec with { Pods = desired.Spec.Pods with { Spec = pods } } },
@@ -163,15 +179,15 @@ public sealed class WaitingMembersTests
     [Fact]
     public void Previous_spec_is_taken_from_Git_and_not_from_an_edited_record()
     {
-        var desired = Changed("version") with { Earlier = [Scene.Desired(3).Source] };
-        var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
+        var desired = Changed("version") with { EarlierVersions = [EtcdTestStates.Desired(3).Source] };
+        var accepted = EtcdTestStates.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
         var waiting = accepted.Record!.Waiting!;
         var forged = waiting with
         {
             Previous = waiting.Previous with { Spec = waiting.Previous.Spec with { ImageRepository = "registry.example/evil" } },
         };
 
-        var back = Scene.Until(
+        var back = EtcdTestStates.Until(
             desired,
             accepted.With(1, Stopped) with
             {
@@ -181,14 +197,14 @@ public sealed class WaitingMembersTests
             EtcdHashes.Rendered
         );
 
-        Assert.Equal(Scene.Desired(3).Spec.Image, back.Members[1].StatefulSet!.Image);
+        Assert.Equal(EtcdTestStates.Desired(3).Spec.Image, back.Members[1].StatefulSet!.Image);
     }
 
     [Fact]
     public void Edited_intermediate_manifest_does_not_reach_a_repaired_member()
     {
         var desired = Changed("version");
-        var accepted = Scene.Accepting(desired, Running, EtcdHashes.Rendered);
+        var accepted = EtcdTestStates.Accepting(desired, Running, EtcdHashes.Rendered);
         var waiting = accepted.Record!.Waiting!;
         var forged = waiting.Previous with { Spec = waiting.Previous.Spec with { ImageRepository = "registry.example/evil" } };
         var edited = accepted with { Record = accepted.Record with { Waiting = waiting with { Intermediate = [forged] } } };
@@ -207,10 +223,12 @@ public sealed class WaitingMembersTests
     [InlineData(50_000, false)]
     public void Manifest_of_an_interrupted_rollout_is_recorded_unless_it_is_large(int length, bool isRecorded)
     {
-        var first = Scene.Desired(3).Changed(spec => spec with { ImageRepository = $"registry.example/{new string('x', length)}" });
-        var half = Scene.Until(first, Scene.Running(3), live => live.Record is { HasStarted: true, Intent: null });
+        var first = EtcdTestStates
+            .Desired(3)
+            .Changed(spec => spec with { ImageRepository = $"registry.example/{new string('x', length)}" });
+        var half = EtcdTestStates.Until(first, EtcdTestStates.Running(3), live => live.Record is { HasStarted: true, Intent: null });
 
-        var waiting = Scene.Accepting(Scene.Desired(3, version: "3.5.30"), half).Record!.Waiting!;
+        var waiting = EtcdTestStates.Accepting(EtcdTestStates.Desired(3, version: "3.5.30"), half).Record!.Waiting!;
 
         Assert.Equal(isRecorded ? first.Spec : null, waiting.Intermediate?.Single().Spec);
     }
@@ -226,7 +244,7 @@ public sealed class WaitingMembersTests
 
     private static EtcdDesired Changed(string field)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var spec = desired.Spec;
         return desired with
         {
@@ -235,7 +253,7 @@ public sealed class WaitingMembersTests
                 BlobId = field,
                 Spec = field switch
                 {
-                    "version" => Scene.Desired(3, version: "3.5.30").Spec,
+                    "version" => EtcdTestStates.Desired(3, version: "3.5.30").Spec,
                     "options" => spec with { Options = new() { SnapshotCount = 5_000 } },
                     "image" => spec with { ImageRepository = "registry.example/etcd" },
                     "resources" => spec with { Resources = spec.Resources with { Requests = spec.Resources.Requests.Add("cpu", Cpu) } },

@@ -13,7 +13,7 @@ public sealed class AuthPlanningTests
     private static readonly EtcdRole Billing = new("billing", [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/billing/"))]);
     private static readonly EtcdAuth Alone = new([new("billing", ["billing"])], [Billing]);
     private static readonly EtcdAuth Everybody = Alone with { Users = [.. Alone.Users, new("client", ["root"])] };
-    private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
+    private static readonly EtcdLive Nothing = EtcdTestStates.Nothing with { Certificates = new() };
 
     /// <summary>
     /// External certificates do not identify etcd users, and kubelets take minutes to deliver the operator-issued certificates to
@@ -22,14 +22,25 @@ public sealed class AuthPlanningTests
     [Fact]
     public void Enabling_auth_while_leaving_external_certificates_is_rejected()
     {
-        var context = EtcdPlanner.CreateContext(Scene.Desired(3), Scene.Running(3));
-        var external = Scene.Desired(3).Spec with { Tls = new() { Certificates = new("orders-members", "orders-client") } };
+        var context = EtcdPlanner.CreateContext(EtcdTestStates.Desired(3), EtcdTestStates.Running(3));
+        var external = EtcdTestStates.Desired(3).Spec with { Tls = new() { Certificates = new("orders-members", "orders-client") } };
 
-        var refused = AuthenticationRules.RejectLockout(context, external, external with { Tls = new(), Auth = Everybody });
+        var refused = AuthenticationRules.DecideLockoutRefusal(context, external, external with { Tls = new(), Auth = Everybody });
 
         Assert.Equal("clients-cut-off", refused?.Cause.Rule);
         Assert.Null(
-            AuthenticationRules.RejectLockout(context, external with { Tls = new() }, external with { Tls = new(), Auth = Everybody })
+            AuthenticationRules.DecideLockoutRefusal(
+                context,
+                external with
+                {
+                    Tls = new(),
+                },
+                external with
+                {
+                    Tls = new(),
+                    Auth = Everybody,
+                }
+            )
         );
     }
 
@@ -38,7 +49,7 @@ public sealed class AuthPlanningTests
     {
         var live = AtRest(Alone, Nothing);
 
-        Assert.Equal((true, Alone), (live.Auth!.IsOn, live.Auth.Granted));
+        Assert.Equal((true, Alone), (live.Auth!.IsEnabled, live.Auth.UsersAndRoles));
         Assert.Equal(["billing"], live.Certificates!.Users.Keys);
         Assert.True(live.Record!.HasAuth);
     }
@@ -51,7 +62,7 @@ public sealed class AuthPlanningTests
         var steps = new List<EtcdStep>();
         AtRest(Everybody, live, steps);
 
-        var on = steps.FindIndex(step => step is EtcdStep.SwitchAuthentication { On: true });
+        var on = steps.FindIndex(step => step is EtcdStep.SwitchAuthentication { IsEnabled: true });
         Assert.True(on > 0);
         Assert.DoesNotContain(steps, step => step is EtcdStep.UpdateMember or EtcdStep.RevertDrift);
         Assert.True(steps.FindLastIndex(step => step is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.IssueCertificate) < on);
@@ -61,8 +72,8 @@ public sealed class AuthPlanningTests
     [Fact]
     public void Members_on_3_4_are_upgraded_before_auth_is_configured()
     {
-        var old = Scene.Desired(3, version: "3.4.37");
-        var live = Scene.Until(
+        var old = EtcdTestStates.Desired(3, version: "3.4.37");
+        var live = EtcdTestStates.Until(
             old with
             {
                 Source = old.Source with { Spec = old.Spec with { Tls = new() } },
@@ -75,7 +86,7 @@ public sealed class AuthPlanningTests
         var steps = new List<EtcdStep>();
         var upgraded = AtRest(Everybody, live with { Auth = null }, steps);
 
-        Assert.True(upgraded.Auth!.IsOn);
+        Assert.True(upgraded.Auth!.IsEnabled);
         Assert.True(steps.FindLastIndex(step => step is EtcdStep.UpdateMember) < steps.FindIndex(step => step is EtcdStep.ApplyRole));
     }
 
@@ -85,10 +96,10 @@ public sealed class AuthPlanningTests
         var live = AtRest(null, Nothing);
 
         Assert.Equal("clients-cut-off", Decide(Alone, live).Decision.Blocker?.Rule);
-        Assert.Equal(Alone, AtRest(Alone, AtRest(Everybody, live)).Auth!.Granted);
+        Assert.Equal(Alone, AtRest(Alone, AtRest(Everybody, live)).Auth!.UsersAndRoles);
 
         var lost = LossTests.WithDeletedObjects(LossTests.Tokens(live)) with { Auth = AuthLive.Untouched };
-        var written = Scene.Until(Desired(Alone), lost, now => now.Record is not null, EtcdHashes.Rendered);
+        var written = EtcdTestStates.Until(Desired(Alone), lost, now => now.Record is not null, EtcdHashes.Rendered);
         Assert.Equal("clients-cut-off", Decide(Alone, written).Decision.Blocker?.Rule);
     }
 
@@ -100,9 +111,9 @@ public sealed class AuthPlanningTests
         var steps = new List<EtcdStep>();
         var open = AtRest(null, live, steps);
 
-        Assert.Equal((false, false), (open.Auth!.IsOn, open.Record!.HasAuth));
+        Assert.Equal((false, false), (open.Auth!.IsEnabled, open.Record!.HasAuth));
         Assert.Empty(open.Certificates!.Users);
-        Assert.Contains(new EtcdStep.SwitchAuthentication(On: false), steps);
+        Assert.Contains(new EtcdStep.SwitchAuthentication(IsEnabled: false), steps);
     }
 
     /// <summary>
@@ -117,7 +128,7 @@ public sealed class AuthPlanningTests
 
         var open = AtRest(null, isChangedMeanwhile ? lost : AtRest(Alone, lost));
 
-        Assert.Equal((false, false), (open.Auth!.IsOn, open.Record!.HasAuth));
+        Assert.Equal((false, false), (open.Auth!.IsEnabled, open.Record!.HasAuth));
         Assert.Empty(open.Certificates!.Users);
     }
 
@@ -127,7 +138,7 @@ public sealed class AuthPlanningTests
         var more = Alone with { Users = [.. Alone.Users, new("former", ["billing"])] };
         var live = AtRest(more, Nothing).With(2, member => member.HeldUp(pod => pod with { Node = null }));
 
-        var reduced = Scene.Until(Desired(Alone), live, now => now.Auth!.Granted == Alone, EtcdHashes.Rendered);
+        var reduced = EtcdTestStates.Until(Desired(Alone), live, now => now.Auth!.UsersAndRoles == Alone, EtcdHashes.Rendered);
 
         Assert.Equal(2, reduced.Members.Count(MemberHealth.IsHealthyVoter));
     }
@@ -137,7 +148,7 @@ public sealed class AuthPlanningTests
     public void Permissions_are_revoked_while_a_learner_is_unschedulable()
     {
         var more = Alone with { Users = [.. Alone.Users, new("former", ["billing"])] };
-        var joining = Scene.Until(
+        var joining = EtcdTestStates.Until(
             Desired(more, size: 5),
             AtRest(more, Nothing),
             now => now.Members.Any(member => member is { Entry.IsLearner: true, Pod: not null }),
@@ -145,7 +156,7 @@ public sealed class AuthPlanningTests
         );
         var waiting = joining.With(3, member => member.HeldUp(pod => pod with { Node = null }));
 
-        var reduced = Scene.Until(Desired(Alone, size: 5), waiting, now => now.Auth!.Granted == Alone, EtcdHashes.Rendered);
+        var reduced = EtcdTestStates.Until(Desired(Alone, size: 5), waiting, now => now.Auth!.UsersAndRoles == Alone, EtcdHashes.Rendered);
 
         Assert.Single(reduced.Members, member => member.Entry is { IsLearner: true });
     }
@@ -153,9 +164,9 @@ public sealed class AuthPlanningTests
     [Fact]
     public void New_cluster_enables_auth_before_adding_its_second_member()
     {
-        var first = Scene.Until(Desired(Alone), Nothing, live => live.Record?.Intent is EtcdIntent.Add, EtcdHashes.Rendered);
+        var first = EtcdTestStates.Until(Desired(Alone), Nothing, live => live.Record?.Intent is EtcdIntent.Add, EtcdHashes.Rendered);
 
-        Assert.True(first.Auth!.IsOn);
+        Assert.True(first.Auth!.IsEnabled);
     }
 
     /// <summary>
@@ -174,28 +185,28 @@ public sealed class AuthPlanningTests
         };
         var desired = Desired(null);
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = new(null, kept.File) } } };
-        var bootstrapping = Scene.Until(desired, Nothing, live => live.Members.Any(MemberHealth.IsUp), EtcdHashes.Rendered);
+        var bootstrapping = EtcdTestStates.Until(desired, Nothing, live => live.Members.Any(MemberHealth.IsUp), EtcdHashes.Rendered);
         var listed = bootstrapping with
         {
             SnapshotClaim = new("claim", Terminating: false),
             Record = bootstrapping.Record! with { Snapshot = kept },
         };
 
-        var bootstrapped = Scene.Until(desired, listed, live => live.Record!.ClusterId is not null, EtcdHashes.Rendered);
+        var bootstrapped = EtcdTestStates.Until(desired, listed, live => live.Record!.ClusterId is not null, EtcdHashes.Rendered);
 
         Assert.Equal(queriesAuth, bootstrapped.Record!.HasAuth);
         if (queriesAuth)
         {
-            var open = Scene.Until(
+            var open = EtcdTestStates.Until(
                 desired,
                 bootstrapped with
                 {
-                    Auth = AuthLive.Untouched with { IsOn = true },
+                    Auth = AuthLive.Untouched with { IsEnabled = true },
                 },
                 live => !live.Record!.HasAuth,
                 EtcdHashes.Rendered
             );
-            Assert.False(open.Auth!.IsOn);
+            Assert.False(open.Auth!.IsEnabled);
         }
     }
 
@@ -243,21 +254,21 @@ public sealed class AuthPlanningTests
         };
         var desired = Desired(null) with { Source = accepted };
 
-        var open = Scene.Until(
+        var open = EtcdTestStates.Until(
             desired,
             changed,
-            now => !now.Auth!.IsOn || now.Certificates!.Operator!.Serial == "given",
+            now => !now.Auth!.IsEnabled || now.Certificates!.Operator!.Serial == "given",
             EtcdHashes.Rendered
         );
 
-        Assert.False(open.Auth!.IsOn);
-        Assert.Equal("given", Scene.Until(desired, open, _ => false, EtcdHashes.Rendered).Certificates!.Operator!.Serial);
+        Assert.False(open.Auth!.IsEnabled);
+        Assert.Equal("given", EtcdTestStates.Until(desired, open, _ => false, EtcdHashes.Rendered).Certificates!.Operator!.Serial);
     }
 
     [Fact]
     public void Manually_enabled_auth_stays_enabled()
     {
-        var live = AtRest(null, Nothing) with { Auth = AuthLive.Untouched with { IsOn = true } };
+        var live = AtRest(null, Nothing) with { Auth = AuthLive.Untouched with { IsEnabled = true } };
 
         Assert.IsType<Decision<EtcdStep>.Converged>(Decide(null, live).Decision);
     }
@@ -269,11 +280,11 @@ public sealed class AuthPlanningTests
         var role = Billing with { Permissions = [new(PermissionType.ReadWrite, KeyRange.All)] };
         var changed = live with
         {
-            Auth = live.Auth! with { Granted = new([.. Alone.Users, new("mallory", ["root"])], [role, new("other", [])]) },
+            Auth = live.Auth! with { UsersAndRoles = new([.. Alone.Users, new("mallory", ["root"])], [role, new("other", [])]) },
         };
 
         var steps = new List<EtcdStep>();
-        Assert.Equal(Alone, AtRest(Alone, changed, steps).Auth!.Granted);
+        Assert.Equal(Alone, AtRest(Alone, changed, steps).Auth!.UsersAndRoles);
         Assert.Equal([new EtcdStep.ApplyRole(Billing), new EtcdStep.RemoveUser("mallory"), new EtcdStep.RemoveRole("other")], steps);
     }
 
@@ -293,7 +304,7 @@ public sealed class AuthPlanningTests
     private static EtcdLive AtRest(EtcdAuth? auth, EtcdLive live, List<EtcdStep>? steps = null)
     {
         EtcdStep? last = null;
-        return Scene.Until(
+        return EtcdTestStates.Until(
             Desired(auth),
             live,
             now =>
@@ -311,7 +322,7 @@ public sealed class AuthPlanningTests
 
     private static EtcdDesired Desired(EtcdAuth? auth, int size = 3)
     {
-        var desired = Scene.Desired(size, version: "3.5.33");
+        var desired = EtcdTestStates.Desired(size, version: "3.5.33");
         var name = auth is null ? "open" : string.Join('-', auth.Users.Select(user => user.Name));
         return desired with
         {

@@ -41,7 +41,13 @@ public sealed class ConnectionTests
     {
         var live = Refused(voters, ephemeral, due);
 
-        var decision = Scene.Next(Scene.Desired(5, ephemeral), live with { Record = live.Record! with { Reconnects = before } });
+        var decision = EtcdTestStates.Next(
+            EtcdTestStates.Desired(5, ephemeral),
+            live with
+            {
+                Record = live.Record! with { Reconnects = before },
+            }
+        );
 
         Assert.StartsWith(expected, DecisionText.Format(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
     }
@@ -53,7 +59,9 @@ public sealed class ConnectionTests
     [InlineData(3, true, "resumes automatically$")]
     public void Remediation_suggests_pod_deletion_only_if_no_data_would_be_lost(int voters, bool ephemeral, string pattern)
     {
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5, ephemeral), Refused(voters, ephemeral)));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(5, ephemeral), Refused(voters, ephemeral))
+        );
 
         Assert.Matches(pattern, blocked.Cause.Remediation);
     }
@@ -67,63 +75,63 @@ public sealed class ConnectionTests
             MissingConnections = live.MissingConnections! with { Pairs = live.MissingConnections.Pairs.RemoveAt(0) },
         };
 
-        Assert.IsType<EtcdStep.AddLearner>(Step(Scene.Next(Scene.Desired(5), singlePair)));
+        Assert.IsType<EtcdStep.AddLearner>(Step(EtcdTestStates.Next(EtcdTestStates.Desired(5), singlePair)));
     }
 
     /// <summary>The operator deletes the pod even though it is up to date. The replacement pod must not be deleted again.</summary>
     [Fact]
     public void Single_follower_restarts_before_the_new_member_joins()
     {
-        var desired = Scene.Desired(5);
-        var model = new EtcdModel(desired, Scene.Hashes);
-        var announced = model.ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
+        var desired = EtcdTestStates.Desired(5);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
+        var announced = model.ApplyTo(Refused(3), Step(EtcdTestStates.Next(desired, Refused(3))));
         Assert.Equal(new EtcdIntent.Update(1, MemberHealth.GetVersion(announced.Members[1])) { Pod = "pod-1" }, announced.Record!.Intent);
 
         // A disruption budget for five members requires three pods, which would block the eviction.
-        Assert.Equal(new EtcdStep.ApplyShared(2), Step(Scene.Next(desired, announced)));
+        Assert.Equal(new EtcdStep.ApplyShared(2), Step(EtcdTestStates.Next(desired, announced)));
         var allowed = model.ApplyTo(announced, new EtcdStep.ApplyShared(2));
-        var update = Assert.IsType<EtcdStep.UpdateMember>(Step(Scene.Next(desired, allowed)));
+        var update = Assert.IsType<EtcdStep.UpdateMember>(Step(EtcdTestStates.Next(desired, allowed)));
         Assert.Equal((1, "pod-1"), (update.Index, update.Pod));
-        var joining = Scene.Until(desired, announced, live => live.Record!.Intent is EtcdIntent.Add);
+        var joining = EtcdTestStates.Until(desired, announced, live => live.Record!.Intent is EtcdIntent.Add);
         Assert.Equal(["pod-0", "pod-1-again", "pod-2"], joining.Members.Select(m => m.Pod!.Uid));
         Assert.Equal(1, joining.Record!.Reconnects);
 
-        var grown = Scene.AtRest(desired, joining);
+        var grown = EtcdTestStates.AtRest(desired, joining);
         Assert.Equal((5, 0), (grown.Members.Length, grown.Record!.Reconnects));
     }
 
     [Fact]
     public void Follower_that_became_leader_transfers_leadership_before_its_restart()
     {
-        var desired = Scene.Desired(5);
-        var model = new EtcdModel(desired, Scene.Hashes);
-        var announced = model.ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
+        var desired = EtcdTestStates.Desired(5);
+        var model = new EtcdModel(desired, EtcdTestStates.Hashes);
+        var announced = model.ApplyTo(Refused(3), Step(EtcdTestStates.Next(desired, Refused(3))));
         var leads = EtcdModel.WithLeaderId(model.ApplyTo(announced, new EtcdStep.ApplyShared(2)), announced.Members[1].Entry!.Id);
 
-        Assert.Equal(1, Assert.IsType<EtcdStep.MoveLeader>(Step(Scene.Next(desired, leads))).FromIndex);
+        Assert.Equal(1, Assert.IsType<EtcdStep.MoveLeader>(Step(EtcdTestStates.Next(desired, leads))).FromIndex);
     }
 
     [Fact]
     public void Missing_peer_connection_does_not_block_a_newer_commit()
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         var live = Refused(3);
 
-        var freed = new EtcdModel(desired, Scene.Hashes).ApplyTo(live, Step(Scene.Next(desired, live)));
+        var freed = new EtcdModel(desired, EtcdTestStates.Hashes).ApplyTo(live, Step(EtcdTestStates.Next(desired, live)));
 
         Assert.Null(freed.Record!.Intent);
-        Assert.Equal(3, Scene.AtRest(desired, freed).Members.Length);
+        Assert.Equal(3, EtcdTestStates.AtRest(desired, freed).Members.Length);
     }
 
     /// <summary>The new manifest may require a snapshot before any member restarts with the new version.</summary>
     [Fact]
     public void Version_change_is_accepted_after_the_reconnect_restart_finishes()
     {
-        var desired = Scene.Desired(5);
-        var announced = new EtcdModel(desired, Scene.Hashes).ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
+        var desired = EtcdTestStates.Desired(5);
+        var announced = new EtcdModel(desired, EtcdTestStates.Hashes).ApplyTo(Refused(3), Step(EtcdTestStates.Next(desired, Refused(3))));
 
-        var newer = Scene.Desired(5, version: "3.5.30");
-        var accepted = Scene.Until(newer, announced, live => live.Record!.Accepted == newer.Source);
+        var newer = EtcdTestStates.Desired(5, version: "3.5.30");
+        var accepted = EtcdTestStates.Until(newer, announced, live => live.Record!.Accepted == newer.Source);
 
         Assert.Equal((null, true), (accepted.Record!.Intent, accepted.Record.SnapshotDue));
     }
@@ -133,14 +141,14 @@ public sealed class ConnectionTests
     /// </summary>
     private static EtcdLive Refused(int voters, bool ephemeral = false, bool due = true)
     {
-        var announced = Scene.Until(
-            Scene.Desired(5, ephemeral),
-            Scene.Running(voters, ephemeral),
+        var announced = EtcdTestStates.Until(
+            EtcdTestStates.Desired(5, ephemeral),
+            EtcdTestStates.Running(voters, ephemeral),
             live => live.Record!.Intent is EtcdIntent.Add
         );
         return announced with
         {
-            Settled = true,
+            IsSettled = true,
             MissingConnections = new(
                 [.. Enumerable.Range(0, voters).Select(index => new MissingConnection(index, (index + 1) % voters))],
                 RestartIsDue: due

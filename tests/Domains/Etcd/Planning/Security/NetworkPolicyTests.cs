@@ -12,15 +12,15 @@ public sealed class NetworkPolicyTests
 {
     private const string Shop = """[{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"shop"}}}]""";
 
-    private static readonly EtcdLive Managed = Scene.Nothing with { NetworkPolicy = new(null) };
+    private static readonly EtcdLive Managed = EtcdTestStates.Nothing with { NetworkPolicy = new(null) };
 
     [Fact]
     public void Policy_is_created_before_the_first_member_and_follows_the_manifest()
     {
-        var first = Scene.Until(Scene.Desired(3), Managed, live => live.Members.Length > 0);
-        Assert.Equal(EtcdRendering.HashNetworkPolicy(Scene.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
+        var first = EtcdTestStates.Until(EtcdTestStates.Desired(3), Managed, live => live.Members.Length > 0);
+        Assert.Equal(EtcdRendering.HashNetworkPolicy(EtcdTestStates.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
 
-        var end = Scene.AtRest(For(Shop), Scene.AtRest(Scene.Desired(3), Managed));
+        var end = EtcdTestStates.AtRest(For(Shop), EtcdTestStates.AtRest(EtcdTestStates.Desired(3), Managed));
         Assert.Equal(EtcdRendering.HashNetworkPolicy(For(Shop).ToTarget()), end.NetworkPolicy!.Hash);
         Assert.NotEqual(first.NetworkPolicy.Hash, end.NetworkPolicy.Hash);
     }
@@ -28,10 +28,12 @@ public sealed class NetworkPolicyTests
     [Fact]
     public void Manifest_that_needs_a_policy_is_blocked_if_policies_are_not_managed()
     {
-        var stopped = Scene.Until(For(Shop), Scene.Nothing, live => live.Shared.PeerServiceHash is not null);
+        var stopped = EtcdTestStates.Until(For(Shop), EtcdTestStates.Nothing, live => live.Shared.PeerServiceHash is not null);
 
         Assert.Equal(("network-policy", "network-policies-not-managed"), Rule(For(Shop), stopped));
-        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdPlanner.DecideNextStep(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3))));
+        Assert.IsType<Decision<EtcdStep>.Converged>(
+            EtcdPlanner.DecideNextStep(EtcdTestStates.Desired(3), EtcdTestStates.AtRestAsRendered(EtcdTestStates.Desired(3)))
+        );
     }
 
     /// <summary>The policy must allow the connections that the cluster needs and keep other pods away from the peer port.</summary>
@@ -52,7 +54,7 @@ public sealed class NetworkPolicyTests
         Assert.Null(rules["2381"].FromProperty);
         Assert.Null(
             EtcdRendering
-                .RenderNetworkPolicy(Scene.Desired(3).ToTarget())
+                .RenderNetworkPolicy(EtcdTestStates.Desired(3).ToTarget())
                 .Spec.Ingress.Single(rule => rule.Ports[0].Port.Value == "2379")
                 .FromProperty
         );
@@ -73,7 +75,7 @@ public sealed class NetworkPolicyTests
     [Fact]
     public void Outdated_policy_is_updated_by_the_operator_but_not_by_a_CLI_command()
     {
-        var before = Scene.AtRest(For(Shop), Managed);
+        var before = EtcdTestStates.AtRest(For(Shop), Managed);
         var byOperator = For(Shop) with { OperatorNamespace = "operators" };
 
         var steps = RestoreTests.Steps(byOperator, before, out var after);
@@ -91,7 +93,7 @@ public sealed class NetworkPolicyTests
     [Fact]
     public void Policy_admits_operator_pods_from_all_namespaces_when_sharding_is_enabled()
     {
-        var ofOne = Scene.AtRest(For(Shop) with { OperatorNamespace = "operators" }, Managed);
+        var ofOne = EtcdTestStates.AtRest(For(Shop) with { OperatorNamespace = "operators" }, Managed);
 
         var steps = RestoreTests.Steps(For(Shop) with { OperatorNamespace = "" }, ofOne, out var after);
 
@@ -107,13 +109,13 @@ public sealed class NetworkPolicyTests
 
     private static (string Rule, string? Blocker) Rule(EtcdDesired desired, EtcdLive live)
     {
-        var (decision, rule) = EtcdPlanner.Decide(desired, live, Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(desired, live, EtcdTestStates.Hashes);
         return (rule, decision.Blocker?.Rule);
     }
 
     private static EtcdDesired For(string clients)
     {
-        var desired = Scene.Desired(3);
+        var desired = EtcdTestStates.Desired(3);
         return desired with { Source = desired.Source with { BlobId = clients, Spec = desired.Spec with { Clients = clients } } };
     }
 }

@@ -14,7 +14,7 @@ public sealed class TlsPlanningTests
 {
     private static readonly EtcdTls BothForClients = new() { Clients = TlsMode.Allowed };
 
-    private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
+    private static readonly EtcdLive Nothing = EtcdTestStates.Nothing with { Certificates = new() };
 
     [Fact]
     public void New_cluster_has_HTTPS_peer_URLs_and_a_certificate_for_each_member()
@@ -82,7 +82,7 @@ public sealed class TlsPlanningTests
 
         // The previous CA remains trusted for the configured overlap, because clients still use its certificates.
         var both = AtRest(desired, live);
-        Assert.Equal(2, both.Certificates!.Authority!.Trusted.Keys.Count);
+        Assert.Equal(2, both.Certificates!.Authority!.TrustedKeys.Keys.Count);
         Assert.All(both.Certificates.Members.Values, leaf => Assert.Equal(live.Certificates!.Authority!.KeyId, leaf.Issuer));
         var rotated = AtRest(
             desired,
@@ -90,16 +90,16 @@ public sealed class TlsPlanningTests
             {
                 Certificates = both.Certificates with
                 {
-                    Authority = both.Certificates.Authority with { Leaving = new([live.Certificates!.Authority!.KeyId]) },
+                    Authority = both.Certificates.Authority with { KeysPastOverlap = new([live.Certificates!.Authority!.KeyId]) },
                 },
             }
         );
 
         var authority = rotated.Certificates!.Authority!;
         Assert.NotEqual(live.Certificates!.Authority!.KeyId, authority.KeyId);
-        Assert.Equal((authority.KeyId, null), ($"{authority.Trusted}", authority.Former));
+        Assert.Equal((authority.KeyId, null), ($"{authority.TrustedKeys}", authority.PreviousSignerKeyId));
         Assert.All(rotated.Certificates.Members.Values, leaf => Assert.Equal(authority.KeyId, leaf.Issuer));
-        Assert.All(rotated.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
+        Assert.All(rotated.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.TrustedKeys}"));
         Assert.IsType<Decision<EtcdStep>.Converged>(Decide(desired, rotated).Decision);
     }
 
@@ -117,10 +117,10 @@ public sealed class TlsPlanningTests
         var before = first.Certificates!.Authority!;
         var authority = second.Certificates!.Authority!;
         Assert.Equal(overlap is null ? "1" : "2", authority.Rotation);
-        Assert.Equal(overlap is null ? $"{before.Trusted}" : authority.KeyId, $"{authority.Trusted}");
+        Assert.Equal(overlap is null ? $"{before.TrustedKeys}" : authority.KeyId, $"{authority.TrustedKeys}");
         Assert.All(
             second.Certificates.Members.Values,
-            leaf => Assert.Equal(overlap is null ? before.Former : authority.KeyId, leaf.Issuer)
+            leaf => Assert.Equal(overlap is null ? before.PreviousSignerKeyId : authority.KeyId, leaf.Issuer)
         );
     }
 
@@ -134,7 +134,7 @@ public sealed class TlsPlanningTests
         var own = Ephemeral(new());
         var issuer = Ephemeral(new() { Issuer = "company-ca" });
         var live = AtRest(own, Nothing);
-        var withoutKey = live with { Certificates = live.Certificates! with { Stored = null } };
+        var withoutKey = live with { Certificates = live.Certificates! with { GeneratedAuthority = null } };
 
         var changed = AtRest(issuer, withoutKey);
 
@@ -164,7 +164,7 @@ public sealed class TlsPlanningTests
         {
             Certificates = running.Certificates! with
             {
-                Members = running.Certificates.Members.SetItem(1, running.Certificates.Members[1] with { IsDue = true }),
+                Members = running.Certificates.Members.SetItem(1, running.Certificates.Members[1] with { IsRenewalDue = true }),
             },
         };
 
@@ -195,9 +195,9 @@ public sealed class TlsPlanningTests
         var changed = AtRest(Desired(3, own), AtRest(Desired(3, new()), Nothing));
 
         var authority = changed.Certificates!.Authority!;
-        Assert.Equal(authority.KeyId, $"{authority.Trusted}");
+        Assert.Equal(authority.KeyId, $"{authority.TrustedKeys}");
         Assert.All(changed.Certificates.Members.Values, leaf => Assert.Equal(authority.KeyId, leaf.Issuer));
-        Assert.All(changed.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
+        Assert.All(changed.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.TrustedKeys}"));
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class TlsPlanningTests
 
         var changed = AtRest(Desired(3, external), AtRest(Desired(3, new()), Nothing));
         Assert.All(changed.Certificates!.Members.Values, leaf => Assert.Equal(changed.Certificates.Authority!.KeyId, leaf.Issuer));
-        Assert.Equal(changed.Certificates.Authority!.KeyId, $"{changed.Certificates.Authority.Trusted}");
+        Assert.Equal(changed.Certificates.Authority!.KeyId, $"{changed.Certificates.Authority.TrustedKeys}");
 
         var back = AtRest(Desired(3, new()), changed);
         Assert.NotEqual(changed.Certificates.Authority.KeyId, back.Certificates!.Authority!.KeyId);
@@ -302,10 +302,14 @@ public sealed class TlsPlanningTests
     [Fact]
     public void TLS_is_blocked_if_the_operator_cannot_manage_Secrets()
     {
-        var (decision, rule) = Decide(Desired(3, BothForClients), AtRest(Desired(3, null), Scene.Nothing));
+        var (decision, rule) = Decide(Desired(3, BothForClients), AtRest(Desired(3, null), EtcdTestStates.Nothing));
         Assert.Equal(("change-refused", "secrets-not-managed"), (rule, decision.Blocker?.Rule));
 
-        var stopped = Until(Desired(3, new()), Scene.Nothing, live => live.Record is not null && live.Shared.PeerServiceHash is not null);
+        var stopped = Until(
+            Desired(3, new()),
+            EtcdTestStates.Nothing,
+            live => live.Record is not null && live.Shared.PeerServiceHash is not null
+        );
         Assert.Equal("secrets-not-managed", Decide(Desired(3, new()), stopped).Decision.Blocker?.Rule);
     }
 
@@ -322,7 +326,7 @@ public sealed class TlsPlanningTests
         // A certificate is due for renewal, but member repairs must continue.
         var due = lost with
         {
-            Certificates = lost.Certificates with { Clients = lost.Certificates.Clients! with { IsDue = true } },
+            Certificates = lost.Certificates with { Clients = lost.Certificates.Clients! with { IsRenewalDue = true } },
         };
         Assert.Equal("authority-unusable", Decide(Desired(3, new()), due).Rule);
         var broken = due with
@@ -341,7 +345,7 @@ public sealed class TlsPlanningTests
     /// Runs the planner and checks every intermediate state. If any member has an HTTPS peer URL, all members must have peer certificates.
     /// </summary>
     private static EtcdLive Until(EtcdDesired desired, EtcdLive live, Func<EtcdLive, bool> stop) =>
-        Scene.Until(
+        EtcdTestStates.Until(
             desired,
             live,
             now =>
@@ -358,7 +362,7 @@ public sealed class TlsPlanningTests
                 // Every running member must trust the issuer of every member certificate.
                 foreach (var issuer in now.Certificates?.Members.Values.Select(leaf => leaf.Issuer).Distinct() ?? [])
                 {
-                    Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.Trusted?.Keys ?? [issuer]));
+                    Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.TrustedKeys?.Keys ?? [issuer]));
                 }
 
                 return stop(now);
@@ -368,7 +372,7 @@ public sealed class TlsPlanningTests
 
     private static EtcdDesired Desired(int size, EtcdTls? tls)
     {
-        var desired = Scene.Desired(size);
+        var desired = EtcdTestStates.Desired(size);
         return desired with
         {
             Source = desired.Source with

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd;
+using GitOpsOperator.Domains.Etcd.Faults;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>Simulates clusters with the planner's model. Plans come from the real planner, and the test sets the reports.</summary>
+internal sealed class ModeledLiveClusters : ILiveClusters
+{
+    /// <summary>The fault checks use a stopped clock, so that the states they explore do not depend on the machine's load.</summary>
+    private readonly FaultChecks _faults = new(new FakeTimeProvider());
+
+    public Dictionary<ClusterKey, EtcdLive> Live { get; } = [];
+
+    public Dictionary<ClusterKey, ClusterReport> Reports { get; } = [];
+
+    public string? AppliedRevision { get; set; }
+
+    public string? HeldAt { get; set; }
+
+    public IOException? RecordsFailure { get; set; }
+
+    public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) =>
+        RecordsFailure is null ? Task.FromResult(HeldAt) : throw RecordsFailure;
+
+    /// <summary>Called before each plan.</summary>
+    public Action BeforePlan { get; set; } = () => { };
+
+    public ImmutableArray<DriftFact> Drift { get; set; } = [];
+
+    public int Plans { get; private set; }
+
+    /// <summary>The source of the most recently planned manifest.</summary>
+    public ManifestRevision? Source { get; private set; }
+
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    {
+        Plans++;
+        Source = source;
+        BeforePlan();
+        var live = Live.GetValueOrDefault(manifest.Key, EtcdTestStates.Nothing with { Cluster = manifest.Key });
+        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, source);
+        var plan = _faults.AddFaultAnalysis(
+            desired,
+            live,
+            EtcdForecast.ComputePlan(desired, live, EtcdTestStates.Hashes),
+            EtcdTestStates.Hashes
+        );
+        VerdictAgreement.Check(plan);
+        var drifts = Drift.Select(fact => new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
+        return Task.FromResult(new PlanAndDrift(plan with { Skipped = Skipped(manifest) }, [.. drifts]));
+    }
+
+    /// <summary>The clusters that belong to another repository, each with the message that explains the conflict.</summary>
+    public Dictionary<ClusterKey, string> Others { get; } = [];
+
+    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
+        Others.Where(other => clusters.Contains(other.Key)).ToDictionary();
+
+    /// <summary>The clusters that another shard manages.</summary>
+    public HashSet<ClusterKey> OfOtherShards { get; } = [];
+
+    public bool BelongsToAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
+
+    /// <summary>Returns the invalid selected resources that a cluster would skip if the manifest were applied.</summary>
+    public Func<ClusterManifest, ImmutableArray<SkippedResource>> Skipped { get; set; } = _ => [];
+
+    public ClusterReport? FindReport(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
+
+    /// <summary>The desired state that each cluster currently uses.</summary>
+    public Dictionary<ClusterKey, EtcdDesired> Desired { get; } = [];
+
+    public PlanForecast? FindCurrentPlan(ClusterKey cluster) =>
+        Desired.TryGetValue(cluster, out var desired) ? EtcdForecast.ComputePlan(desired, Live[cluster], EtcdTestStates.Hashes) : null;
+}
