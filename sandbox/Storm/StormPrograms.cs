@@ -43,7 +43,9 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     public string ControlSocket { get; }
 
-    /// <summary>The path of a kubeconfig that reaches the API server from outside the sandbox and bypasses <see cref="ApiFaultProxy"/>.</summary>
+    /// <summary>
+    /// The path of a kubeconfig that reaches the API server from outside the sandbox and bypasses <see cref="ApiFaultProxy"/>.
+    /// </summary>
     public string Kubeconfig => Path.Combine(SandboxFolder(_options), "kubeconfig");
 
     public string HistoryPath => Path.Combine(_options.Directory, "history.jsonl");

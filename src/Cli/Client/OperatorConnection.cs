@@ -94,7 +94,8 @@ internal sealed class OperatorConnection(
         if (lease.GetAnnotation(LeaseCalls.PageAnnotation) is not { } pageUrl)
         {
             throw new CommandException(
-                $"Cannot query operator {operatorClient.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
+                $"Cannot query operator {operatorClient.Name} ({holder}), because its HTTP server is disabled. "
+                    + "To enable the server, set http.listen"
             );
         }
 

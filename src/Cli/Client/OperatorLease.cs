@@ -61,7 +61,8 @@ internal sealed class OperatorLease(OperatorClient operatorClient, string @names
             .Select(lease => $"{@namespace}/{lease.Metadata.Name}")
             .ToList();
         var hint = leaseNames.Count > 0 ? $". Other operators found: {string.Join(", ", leaseNames)}" : "";
-        return $"Cannot find operator {operatorClient.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
+        return $"Cannot find operator {operatorClient.Name} in this Kubernetes cluster: "
+            + $"the Lease {@namespace}/{names[0]} does not exist{hint}. "
             + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes";
     }
 

@@ -17,7 +17,8 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
     }
 
     /// <summary>
-    /// Works like <see cref="ParseDesiredState(ManifestReader)"/>, but also checks each file against the restrictions of its configured repository.
+    /// Works like <see cref="ParseDesiredState(ManifestReader)"/>, but also checks each file against the restrictions of
+    /// its configured repository.
     /// </summary>
     /// <param name="location">
     /// The folder's location in the repository. If the location is unknown (null), the method uses the configured repository whose

@@ -1,7 +1,9 @@
 namespace GitOpsOperator.Cli;
 
 /// <summary>The result of validating a folder against the <c>allow</c> section and limits of the configured repositories.</summary>
-/// <param name="RepositoryNames">The names of the repositories whose restrictions were applied. Empty if no repository is configured.</param>
+/// <param name="RepositoryNames">
+/// The names of the repositories whose restrictions were applied. Empty if no repository is configured.
+/// </param>
 /// <param name="IsGuessed">
 /// True if the folder's repository is unknown. In that case, the command used the configured repository whose restrictions produce the
 /// fewest errors.

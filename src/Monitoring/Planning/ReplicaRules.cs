@@ -103,7 +103,8 @@ public static class ReplicaRules
         if (isPeerMissing || !peers.TrueForAll(peer => CanServeInPlaceOfPeers(context, shard, peer)))
         {
             return new Progress(
-                $"the other replicas in {context.Names.GetShardName(shard.Index)} {DescribeAwaitedPeerCondition(context, shard, peers)} {delayedAction}"
+                $"the other replicas in {context.Names.GetShardName(shard.Index)} "
+                    + $"{DescribeAwaitedPeerCondition(context, shard, peers)} {delayedAction}"
             );
         }
 

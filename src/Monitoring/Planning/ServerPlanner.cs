@@ -85,8 +85,8 @@ public sealed class ServerPlanner<TContext>
         PostponedRules.DecideSubstituteStep(context, postponedStep, mayRun, () => _domainRules.DecideOutdatedRestart(context));
 
     /// <summary>
-    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.DecideRolloutConfirmation"/> would run
-    /// next, because that rule also stores the configuration.
+    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.DecideRolloutConfirmation"/> would
+    /// run next, because that rule also stores the configuration.
     /// </summary>
     private Decision<ServerStep>? DecideConfirmationUnlessRedundant(TContext context)
     {

@@ -4,7 +4,9 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Monitoring.PodSpecs;
 
 /// <summary>Validates the volume mounts in a manifest. Kubernetes rejects a pod that mounts an undefined volume.</summary>
-/// <param name="generatedContainerNames">The names of the containers that the operator generates. The manifest may patch these containers.</param>
+/// <param name="generatedContainerNames">
+/// The names of the containers that the operator generates. The manifest may patch these containers.
+/// </param>
 /// <param name="isGeneratedVolume">Returns whether the operator adds a volume with this name to the pod.</param>
 public sealed class MountValidator(
     FindingList findings,

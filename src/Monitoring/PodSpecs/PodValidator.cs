@@ -9,7 +9,9 @@ namespace GitOpsOperator.Monitoring.PodSpecs;
 /// Validates the names that a manifest specifies for its pods. For an invalid name, Kubernetes either rejects the StatefulSet, or accepts
 /// it and then fails to create pods.
 /// </summary>
-/// <param name="generatedContainerNames">The names of the containers that the operator generates. The manifest may patch these containers.</param>
+/// <param name="generatedContainerNames">
+/// The names of the containers that the operator generates. The manifest may patch these containers.
+/// </param>
 /// <param name="reservedPortNames">The operator's port names in the main container, in addition to <c>spec.portName</c>.</param>
 /// <param name="noEffectRule">The validation rule for prometheus-operator features that this operator does not implement.</param>
 public sealed partial class PodValidator(string[] generatedContainerNames, string[] reservedPortNames, Rule noEffectRule)

@@ -75,15 +75,15 @@ public sealed partial class ReloaderVariables
     {
         if (!_definitionsByName.TryGetValue(name, out var definition))
         {
-            return $"{serverDescription} does not define it. Replace the variable with its value, or add it to the env list of an entry named "
-                + "config-reloader in the server's spec.containers";
+            return $"{serverDescription} does not define it. Replace the variable with its value, or add it to the env list "
+                + "of an entry named config-reloader in the server's spec.containers";
         }
 
         if (FindSource(name) is { } source)
         {
             return source.IsSecret && !allowSecrets
-                ? $"{serverDescription} reads it from a Secret, and selected resources must not read the server's Secrets. Use a field that "
-                    + "references a Secret in this resource's namespace, or replace the variable with its value"
+                ? $"{serverDescription} reads it from a Secret, and selected resources must not read the server's Secrets. "
+                    + "Use a field that references a Secret in this resource's namespace, or replace the variable with its value"
                 : null;
         }
 

@@ -156,7 +156,9 @@ internal sealed class RepositoryRollout(
 
     /// <param name="Outcomes">The outcome of each cluster that has started a change, at the time of the decision.</param>
     /// <param name="WaitingClusters">The held clusters that become urgent if they report that they are blocked.</param>
-    /// <param name="InvalidClusters">The clusters with invalid manifests, which leave their waves if they report that they are suspended.</param>
+    /// <param name="InvalidClusters">
+    /// The clusters with invalid manifests, which leave their waves if they report that they are suspended.
+    /// </param>
     private sealed record Decision(
         RolloutReport? Report,
         DateTimeOffset? DueAt,

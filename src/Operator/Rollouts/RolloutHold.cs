@@ -74,7 +74,8 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     public static RolloutHold CreateForFailures(List<RolloutMember> failedMembers, ImmutableArray<RolloutChange> changes)
     {
         var reason =
-            $"the rollout stopped because {FormatClusterNames(failedMembers.Select(member => member.Key), MaxNames)} failed after being updated";
+            $"the rollout stopped because {FormatClusterNames(failedMembers.Select(member => member.Key), MaxNames)} "
+            + "failed after being updated";
         if (failedMembers.Find(member => member.Desired is null) is { } invalidMember)
         {
             return CreateStop($"{reason}, and {DescribeInvalidMember(invalidMember)}", "Correct the manifest in Git");

@@ -127,8 +127,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source) => null;
 
     /// <summary>
-    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAcceptedDesired"/>. Returns the violation,
-    /// or null if the step may run.
+    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAcceptedDesired"/>. Returns the
+    /// violation, or null if the step may run.
     /// </summary>
     protected internal virtual Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, TStep step) => null;
 

@@ -9,7 +9,9 @@ internal static class AdviceMessages
     private const int MaxErrorLength = 500;
     private const string RecomputesPlanPhrase = "recomputes the plan from the live state and runs one step at a time.";
 
-    /// <param name="overallVerdict">The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.</param>
+    /// <param name="overallVerdict">
+    /// The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.
+    /// </param>
     public static string DescribeNextSteps(ClusterReview cluster, ReviewVerdict overallVerdict)
     {
         var canFollowClusterVerdict = overallVerdict.AllowsMerge() || cluster.Verdict == overallVerdict;

@@ -138,7 +138,8 @@ public static class PlanReview
 
         if (currentPlan.IrreversibleStepCount > reviewedPlan.IrreversibleStepCount)
         {
-            yield return $"{Plural.Format(currentPlan.IrreversibleStepCount, "irreversible step")} instead of {reviewedPlan.IrreversibleStepCount}";
+            yield return $"{Plural.Format(currentPlan.IrreversibleStepCount, "irreversible step")} "
+                + $"instead of {reviewedPlan.IrreversibleStepCount}";
         }
     }
 

@@ -4,7 +4,9 @@ namespace GitOpsOperator.Sync.Backoffs;
 /// <param name="Server">The server's host name and port.</param>
 /// <param name="Login">An opaque ID of the credentials. Replacing the credentials changes the ID, and thereby ends the backoff.</param>
 /// <param name="RejectionScope">The calls that are suspended if the server rejects the credentials.</param>
-/// <param name="RejectionBackoff">The delay after rejected credentials. Servers block accounts and IP addresses after failed logins.</param>
+/// <param name="RejectionBackoff">
+/// The delay after rejected credentials. Servers block accounts and IP addresses after failed logins.
+/// </param>
 internal sealed record ServerCall(string Server, string Login, string Repository, BackoffScope RejectionScope, Backoff RejectionBackoff);
 
 /// <summary>The calls that a backoff suspends. Each scope covers only one server and login.</summary>

@@ -50,7 +50,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             if (entry is null)
             {
                 return new RevisionFiles.PathMissing(
-                    $"The path '{path}' does not exist in {treeName}. No changes are applied. Restore the path, or correct the configuration."
+                    $"The path '{path}' does not exist in {treeName}. No changes are applied. "
+                        + "Restore the path, or correct the configuration."
                 );
             }
 

@@ -37,7 +37,8 @@ internal static class AlertCanary
             ServerBlockers.CanaryWorse,
             $"the operator finds no alerts on the updated replica {context.Names.GetPodName(canary.Ordinal)}, so restarting "
                 + $"{context.Names.GetPodName(nextReplica.Ordinal)} could stop all notifications. The operator has paused the rollout",
-            $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. {HealthApproval.DescribeRemediation(context.Desired.Source)}"
+            $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. "
+                + HealthApproval.DescribeRemediation(context.Desired.Source)
         );
     }
 }

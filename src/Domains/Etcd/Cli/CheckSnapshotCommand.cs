@@ -59,8 +59,8 @@ internal static class CheckSnapshotCommand
         )
         {
             throw new CommandException(
-                $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desiredVersion}: {refusal.Reason}. Set "
-                    + $"spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
+                $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desiredVersion}: "
+                    + $"{refusal.Reason}. Set spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
             );
         }
     }

@@ -192,7 +192,9 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <param name="cacheKeyParts">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
+    /// <param name="cacheKeyParts">
+    /// The strings that identify the configuration in the cache. On a cache hit, the full text is not built.
+    /// </param>
     /// <param name="isAgent">True to validate for agent mode, which accepts fewer settings than server mode.</param>
     public Task<ToolResult> CheckConfigurationAsync(
         PrometheusVersion version,

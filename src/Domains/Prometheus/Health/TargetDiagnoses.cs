@@ -176,6 +176,8 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
     private sealed record Round(long Timestamp, List<Diagnosis> Diagnoses);
 
-    /// <param name="ConfigurationDigest">The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.</param>
+    /// <param name="ConfigurationDigest">
+    /// The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.
+    /// </param>
     private sealed record Diagnosis(string Monitor, string? ConfigurationDigest, long Timestamp, string? Cause);
 }

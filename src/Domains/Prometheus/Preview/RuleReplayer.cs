@@ -4,7 +4,9 @@ using GitOpsOperator.Preview;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Replays alerting rules on the stored samples of a Prometheus, Thanos or Mimir. Use one instance for each preview.</summary>
-/// <param name="restrictToTenant">Restricts an expression to the series that a rule may read, or throws <see cref="QueryException"/>.</param>
+/// <param name="restrictToTenant">
+/// Restricts an expression to the series that a rule may read, or throws <see cref="QueryException"/>.
+/// </param>
 internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, string, string> restrictToTenant) : IRuleReplayer
 {
     private const int MaxExpressionLength = 32 << 10;

@@ -45,8 +45,9 @@ internal static class NodeConfiguration
     /// </summary>
     /// <param name="sharedFolder">The folder that contains the configuration shared by all nodes.</param>
     public static string RenderNodeNameSubstitutionCommand(string sharedFolder) =>
-        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${NodeNameVariableName}/g\" {sharedFolder}/{PrometheusNames.ConfigurationKey} "
-        + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
+        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${NodeNameVariableName}/g\" "
+        + $"{sharedFolder}/{PrometheusNames.ConfigurationKey} > {Folder}/new "
+        + $"&& mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
     public static V1Container CreateInitContainer(V1Container prometheus, string sharedFolder, IEnumerable<V1VolumeMount> mounts) =>
         CreateContainer(prometheus, $"init-{LocalServer.ReloaderName}", RenderNodeNameSubstitutionCommand(sharedFolder), mounts);

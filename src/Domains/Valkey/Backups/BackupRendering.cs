@@ -46,7 +46,9 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
-    /// <param name="memberPodSpec">The source's current template, because a pending change may have an image or a node that does not work.</param>
+    /// <param name="memberPodSpec">
+    /// The source's current template, because a pending change may have an image or a node that does not work.
+    /// </param>
     public V1Pod RenderPod(MemberLive source, V1PodSpec memberPodSpec, BackupAction.Start attempt, string operatorImage)
     {
         var serverContainer = memberPodSpec.Containers.First(container => container.Name == ValkeyNames.Application);

@@ -41,7 +41,9 @@ internal static class DataChecks
         return context.IsBootstrapping ? null : DecideEvictionApproval(context, spec);
     }
 
-    /// <summary>Returns null if the member can load its files or is down. <see cref="DecideDataSafetyBlock"/> covers a primary that is down.</summary>
+    /// <summary>
+    /// Returns null if the member can load its files or is down. <see cref="DecideDataSafetyBlock"/> covers a primary that is down.
+    /// </summary>
     public static Decision<ValkeyStep>? DecideMemoryFitBeforeRestart(PlanningContext context, MemberLive member)
     {
         if (!context.AcceptedSpec.Resources.Limits.TryGetValue("memory", out var limit))
@@ -150,7 +152,8 @@ internal static class DataChecks
         var primaryRunId = revertsDrift ? context.Live.Primary.Server?.RunId : null;
         var approvalScope = $"{context.Record.AppliedCount}{primaryRunId}";
         var action =
-            $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankEvictionPolicy()}";
+            $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} "
+            + $"{spec.Settings.RankEvictionPolicy()}";
         var missingApproval = context.DecideApprovalBlock(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
 
         // The approval to lose all keys in the restart covers their eviction too.

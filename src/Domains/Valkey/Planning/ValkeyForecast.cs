@@ -155,7 +155,8 @@ internal static class ValkeyForecast
 
         if (live.WouldLackMemory(desired.Spec.Settings))
         {
-            yield return $"maxmemory leaves no room for new data, so the primary {DataChecks.DescribeFullMemoryBehavior(desired.Spec.Settings)}";
+            yield return "maxmemory leaves no room for new data, "
+                + $"so the primary {DataChecks.DescribeFullMemoryBehavior(desired.Spec.Settings)}";
         }
     }
 }

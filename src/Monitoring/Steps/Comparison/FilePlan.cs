@@ -88,8 +88,8 @@ public sealed class FilePlan
         };
 
     /// <summary>
-    /// Returns false if reloading a replica with <see cref="FilesToLoad"/> is unsafe or cannot help. The pod must mount all files. A server that
-    /// has rejected the files is retried only if its pod is up to date and a rollback is possible.
+    /// Returns false if reloading a replica with <see cref="FilesToLoad"/> is unsafe or cannot help. The pod must mount all files. A server
+    /// that has rejected the files is retried only if its pod is up to date and a rollback is possible.
     /// </summary>
     public bool CanLoad(ShardLive shard, ReplicaLive replica)
     {

@@ -18,7 +18,8 @@ internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipelin
 
     /// <summary>A value that changes whenever the operator may have to set its status again.</summary>
     public string Version =>
-        $"{HeadPipeline?.Id} {HeadPipeline?.IsSkipped} {HeadPipeline?.HasFailedToStart} {HiddenPipeline?.Id} {HiddenPipeline?.HasSucceeded}";
+        $"{HeadPipeline?.Id} {HeadPipeline?.IsSkipped} {HeadPipeline?.HasFailedToStart} "
+        + $"{HiddenPipeline?.Id} {HiddenPipeline?.HasSucceeded}";
 
     /// <returns>The gate, or null if the merge request does not exist.</returns>
     public static async Task<GitLabMergeGate?> ReadAsync(ForgeApi api, long projectId, int number, CancellationToken cancellationToken)

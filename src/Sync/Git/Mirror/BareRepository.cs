@@ -6,8 +6,8 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// <summary>
 /// Manages a local bare mirror of a remote repository and has exclusive use of its folder. Each call opens its own libgit2 handle, so
 /// handles are never shared between threads. Callers must call <see cref="LockAsync"/> before they update refs or contact the remote. If
-/// the mirror is corrupt, <see cref="RunWithRebuildOnCorruptionAsync"/> fetches a replacement into a separate folder. Intact objects remain readable until the
-/// replacement is ready.
+/// the mirror is corrupt, <see cref="RunWithRebuildOnCorruptionAsync"/> fetches a replacement into a separate folder. Intact objects remain
+/// readable until the replacement is ready.
 /// </summary>
 internal sealed partial class BareRepository : IDisposable
 {

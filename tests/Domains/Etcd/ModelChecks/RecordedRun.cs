@@ -235,7 +235,8 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             Add(
                 $"{m.Index} StatefulSet",
                 m.StatefulSet is { } set
-                    ? $"{(set.Terminating ? PassParts.DeletingPrefix : "")}{set.Image} {set.DesiredHash}{(set.HasVoterRole ? " voter" : "")}"
+                    ? $"{(set.Terminating ? PassParts.DeletingPrefix : "")}{set.Image} "
+                        + $"{set.DesiredHash}{(set.HasVoterRole ? " voter" : "")}"
                     : null
             );
             Add(

@@ -136,7 +136,9 @@ public sealed record AuthorityLive(string KeyId, TrustSet TrustedKeys, string Bu
     /// </summary>
     public string? PreviousSignerKeyId { get; init; }
 
-    /// <summary>True if members cannot stay with <see cref="PreviousSignerKeyId"/>, because it expires or the manifest provides certificates.</summary>
+    /// <summary>
+    /// True if members cannot stay with <see cref="PreviousSignerKeyId"/>, because it expires or the manifest provides certificates.
+    /// </summary>
     public bool MustLeavePreviousSigner { get; init; }
 
     /// <summary>The time of the observation, from which a plan determines whether a shorter overlap period has already ended.</summary>

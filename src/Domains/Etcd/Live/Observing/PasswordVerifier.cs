@@ -27,7 +27,9 @@ internal sealed class PasswordVerifier
     /// Returns the state with the location of each password that matches its Secret, and with the Secrets that are unusable. A password
     /// that cannot be compared is not reported as different, so the operator keeps that password.
     /// </summary>
-    /// <param name="liveAuth">The result of <see cref="IEtcdUsers.ReadAsync"/>, which is the same instance until etcd's users change.</param>
+    /// <param name="liveAuth">
+    /// The result of <see cref="IEtcdUsers.ReadAsync"/>, which is the same instance until etcd's users change.
+    /// </param>
     /// <param name="readSecret">Reads a Secret by name. The second argument is the result to use if the API server is unavailable.</param>
     public async Task<AuthLive> VerifyAsync(
         AuthLive liveAuth,

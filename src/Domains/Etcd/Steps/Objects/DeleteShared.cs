@@ -7,8 +7,8 @@ public abstract partial record EtcdStep
 {
     /// <summary>
     /// Deletes the Kubernetes objects that all members share, as part of deleting the cluster. The step runs twice. The first run deletes
-    /// the client Service and the PodDisruptionBudget. The second run has <c>DeletesPeerObjects</c> set, and deletes the NetworkPolicy, the certificates
-    /// and the peer Service.
+    /// the client Service and the PodDisruptionBudget. The second run has <c>DeletesPeerObjects</c> set, and deletes the NetworkPolicy, the
+    /// certificates and the peer Service.
     /// </summary>
     public sealed record DeleteShared(bool DeletesPeerObjects) : EtcdStep
     {
