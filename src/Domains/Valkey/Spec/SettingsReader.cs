@@ -31,6 +31,7 @@ internal sealed class SettingsReader
             _config!.AddError(ServerSettings.MaxMemory, message, ValkeyFields.Config);
         }
 
+        // The default leaves room for writing snapshots and for a replication buffer of up to 25% of the memory limit.
         const int DefaultMaxMemoryPercent = 60;
         var effectiveMaxMemory = maxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
         var defaults = ServerSettings.Create(findValue: _ => null).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();

@@ -165,6 +165,8 @@ internal sealed class ValkeyKind : ManifestKind
     {
         var maxMemory = spec.Settings.GetMaxMemory();
         var isMemoryLimited = maxMemory < long.MaxValue;
+
+        // The append-only file doubles before its rewrite adds another copy, so the volume needs four times maxmemory.
         if (spec.Storage is MemberStorage.Persistent volume && isMemoryLimited && maxMemory > volume.Size.Units / 4)
         {
             const string Risk = "a rewrite of the append-only file can need up to four times maxmemory, which exceeds the volume";

@@ -5,6 +5,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>Translates between Git operations and <see cref="ServerBackoffs"/>.</summary>
 internal static class GitBackoffRules
 {
+    /// <summary>The delay is long because repeated attempts with a rejected credential can lock the account.</summary>
     private static readonly Backoff AfterRejectedLogin = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(10));
 
     /// <summary>Git servers also reject valid credentials that lack access, so a rejection affects only one repository.</summary>

@@ -28,6 +28,7 @@ internal static class DeletionRules
             };
         }
 
+        // The UID prevents a copied or outdated manifest from deleting another cluster with the same name.
         if (tombstone != context.Record.Incarnation)
         {
             var volumeEffect = context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes";
