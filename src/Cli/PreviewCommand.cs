@@ -68,7 +68,7 @@ internal static class PreviewCommand
                 "--max-firings",
                 "Exit with 4 if a new or changed rule would have fired more often, or if its count is unknown"
             )
-            .RequireValidValue(count => count is null or >= 0, _ => "--max-firings: the number is negative. Use 0 or more");
+            .RequireValidValue(count => count is null or >= 0, _ => "the number is negative. Use 0 or more");
         return parsed => new(parsed.GetValue(failOnWarnings), parsed.GetValue(maxFirings));
     }
 
