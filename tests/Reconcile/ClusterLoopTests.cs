@@ -166,7 +166,7 @@ public sealed class ClusterLoopTests
         var looks = 0;
         await using var loop = Start(
             (_, _) => Task.FromResult(looks++),
-            (_, now) => now == 2 ? new Converged() : new Progress("etcd"),
+            (_, now) => now == 2 ? new Converged() : new Progress(WaitKind.Response, "etcd"),
             _ => Done
         );
         loop.Desire("x");
@@ -179,7 +179,7 @@ public sealed class ClusterLoopTests
         var looks = 0;
         await using var loop = Start(
             (_, _) => Task.FromResult(looks++),
-            (_, now) => now == 1 ? new Converged() : new Progress("the settle time"),
+            (_, now) => now == 1 ? new Converged() : new Progress(WaitKind.Stability, "the settle time"),
             (_, _, _) => Done,
             progress: new(Never, Never),
             dueIn: now => now == 0 ? TimeSpan.FromMilliseconds(20) : null
@@ -520,7 +520,7 @@ public sealed class ClusterLoopTests
     [Fact]
     public async Task Manifest_that_failed_to_load_is_accepted_when_resubmitted()
     {
-        await using var loop = Start((_, _) => Task.FromResult(1), (want, _) => new Progress(want), _ => Done);
+        await using var loop = Start((_, _) => Task.FromResult(1), (want, _) => new Progress(WaitKind.Response, want), _ => Done);
         loop.Desire("first");
         await Eventually.TrueAsync(() => !_seen.IsEmpty, "a pass", Token);
 

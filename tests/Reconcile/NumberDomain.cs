@@ -180,11 +180,13 @@ internal sealed record NumberStep(string Sentence) : IStep<NumberLive>
 
     public bool IsDisruptive { get; init; } = true;
 
+    public string Subject { get; init; } = NumberDomain.Cluster.Name;
+
     public StepDescription Describe(NumberLive before) =>
         new()
         {
             Symbol = StepSymbol.Change,
-            Subject = NumberDomain.Cluster.Name,
+            Subject = Subject,
             Sentence = Sentence,
             ClientImpact = "",
             Risk = RiskClass.None,

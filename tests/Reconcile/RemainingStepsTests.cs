@@ -20,7 +20,10 @@ public sealed class RemainingStepsTests
     [Fact]
     public void Step_matches_the_plan_regardless_of_its_wording()
     {
-        _remaining.TrackPlan(Waiting("a pod"), [PlannedStep.FromStep(new NumberStep("a"), Live, []) with { Sentence = "reworded" }]);
+        _remaining.TrackPlan(
+            Waiting(WaitKind.PodStart, "a pod"),
+            [PlannedStep.FromStep(CreateStep("a"), Live, []) with { Sentence = "reworded" }]
+        );
 
         Assert.Equal("reworded", Continue(Done("a")));
     }
@@ -38,10 +41,18 @@ public sealed class RemainingStepsTests
     [Fact]
     public void Only_a_repeated_wait_keeps_the_plan()
     {
-        Begin(Waiting("a pod"), "a", "b");
+        Begin(Waiting(WaitKind.PodStart, "a pod"), "a", "b");
 
-        Assert.Equal("a b", Continue(Waiting("a pod")));
-        Assert.Null(Continue(Waiting("a leader")));
+        Assert.Equal("a b", Continue(Waiting(WaitKind.PodStart, "a pod")));
+        Assert.Null(Continue(Waiting(WaitKind.Stability, "a leader")));
+    }
+
+    [Fact]
+    public void Reworded_wait_keeps_the_plan()
+    {
+        Begin(Waiting(WaitKind.PodStart, "a pod (30s left)"), "a", "b");
+
+        Assert.Equal("a b", Continue(Waiting(WaitKind.PodStart, "the pod to start (20s left)")));
     }
 
     [Fact]
@@ -50,7 +61,7 @@ public sealed class RemainingStepsTests
         NumberPass[] deviations =
         [
             Done("repair"),
-            Waiting("a pod"),
+            Waiting(WaitKind.PodStart, "a pod"),
             Done("b") with
             {
                 Target = new(new("5", "newer commit"), holdReason: null),
@@ -69,13 +80,16 @@ public sealed class RemainingStepsTests
         }
     }
 
+    private static NumberStep CreateStep(string subject) => new(Sentence: subject) { Subject = subject };
+
     private void Begin(NumberPass pass, params string[] steps) =>
-        _remaining.TrackPlan(pass, [.. steps.Select(step => PlannedStep.FromStep(new NumberStep(step), Live, []))]);
+        _remaining.TrackPlan(pass, [.. steps.Select(step => PlannedStep.FromStep(CreateStep(step), Live, []))]);
 
     private string? Continue(NumberPass pass) => _remaining.AdvancePlan(pass) is { } steps ? string.Join(' ', steps) : null;
 
     private NumberPass Done(string step) =>
-        new(_target, 0, Live, new Decision<NumberStep>.Act(new(step))) { Observed = Live, Outcome = new StepOutcome.Done() };
+        new(_target, 0, Live, new Decision<NumberStep>.Act(CreateStep(step))) { Observed = Live, Outcome = new StepOutcome.Done() };
 
-    private NumberPass Waiting(string expected) => new(_target, 0, Live, new Decision<NumberStep>.Progress(expected)) { Observed = Live };
+    private NumberPass Waiting(WaitKind kind, string expected) =>
+        new(_target, 0, Live, new Decision<NumberStep>.Progress(kind, expected)) { Observed = Live };
 }

@@ -67,7 +67,7 @@ public static class HealthCanary
         }
 
         var pendingCanary = comparisons.First(comparison => comparison.Result.IsPending);
-        return new Progress($"the health checks of {pendingCanary.PodName} before restarting more replicas");
+        return new Progress(WaitKind.Check, $"the health checks of {pendingCanary.PodName} before restarting more replicas");
     }
 
     private static IEnumerable<CanaryComparison> CompareCanaries(

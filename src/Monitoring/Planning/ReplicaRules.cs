@@ -60,6 +60,7 @@ public static class ReplicaRules
 
     private static Progress DecideWaitForManualDeletion(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart) =>
         new(
+            WaitKind.Deletion,
             $"outdated pod {context.GetPodName(shard, replicaToRestart)} to be deleted manually, "
                 + "because spec.updateStrategy.type is OnDelete"
         );
@@ -103,6 +104,7 @@ public static class ReplicaRules
         if (isPeerMissing || !peers.TrueForAll(peer => CanServeInPlaceOfPeers(context, shard, peer)))
         {
             return new Progress(
+                WaitKind.CatchUp,
                 $"the other replicas in {context.Names.GetShardName(shard.Index)} "
                     + $"{DescribeAwaitedPeerCondition(context, shard, peers)} {delayedAction}"
             );
@@ -116,7 +118,7 @@ public static class ReplicaRules
 
         var podName = context.GetPodName(shard, replicaToRestart);
         return DecideWaitForUnresponsiveReplica(context, context.Pods.ManagedReplicas, delayedAction)
-            ?? new Progress($"another shard to take over {podName}'s targets before that replica is restarted");
+            ?? new Progress(WaitKind.CatchUp, $"another shard to take over {podName}'s targets before that replica is restarted");
     }
 
     private static int CountRequiredPeers(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart, List<ReplicaLive> peers)
@@ -177,7 +179,10 @@ public static class ReplicaRules
 
         return replica.IsUnreachable
             ? DecideUnreachableReplicaBlock(context, shard, replica)
-            : new Progress($"{context.GetPodName(shard, replica)} to respond{FormatReason(replica.DescribeDenial())} {delayedAction}");
+            : new Progress(
+                WaitKind.Response,
+                $"{context.GetPodName(shard, replica)} to respond{FormatReason(replica.DescribeDenial())} {delayedAction}"
+            );
     }
 
     internal static Blocked DecideUnreachableReplicaBlock(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
@@ -209,7 +214,7 @@ public static class ReplicaRules
         }
 
         var surplusReplica = shard.Replicas.FirstOrDefault(replica => replica.Ordinal >= shard.Set!.Replicas);
-        return surplusReplica is null ? null : new Progress($"{context.GetPodName(shard, surplusReplica)} to terminate");
+        return surplusReplica is null ? null : new Progress(WaitKind.Deletion, $"{context.GetPodName(shard, surplusReplica)} to terminate");
     }
 
     /// <summary>Returns the reason to wait for a replica, or null if the replica is ready and runs the published configuration.</summary>
@@ -221,7 +226,7 @@ public static class ReplicaRules
             var missingPod = context.Desired.OnEachNode
                 ? $"{context.Names.GetShardName(shard.Index)} on each node"
                 : context.Live.GetPodName(shard.Index, ordinal);
-            return new Progress($"{missingPod} {context.Messages.CatchUpPhrase}{FormatReason(shard.Set!.PodRefusal)}");
+            return new Progress(WaitKind.PodStart, $"{missingPod} {context.Messages.CatchUpPhrase}{FormatReason(shard.Set!.PodRefusal)}");
         }
 
         return context.Pods.IsIgnoredAgent(replica) ? null : DecideWaitUntilOperational(context, shard, replica);
@@ -232,7 +237,10 @@ public static class ReplicaRules
         var podName = context.GetPodName(shard, replica);
         if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.Processes.RunsPublishedFiles(shard, replica))
         {
-            return new Progress($"{podName} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)");
+            return new Progress(
+                WaitKind.Propagation,
+                $"{podName} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)"
+            );
         }
 
         if (DecideWaitForUnresponsiveReplica(context, [(shard, replica)], "so that its configuration can be verified") is { } decision)
@@ -244,13 +252,13 @@ public static class ReplicaRules
         {
             return ProcessComparison.IsReady(replica)
                 ? null
-                : new Progress($"pod {podName} to be ready{FormatReason(replica.NotReadyReason)}");
+                : new Progress(WaitKind.PodStart, $"pod {podName} to be ready{FormatReason(replica.NotReadyReason)}");
         }
 
         var peerWait = ProcessComparison.IsServing(replica)
             ? DecideWaitForUnresponsiveReplica(context, context.Pods.UpToDateReplicas, $"before {podName} drops any targets")
             : null;
-        return peerWait ?? new Progress($"{podName} {context.Messages.CatchUpPhrase}{FormatUnreadyReason(replica)}");
+        return peerWait ?? new Progress(WaitKind.CatchUp, $"{podName} {context.Messages.CatchUpPhrase}{FormatUnreadyReason(replica)}");
     }
 
     private static string FormatUnreadyReason(ReplicaLive? replica) => FormatReason(replica?.DescribeDenial() ?? replica?.NotReadyReason);

@@ -182,7 +182,10 @@ internal static class SetRules
         }
 
         var awaitedCondition = ReplicaRules.DescribeAwaitedPeerCondition(context, shard, remainingReplicas);
-        return new Progress($"the remaining replicas in {context.Names.GetShardName(shard.Index)} {awaitedCondition} before scaling down");
+        return new Progress(
+            WaitKind.CatchUp,
+            $"the remaining replicas in {context.Names.GetShardName(shard.Index)} {awaitedCondition} before scaling down"
+        );
     }
 
     private static Act CreateUpdateAction(ServerComparison context, ShardLive shard, int replicaCount) =>

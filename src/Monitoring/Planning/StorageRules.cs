@@ -57,7 +57,10 @@ internal static class StorageRules
 
     public static Progress? DecideWaitForSetDeletion(ServerComparison context) =>
         context.Pods.ShardsWithWorkload.FirstOrDefault(shard => shard.Set!.Terminating) is { } terminatingShard
-            ? new($"StatefulSet {context.Names.GetShardName(terminatingShard.Index)} to be deleted so that it can be recreated")
+            ? new(
+                WaitKind.Deletion,
+                $"StatefulSet {context.Names.GetShardName(terminatingShard.Index)} to be deleted so that it can be recreated"
+            )
             : null;
 
     public static Act? DecideClaimExpansion(ServerComparison context)
@@ -111,7 +114,7 @@ internal static class StorageRules
         var podName = context.Live.GetPodName(shard.Index, claim.Ordinal);
         if (claim.ExpansionError is null)
         {
-            return new Progress($"{podName}'s volume to grow from {claim.Capacity} to {desiredClaim.Size}");
+            return new Progress(WaitKind.VolumeExpansion, $"{podName}'s volume to grow from {claim.Capacity} to {desiredClaim.Size}");
         }
 
         return new Blocked(

@@ -14,7 +14,7 @@ public abstract record Decision<TStep>
 
     /// <summary>The operator waits for an event that is expected to occur without user intervention.</summary>
     /// <param name="Expected">A description of the expected event. The text has no trailing period.</param>
-    public sealed record Progress(string Expected) : Decision<TStep>;
+    public sealed record Progress(WaitKind Kind, string Expected) : Decision<TStep>;
 
     /// <summary>No step is safe until an external condition changes.</summary>
     public sealed record Blocked(Blocker Cause) : Decision<TStep>

@@ -29,9 +29,6 @@ public sealed record PlannedStep(
 
     public ImpactLevel ImpactLevel { get; init; }
 
-    /// <summary>Identifies the step's arguments within this process, without retaining large ones such as configuration files.</summary>
-    internal int ArgumentsHash { get; init; }
-
     public bool Reversible => Rollback is not null;
 
     /// <summary>True if the step deletes data or cannot be undone.</summary>
@@ -60,7 +57,6 @@ public sealed record PlannedStep(
         )
         {
             ImpactLevel = description.ClientImpact.Level,
-            ArgumentsHash = step.GetHashCode(),
         };
     }
 }

@@ -64,7 +64,7 @@ public sealed class BackupRuleTests
         Assert.Null(Decide(desired, ValkeyTestStates.LosePrimary(live)));
         Assert.Null(BackupRules.Decide(desired, ValkeyTestStates.LosePrimary(live), plannerDecision: null));
         Assert.Null(Decide(ValkeyTestStates.Desire(Nightly, "size: 4"), live));
-        Assert.Null(BackupRules.Decide(desired, live, new Decision<ValkeyStep>.Progress("a restart")));
+        Assert.Null(BackupRules.Decide(desired, live, new Decision<ValkeyStep>.Progress(WaitKind.Clearance, "a restart")));
         Assert.Null(Decide(ValkeyTestStates.Desire(Nightly, "suspend: true"), live));
     }
 

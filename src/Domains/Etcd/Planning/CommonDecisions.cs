@@ -25,7 +25,7 @@ internal static class CommonDecisions
 
         if (failedCheck.IsTransient)
         {
-            return new Progress($"safety checks to pass: {failedCheck.Message} (next step: {sentence})");
+            return new Progress(WaitKind.Check, $"safety checks to pass: {failedCheck.Message} (next step: {sentence})");
         }
 
         return UnrunnableMemberRules.DecideUnrunnableVoterBlocker(context)
@@ -48,7 +48,7 @@ internal static class CommonDecisions
         };
 
     public static Progress DecideRecreationWait(EtcdPlanningContext context, MemberLive member) =>
-        new($"StatefulSet {context.GetName(member.Index)} to be deleted so that it can be recreated");
+        new(WaitKind.Deletion, $"StatefulSet {context.GetName(member.Index)} to be deleted so that it can be recreated");
 
     /// <summary>Returns whether a healthy quorum holds the data, so that advice may discard the data of an unhealthy member.</summary>
     public static bool HasHealthyDataCopies(EtcdPlanningContext context) => context.Live.Membership is not null && context.HasHealthyQuorum;
@@ -65,7 +65,7 @@ internal static class CommonDecisions
         claim switch
         {
             null => null,
-            { Terminating: true } => new Progress($"PVC {context.Names.GetClaimName(index)} to be deleted"),
+            { Terminating: true } => new Progress(WaitKind.Deletion, $"PVC {context.Names.GetClaimName(index)} to be deleted"),
             _ => new Act(new EtcdStep.DeleteClaim(index, claim.Uid)),
         };
 

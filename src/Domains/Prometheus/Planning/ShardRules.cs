@@ -23,7 +23,10 @@ internal static class ShardRules
             return null;
         }
 
-        return new($"{context.Names.GetShardName(newShard)} to discover its targets before {context.Names.GetShardName(0)} drops them");
+        return new(
+            WaitKind.CatchUp,
+            $"{context.Names.GetShardName(newShard)} to discover its targets before {context.Names.GetShardName(0)} drops them"
+        );
     }
 
     /// <summary>
@@ -50,7 +53,10 @@ internal static class ShardRules
             select context.GetPodName(liveShard, replica);
         if (settlingPodNames.FirstOrDefault() is { } podName)
         {
-            return new Progress($"{podName} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them");
+            return new Progress(
+                WaitKind.CatchUp,
+                $"{podName} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them"
+            );
         }
 
         var scrapingShardIndexes = Enumerable
@@ -85,7 +91,11 @@ internal static class ShardRules
                     context,
                     context.Pods.UpToDateReplicas,
                     $"before stopping the pods in {workloadName}"
-                ) ?? new Progress($"the remaining replicas to discover their targets before the pods in {workloadName} are stopped");
+                )
+                ?? new Progress(
+                    WaitKind.CatchUp,
+                    $"the remaining replicas to discover their targets before the pods in {workloadName} are stopped"
+                );
         }
 
         if (oldWorkload is not null)

@@ -44,6 +44,7 @@ internal static class CanaryComparison
         if (IsStillDiscovering(newTargets, oldTargets))
         {
             return new Progress(
+                WaitKind.Check,
                 $"{canaryLabel} to scrape as many targets as {oldReplicaLabel}: {newTargets.Known} of {oldTargets.Known} so far"
             );
         }

@@ -172,7 +172,7 @@ internal static class AcceptanceRules
 
         if (context.Live.Primary is { IsOverdue: false, Server: null or { IsLoading: true } })
         {
-            return new Progress("the restore to finish");
+            return new Progress(WaitKind.DataTask, "the restore to finish");
         }
 
         return new Refused(

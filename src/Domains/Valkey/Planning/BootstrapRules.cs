@@ -39,7 +39,9 @@ internal static class BootstrapRules
         var changesRestore = desired.Spec.Restore is { } restore && restore != acceptedSpec.Restore;
         if (mayResumeImport || changesRestore)
         {
-            return desired.IsFromRecord ? RolloutRules.DecideWaitForManifest() : new Progress("the manifest to be accepted");
+            return desired.IsFromRecord
+                ? RolloutRules.DecideWaitForManifest()
+                : new Progress(WaitKind.Propagation, "the manifest to be accepted");
         }
 
         return null;
@@ -107,7 +109,7 @@ internal static class BootstrapRules
 
         if (context.Live.Source.State is not { } sourceServer)
         {
-            return new Progress($"the import from {source}, which a plan does not check");
+            return new Progress(WaitKind.DataTask, $"the import from {source}, which a plan does not check");
         }
 
         if (!sourceServer.CanBeImported)
@@ -140,7 +142,7 @@ internal static class BootstrapRules
             );
         }
 
-        return new Progress($"the first copy of {source}. See {logLocation} for the progress");
+        return new Progress(WaitKind.DataTask, $"the first copy of {source}. See {logLocation} for the progress");
     }
 
     private static Decision<ValkeyStep> DecideImportCutover(
@@ -163,7 +165,7 @@ internal static class BootstrapRules
         var hasCaughtUp = copy.History == sourceServer.History && copy.Offset >= sourceServer.Offset;
         if (!hasCaughtUp)
         {
-            return new Progress($"the last writes from {source}");
+            return new Progress(WaitKind.CatchUp, $"the last writes from {source}");
         }
 
         var emptyStart = new DataEffect("import nothing", Before: "", $"{source} has no keys, so it may have lost its data in a restart");

@@ -54,7 +54,7 @@ internal static class DataChecks
         if (ExceedsMemoryLimit(member, limit) || ExceedsMemoryLimit(context.Live.Primary, limit))
         {
             return DecideDataSafetyBlock(context, context.AcceptedSpec)
-                ?? new Progress($"the primary to evict keys until the data fits {limit}");
+                ?? new Progress(WaitKind.DataTask, $"the primary to evict keys until the data fits {limit}");
         }
 
         return member.Claim is null ? null : DecideRewriteToFitLimit(context, member, limit);
@@ -104,7 +104,7 @@ internal static class DataChecks
     }
 
     public static Decision<ValkeyStep> DecideWaitForRewrite(PlanningContext context, MemberLive member) =>
-        new Progress($"{context.GetName(member)} to rewrite its append-only file");
+        new Progress(WaitKind.DataTask, $"{context.GetName(member)} to rewrite its append-only file");
 
     /// <summary>Replicas must hold whatever the primary accepts, so maxmemory falls before the restarts and rises after them.</summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)

@@ -24,7 +24,7 @@ internal static class FailoverRules
         // A primary changes its history when the first replica connects, so one observation can show two of them.
         if (hasOrphanedProcess && !live.IsSettled)
         {
-            return new Progress("the replicas to report the primary's replication ID");
+            return new Progress(WaitKind.Response, "the replicas to report the primary's replication ID");
         }
 
         if (manualPrimary is null && (live.HasTwoPrimaryProcesses || Disputes.HasRejoinedDisputedPrimary(live)))

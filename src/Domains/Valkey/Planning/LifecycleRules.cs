@@ -133,7 +133,7 @@ internal static class LifecycleRules
         }
 
         var waitForMember = isStatefulSet ? ObjectRules.DecideWaitForRemoval(context, [live.Slots[id.Index]]) : null;
-        return waitForMember ?? new Progress($"the deletion of {id.GetTarget(live.Names)}");
+        return waitForMember ?? new Progress(WaitKind.Deletion, $"the deletion of {id.GetTarget(live.Names)}");
     }
 
     private static Decision<ValkeyStep>? DecideClaimDeletion(PlanningContext context)
@@ -259,7 +259,7 @@ internal static class LifecycleRules
         if ((context.Live.LastUid ?? source.RecordedStatus?.Uid) is not { } previousUid)
         {
             return source.StatusReadError is { } error
-                ? new Progress($"access to the status branch, to check whether this cluster existed before: {error}")
+                ? new Progress(WaitKind.GitAccess, $"access to the status branch, to check whether this cluster existed before: {error}")
                 : null;
         }
 

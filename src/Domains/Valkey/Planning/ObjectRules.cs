@@ -86,7 +86,7 @@ internal static class ObjectRules
                 $"cannot delete PVC {context.Live.Names.GetClaim(remainingMember.Index)}, because the operator did not create it",
                 "Find out who created the PVC. Delete it only if its data is no longer needed"
             ),
-            _ => new Progress($"the deletion of {context.GetName(remainingMember)}"),
+            _ => new Progress(WaitKind.Deletion, $"the deletion of {context.GetName(remainingMember)}"),
         };
     }
 
@@ -115,7 +115,7 @@ internal static class ObjectRules
                 $"cannot expand the volume of {context.GetName(expandingMember)}: {error}",
                 "Check the events of its PVC, or correct spec.storage.size"
             ),
-            _ => new Progress($"the volume of {context.GetName(expandingMember)} to expand"),
+            _ => new Progress(WaitKind.VolumeExpansion, $"the volume of {context.GetName(expandingMember)} to expand"),
         };
     }
 

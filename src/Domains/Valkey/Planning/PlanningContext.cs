@@ -92,13 +92,13 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"cannot query {name}: {member.Error}",
                 SuggestFix(member, reply)
             ),
-            { Server: not null, Pod.SidecarError: { } error, IsOverdue: false } => new Progress($"{name}: {error}"),
+            { Server: not null, Pod.SidecarError: { } error, IsOverdue: false } => new Progress(WaitKind.PodStart, $"{name}: {error}"),
             { Server: not null, Pod.SidecarError: { } error } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is not ready: {error}",
                 "Correct that container in spec.metrics, in spec.podTemplate or in the webhook that adds it"
             ),
-            { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
+            { Server: not null, IsOverdue: false } => new Progress(WaitKind.CatchUp, $"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} does not synchronize with the primary",
@@ -115,8 +115,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"{name} is down: {member.Error ?? "its pod is not ready"}",
                 inspectPodAdvice
             ),
-            { Error: { } error } => new Progress($"{name}: {error}"),
-            _ => new Progress($"{name} to start"),
+            { Error: { } error } => new Progress(WaitKind.PodStart, $"{name}: {error}"),
+            _ => new Progress(WaitKind.PodStart, $"{name} to start"),
         };
     }
 

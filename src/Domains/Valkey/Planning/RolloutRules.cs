@@ -317,7 +317,8 @@ internal static class RolloutRules
     }
 
     private static Decision<ValkeyStep>? DecideWaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
-        context.DecideWaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
+        context.DecideWaitUntilHealthy(members)
+        ?? (context.Live.IsSettled ? null : new Progress(WaitKind.Stability, "the cluster to stabilize"));
 
     /// <summary>Lists the members that a restart waits for. If clients cannot connect, the fix does not wait for failed members.</summary>
     private static IEnumerable<MemberLive> ListMembersNeededForRestart(PlanningContext context) =>

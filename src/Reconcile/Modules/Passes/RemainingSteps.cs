@@ -22,8 +22,8 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     }
 
     /// <summary>
-    /// Returns the sentences of the remaining major steps if the pass runs the next planned step or repeats the wait of the previous pass.
-    /// Otherwise, returns null, and the caller must compute a new plan.
+    /// Returns the sentences of the remaining major steps if the pass runs the next planned step or waits for the same kind of event as
+    /// the previous pass. Otherwise, returns null, and the caller must compute a new plan.
     /// </summary>
     public ImmutableArray<string>? AdvancePlan(Pass<TDesired, TLive, TStep> pass)
     {
@@ -34,7 +34,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
             return null;
         }
 
-        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress == expectation.AwaitedEvent;
+        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress.Kind == expectation.PreviousWait;
         var isFollowingPlan = isSameWait || RunsFirstPlannedStep(pass, expectation.Steps);
         return isFollowingPlan ? TrackPlan(pass, expectation.Steps) : null;
     }
@@ -50,7 +50,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
 
         if (pass.Decision is Decision<TStep>.Progress progress)
         {
-            return new(pass.Target, steps, progress);
+            return new(pass.Target, steps, progress.Kind);
         }
 
         if (!RunsFirstPlannedStep(pass, steps))
@@ -59,7 +59,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
         }
 
         var remainingSteps = pass.Outcome is StepOutcome.Done ? steps[1..] : steps;
-        return new(pass.Target, remainingSteps, AwaitedEvent: null);
+        return new(pass.Target, remainingSteps, PreviousWait: null);
     }
 
     private static bool RunsFirstPlannedStep(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps) =>
@@ -67,6 +67,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
         && pass.Decision is Decision<TStep>.Act(var step)
         && MatchesPlannedStep(step, pass.Live, firstStep);
 
+    /// <summary>Ignores the step's arguments, which can contain a value that a plan cannot predict, such as a new ID.</summary>
     private static bool MatchesPlannedStep(TStep step, TLive live, PlannedStep plannedStep)
     {
         if (plannedStep.Kind != StepKind.GetName(step))
@@ -75,19 +76,9 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
         }
 
         var description = step.Describe(live);
-        if (description.Subject != plannedStep.Subject)
-        {
-            return false;
-        }
-
-        // The arguments of a minor step can contain a value that a plan cannot predict, such as a new ID.
-        return plannedStep.Minor ? description.IsMinor : step.GetHashCode() == plannedStep.ArgumentsHash;
+        return description.Subject == plannedStep.Subject && description.IsMinor == plannedStep.Minor;
     }
 
-    /// <param name="AwaitedEvent">The event that the previous pass waited for, or null if that pass ran a step.</param>
-    private sealed record Expectation(
-        PassTarget<TDesired> Target,
-        ImmutableArray<PlannedStep> Steps,
-        Decision<TStep>.Progress? AwaitedEvent
-    );
+    /// <param name="PreviousWait">The kind of event that the previous pass waited for, or null if that pass ran a step.</param>
+    private sealed record Expectation(PassTarget<TDesired> Target, ImmutableArray<PlannedStep> Steps, WaitKind? PreviousWait);
 }

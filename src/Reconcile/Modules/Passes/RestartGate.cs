@@ -87,7 +87,7 @@ internal sealed class RestartGate
             return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
         }
 
-        return new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
+        return new Decision<TStep>.Progress(WaitKind.Check, $"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
     }
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>

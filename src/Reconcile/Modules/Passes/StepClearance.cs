@@ -197,7 +197,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     {
         if (denial.Remediation is not { } remediation)
         {
-            return new Decision<TStep>.Progress(denial.Reason);
+            return new Decision<TStep>.Progress(WaitKind.Clearance, denial.Reason);
         }
 
         if (secondBlocker is null)

@@ -246,6 +246,7 @@ internal static class Mutants
         EtcdTestStates.Next(desired, live) switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.RestoreMember } => new Decision<EtcdStep>.Progress(
+                WaitKind.PodStart,
                 "a StatefulSet that nobody puts back"
             ),
             var right => right,

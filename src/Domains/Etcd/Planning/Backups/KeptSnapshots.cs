@@ -34,7 +34,9 @@ internal static class KeptSnapshots
         var claimName = context.Names.SnapshotClaim;
         if (toolPod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
-            return DecideStuckPodDeletion(livePod) ?? toolPod.DecideDeletionAndWait() ?? new Progress($"PVC {claimName} to be deleted");
+            return DecideStuckPodDeletion(livePod)
+                ?? toolPod.DecideDeletionAndWait()
+                ?? new Progress(WaitKind.Deletion, $"PVC {claimName} to be deleted");
         }
 
         if (livePod is null)
@@ -63,7 +65,7 @@ internal static class KeptSnapshots
         if (toolPod.State == ToolPodState.Running)
         {
             return livePod.WaitingReason is { } reason
-                ? new Progress($"{description}: {reason}")
+                ? new Progress(WaitKind.DataTask, $"{description}: {reason}")
                 : toolPod.DecideWaitFor($"{description} to be saved and verified");
         }
 
@@ -109,7 +111,8 @@ internal static class KeptSnapshots
 
     private static Decision<EtcdStep> DecideForOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
         RequestedSnapshotRules.OwnsSnapshotPod(context)
-            ? RequestedSnapshotRules.DecideRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
+            ? RequestedSnapshotRules.DecideRequestedSnapshot(context)
+                ?? new Progress(WaitKind.DataTask, $"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
 
     /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>

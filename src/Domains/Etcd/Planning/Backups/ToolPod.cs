@@ -63,18 +63,19 @@ internal sealed class ToolPod(
 
     /// <summary>Deletes the pod and waits for it to terminate. Returns null once the pod is gone.</summary>
     public Decision<EtcdStep>? DecideDeletionAndWait() =>
-        State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : DecideDeletion();
+        State == ToolPodState.Terminating ? new Progress(WaitKind.Deletion, $"pod {name} to terminate") : DecideDeletion();
 
     /// <summary>Waits for the pod. The message names the running container, so that users can see which phase is slow.</summary>
     public Progress DecideWaitFor(string goal) =>
         livePod switch
         {
-            { WaitingReason: { } reason } => new($"{goal}: {reason}"),
+            { WaitingReason: { } reason } => new(WaitKind.DataTask, $"{goal}: {reason}"),
             { RunningContainer: (var container, var startedAt) } => new(
+                WaitKind.DataTask,
                 $"{goal} (for progress, see the log for container {container} in pod {name}, running since "
                     + $"{RestoreRequest.FormatTime(startedAt)})"
             ),
-            _ => new(goal),
+            _ => new(WaitKind.DataTask, goal),
         };
 
     /// <param name="alternativeFix">The alternative fixes, such as "or revert spec.version".</param>

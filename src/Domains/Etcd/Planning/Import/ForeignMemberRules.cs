@@ -51,7 +51,7 @@ internal static class ForeignMemberRules
         var isWithinGrace = unresponsiveNames.Length > 0 && !isPastGrace;
         if (!context.Live.IsSettled || isWithinGrace)
         {
-            return new Progress("a linearizable read of the member list");
+            return new Progress(WaitKind.Stability, "a linearizable read of the member list");
         }
 
         if (unresponsiveNames.Length > 0)
@@ -105,7 +105,7 @@ internal static class ForeignMemberRules
                         + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
                     $"Recover the other members. If the removal of {departedNames} was intentional, {DescribeApproval(context, digest)}"
                 )
-                : new Progress($"a quorum of the known members to confirm the removal of {departedNames}");
+                : new Progress(WaitKind.Stability, $"a quorum of the known members to confirm the removal of {departedNames}");
         }
 
         ForeignMember[] remainingMembers = [.. import.Members.Except(departedMembers)];

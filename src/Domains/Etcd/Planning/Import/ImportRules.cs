@@ -21,7 +21,7 @@ internal static class ImportRules
     {
         if (context.Live.Import is not { IsQueriedAfterMerge: false } import)
         {
-            return new Progress($"the member list of the source cluster at {source.Endpoint}");
+            return new Progress(WaitKind.Response, $"the member list of the source cluster at {source.Endpoint}");
         }
 
         if (import.Error is { } error)
@@ -62,7 +62,7 @@ internal static class ImportRules
 
         if (!context.Live.IsSettled)
         {
-            return new Progress($"the source cluster at {source.Endpoint} to stabilize");
+            return new Progress(WaitKind.Stability, $"the source cluster at {source.Endpoint} to stabilize");
         }
 
         var importRecord = record with
@@ -85,7 +85,7 @@ internal static class ImportRules
                 "Make sure that every source member is running and advertises a client URL that the operator can reach "
                     + "(--advertise-client-urls)"
             )
-            : new Progress($"all members of the source cluster at {source.Endpoint} to respond");
+            : new Progress(WaitKind.Response, $"all members of the source cluster at {source.Endpoint} to respond");
 
     /// <summary>
     /// Returns the first member index after all indexes that the source cluster's member names already use. Names must be unique, because

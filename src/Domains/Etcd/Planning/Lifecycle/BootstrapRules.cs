@@ -209,6 +209,7 @@ internal static class BootstrapRules
         return seed.Endpoint is EndpointLive.Closed
             ? SafetyRules.DecideLockoutBlocker(context)!
             : new Progress(
+                WaitKind.PodStart,
                 $"the first member, {context.GetName(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"
             );
     }

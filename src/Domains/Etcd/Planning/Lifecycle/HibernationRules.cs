@@ -65,7 +65,7 @@ internal static class HibernationRules
 
     public static Progress? DecideHibernationWait(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
-            ? new("the members to elect a leader and report their versions before hibernation")
+            ? new(WaitKind.Stability, "the members to elect a leader and report their versions before hibernation")
             : null;
 
     /// <summary>

@@ -38,7 +38,7 @@ internal static class RetentionRules
 
         if (!context.Live.IsSettled)
         {
-            return new Progress("the cluster to stabilize before deleting the replaced members' volumes");
+            return new Progress(WaitKind.Stability, "the cluster to stabilize before deleting the replaced members' volumes");
         }
 
         return context.Live.RetainedVolumes.FirstOrDefault() is { } volume

@@ -141,14 +141,14 @@ internal static class AlarmRules
     {
         if (context.Live.Hashes is not { } hashes)
         {
-            return new("all voting members to report their data hashes");
+            return new(WaitKind.Response, "all voting members to report their data hashes");
         }
 
         var awaitedVoters = voters
             .Where(member => !hashes.ByIndex.ContainsKey(member.Index) && !hashes.Refusals.ContainsKey(member.Index))
             .Where(member => !MemberHealth.IsUnresponsiveBeyondGrace(member))
             .ToArray();
-        return awaitedVoters.Length == 0 ? null : new($"{context.JoinNames(awaitedVoters)} to report a data hash");
+        return awaitedVoters.Length == 0 ? null : new(WaitKind.Response, $"{context.JoinNames(awaitedVoters)} to report a data hash");
     }
 
     private static Blocked? DecideRefusedHashBlocker(EtcdPlanningContext context, MemberLive[] voters, MemberLive[] corruptMembers)

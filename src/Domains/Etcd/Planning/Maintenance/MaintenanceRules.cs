@@ -36,7 +36,7 @@ internal static class MaintenanceRules
 
         if (IsSnapshotRunning(context))
         {
-            return new Progress("the snapshot to finish before starting defragmentation");
+            return new Progress(WaitKind.DataTask, "the snapshot to finish before starting defragmentation");
         }
 
         return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } voter

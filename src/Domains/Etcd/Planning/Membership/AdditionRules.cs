@@ -55,7 +55,7 @@ internal static class AdditionRules
 
         return HasCaughtUp(context, learner)
             ? DecideGatedStep(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id))
-            : new Progress($"{context.GetName(learner.Index)} to catch up with the leader");
+            : new Progress(WaitKind.CatchUp, $"{context.GetName(learner.Index)} to catch up with the leader");
     }
 
     private static Decision<EtcdStep>? DecideLearnerStart(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
@@ -81,7 +81,10 @@ internal static class AdditionRules
     {
         if (IsBootConfigUnseenByKubelet(context, learner) && !MustAbortJoin(context, learner))
         {
-            return new Progress($"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}");
+            return new Progress(
+                WaitKind.PodStart,
+                $"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}"
+            );
         }
 
         if (MemberHealth.GetNotRunningReason(learner) is { } reason && !CanAwaitNode(context, learner))
@@ -91,7 +94,10 @@ internal static class AdditionRules
 
         return MemberHealth.IsUp(learner) && entry.Started
             ? null
-            : new Progress($"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}");
+            : new Progress(
+                WaitKind.PodStart,
+                $"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}"
+            );
     }
 
     private static bool CanAwaitNode(EtcdPlanningContext context, MemberLive learner) =>

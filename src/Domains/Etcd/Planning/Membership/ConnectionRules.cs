@@ -37,7 +37,7 @@ internal static class ConnectionRules
         var disconnects = DescribeDisconnects(context, missingConnections);
         if (!outage.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
         {
-            return new Progress($"the voting members to reconnect so that a new member can be added: {disconnects}");
+            return new Progress(WaitKind.Stability, $"the voting members to reconnect so that a new member can be added: {disconnects}");
         }
 
         return FindRestartObstacle(context) is { } obstacle

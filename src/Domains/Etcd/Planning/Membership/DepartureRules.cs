@@ -73,7 +73,7 @@ internal static class DepartureRules
         var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
         if (!context.Live.IsSettled || IsAnyVoterStarting(context))
         {
-            return new Progress($"a quorum of the known members to confirm the removal of {name}");
+            return new Progress(WaitKind.Stability, $"a quorum of the known members to confirm the removal of {name}");
         }
 
         if (HistoryRules.IsChosen(context, unresponsiveSide))

@@ -153,7 +153,7 @@ internal static class RemovalRules
 
         return MemberHealth.IsUnresponsiveBeyondGrace(member)
             ? null
-            : new Progress($"{context.GetName(member.Index)} to respond or for the grace period to expire");
+            : new Progress(WaitKind.Response, $"{context.GetName(member.Index)} to respond or for the grace period to expire");
     }
 
     private static Decision<EtcdStep> DecideRemovalCancellation(EtcdPlanningContext context, MemberLive member, string reason)

@@ -125,7 +125,7 @@ internal static class RepairRules
 
         return MemberHealth.GetState(unhealthyVoters[0]) == MemberState.Unreachable
             ? CreateUnreachableBlocker(context, unhealthyVoters)
-            : new Progress($"{context.JoinNames(unhealthyVoters)} to respond again");
+            : new Progress(WaitKind.Response, $"{context.JoinNames(unhealthyVoters)} to respond again");
     }
 
     public static Decision<EtcdStep>.Blocked CreateUnreachableBlocker(EtcdPlanningContext context, MemberLive[] members)

@@ -129,7 +129,7 @@ internal static class ScalingRules
         var mayRecover =
             !MemberHealth.IsUp(departingMember) && MemberHealth.GetState(departingMember) is MemberState.Responding or MemberState.Starting;
         return mayRecover
-            ? new Progress($"{context.GetName(departingMember.Index)} to respond or for the grace period to expire")
+            ? new Progress(WaitKind.Response, $"{context.GetName(departingMember.Index)} to respond or for the grace period to expire")
             : DecideMemberRemoval(context, departingMember, isRepair: false);
     }
 

@@ -43,12 +43,12 @@ internal static class LostRecordRules
 
         if (!context.Live.IsSettled)
         {
-            return new Progress("the cluster to stabilize before rebuilding the operator's missing record (ConfigMap)");
+            return new Progress(WaitKind.Stability, "the cluster to stabilize before rebuilding the operator's missing record (ConfigMap)");
         }
 
         if (context.Live.DeletedRecord is null && context.Desired.StatusReadError is { } readError)
         {
-            return new Progress($"access to the status branch, to look up the cluster's previous members: {readError}");
+            return new Progress(WaitKind.GitAccess, $"access to the status branch, to look up the cluster's previous members: {readError}");
         }
 
         return DecideUnsafeRebuildBlocker(context, incarnation, members, membership)
@@ -100,7 +100,8 @@ internal static class LostRecordRules
         if (context.Live.Auth is null && context.Voters.Any(CanReportAuthStatus))
         {
             return SafetyRules.DecideLockoutBlocker(context)
-                ?? (Decision<EtcdStep>)new Progress("etcd's authentication status, which is needed to rebuild the operator's record");
+                ?? (Decision<EtcdStep>)
+                    new Progress(WaitKind.Response, "etcd's authentication status, which is needed to rebuild the operator's record");
         }
 
         return DecideRecordWrite(
@@ -193,7 +194,10 @@ internal static class LostRecordRules
             ?? context.Desired.NewIncarnation;
         return members.FirstOrDefault(member => member.StatefulSet is null) is { } stoppedMember
             ? new Act(new EtcdStep.RestoreMember(stoppedMember.Index, HasVoterRole: false) { Incarnation = incarnation })
-            : new Progress($"a quorum of {context.JoinNames(members)} to respond before rebuilding the operator's record (ConfigMap)");
+            : new Progress(
+                WaitKind.Response,
+                $"a quorum of {context.JoinNames(members)} to respond before rebuilding the operator's record (ConfigMap)"
+            );
     }
 
     /// <summary>

@@ -163,7 +163,7 @@ internal static class ObjectRules
             );
         }
 
-        return new Progress($"pod {podName} to terminate");
+        return new Progress(WaitKind.Deletion, $"pod {podName} to terminate");
     }
 
     private static bool IsPodGivenUp(EtcdPlanningContext context, MemberLive member) =>

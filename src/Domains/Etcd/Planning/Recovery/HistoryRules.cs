@@ -45,7 +45,10 @@ internal static class HistoryRules
         // different times.
         if (!context.Live.IsSettled)
         {
-            return new Progress($"{context.JoinNames(contradictingMembers)} and the other members to agree on the member list");
+            return new Progress(
+                WaitKind.Stability,
+                $"{context.JoinNames(contradictingMembers)} and the other members to agree on the member list"
+            );
         }
 
         var sides = HistoryChoice.ListSides(context.Live).Where(side => side.DiscardedHistory.Members.Count > 0).ToArray();
@@ -182,7 +185,7 @@ internal static class HistoryRules
         var digest = context.Digests.HashOlderHistory(context.Record.Incarnation, context.Voters, recordedPosition);
         if (!context.Live.IsSettled)
         {
-            return new Progress("the members to reach the last recorded Raft index");
+            return new Progress(WaitKind.CatchUp, "the members to reach the last recorded Raft index");
         }
 
         if (context.IsApproved(digest))

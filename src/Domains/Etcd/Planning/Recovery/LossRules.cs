@@ -28,7 +28,10 @@ internal static class LossRules
         if (uid is null)
         {
             return context.Desired.StatusReadError is { } readError
-                ? new Progress($"access to the status branch, to check whether this cluster existed before: {readError}")
+                ? new Progress(
+                    WaitKind.GitAccess,
+                    $"access to the status branch, to check whether this cluster existed before: {readError}"
+                )
                 : null;
         }
 

@@ -55,7 +55,7 @@ internal static class LostQuorumRules
         if (!unresponsiveMembers.Any(MemberHealth.IsDown))
         {
             return unresponsiveMembers.Length == 0
-                ? new Progress("a linearizable read of the member list")
+                ? new Progress(WaitKind.Stability, "a linearizable read of the member list")
                 : RepairRules.CreateUnreachableBlocker(context, unresponsiveMembers);
         }
 

@@ -217,7 +217,7 @@ internal static class SuccessionRules
         var step = KeptSnapshots.CreateSnapshotStep(context, $"{name}-alone-{successor.Seed}.db", context.FindMember(survivorIndex));
         if (step is null)
         {
-            return new Progress($"{name} to respond so that the operator can take a snapshot");
+            return new Progress(WaitKind.Response, $"{name} to respond so that the operator can take a snapshot");
         }
 
         return KeptSnapshots.DecideSnapshotProgress(

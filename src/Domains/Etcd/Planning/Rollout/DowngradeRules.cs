@@ -72,7 +72,10 @@ internal static class DowngradeRules
         }
 
         return isDowngradeEnabled
-            ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigratedMembers)} to version {toVersion.MinorRelease}")
+            ? new Progress(
+                WaitKind.DataTask,
+                $"etcd to migrate the data on {context.JoinNames(unmigratedMembers)} to version {toVersion.MinorRelease}"
+            )
             : new Act(new EtcdStep.EnableDowngrade(sourceRelease.Version, toVersion));
     }
 

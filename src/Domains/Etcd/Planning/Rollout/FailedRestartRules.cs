@@ -56,7 +56,9 @@ internal static class FailedRestartRules
         var version = context.GetTarget(member).OnRestart.Spec.Version;
         if (memberState == MemberState.Starting)
         {
-            return context.Live.Membership is null ? new Progress($"{context.GetName(member.Index)} to restart with etcd {version}") : null;
+            return context.Live.Membership is null
+                ? new Progress(WaitKind.PodStart, $"{context.GetName(member.Index)} to restart with etcd {version}")
+                : null;
         }
 
         if (MemberHealth.IsWiped(member))
@@ -107,7 +109,7 @@ internal static class FailedRestartRules
 
         if (member.Pod is { Terminating: true, StuckOnNode: null })
         {
-            return new Progress($"pod {context.Names.GetPodName(member.Index)} to terminate");
+            return new Progress(WaitKind.Deletion, $"pod {context.Names.GetPodName(member.Index)} to terminate");
         }
 
         var recovery = lacksQuorum ? LostQuorumRules.DecideApprovedRecovery(context) : null;

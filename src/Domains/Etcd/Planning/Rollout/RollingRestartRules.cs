@@ -169,7 +169,7 @@ internal static class RollingRestartRules
 
         if (!MemberHealth.IsHealthyVoter(member))
         {
-            return new Progress($"{name} to restart with etcd {version}");
+            return new Progress(WaitKind.PodStart, $"{name} to restart with etcd {version}");
         }
 
         if (MemberHealth.GetVersion(member) != version)
@@ -179,7 +179,7 @@ internal static class RollingRestartRules
 
         return context.IsCaughtUp(member)
             ? DecideIntentRemoval(context, $"{name} restarted with {version}")
-            : new Progress($"{name} to catch up with the leader");
+            : new Progress(WaitKind.CatchUp, $"{name} to catch up with the leader");
     }
 
     /// <summary>

@@ -69,7 +69,7 @@ internal static class VolumeRules
 
         return volume.Claim.IsExpansionRefused(volume.DesiredSize)
             ? CreateFailedExpansionBlocker(context, volume.Member, volume.DesiredSize)
-            : new Progress($"{context.GetName(volume.Member.Index)}'s volume to expand to {volume.DesiredSize}");
+            : new Progress(WaitKind.VolumeExpansion, $"{context.GetName(volume.Member.Index)}'s volume to expand to {volume.DesiredSize}");
     }
 
     /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>

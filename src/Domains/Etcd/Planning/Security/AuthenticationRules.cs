@@ -34,7 +34,7 @@ internal static class AuthenticationRules
 
         if (context.Live.Auth is not { } liveAuth)
         {
-            return AuthStatusSupport.IsSafe(context.Live) ? new Progress(AwaitedAuthState) : null;
+            return AuthStatusSupport.IsSafe(context.Live) ? new Progress(WaitKind.Response, AwaitedAuthState) : null;
         }
 
         return liveAuth.IsEnabled
@@ -67,7 +67,7 @@ internal static class AuthenticationRules
         {
             // The status cannot be queried while a member may run etcd 3.4. Later rules upgrade that member or report that it is down.
             var canQuery = AuthStatusSupport.IsSafe(context.Live) && !context.Voters.Any(context.IsOutdated);
-            return canQuery ? new Progress(AwaitedAuthState) : null;
+            return canQuery ? new Progress(WaitKind.Response, AwaitedAuthState) : null;
         }
 
         return FindNextChange(desired, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);

@@ -61,7 +61,7 @@ internal static class AuthorityRules
 
         if (certificates.ClientCertificates.Any(certificate => !certificate.IsLoaded))
         {
-            return new Progress("applications to receive their new certificates");
+            return new Progress(WaitKind.Propagation, "applications to receive their new certificates");
         }
 
         var areAllLoaded = certificates.Members.Values.All(certificate => certificate.IsLoaded);

@@ -33,7 +33,7 @@ internal static class CertificateRules
         if (CertificateNeeds.FromContext(context) is not { Authority.IsAbsent: false } needs)
         {
             return context.Accepted.Spec.Tls?.ExternalSecret is { } externalSecret
-                ? new Progress($"Secret {externalSecret} to be loaded")
+                ? new Progress(WaitKind.Propagation, $"Secret {externalSecret} to be loaded")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
@@ -114,6 +114,7 @@ internal static class CertificateRules
         return authority.Error is not null || context.Accepted.Spec.Storage is MemberStorage.Ephemeral
             ? AuthorityRules.CreateUnusableAuthorityBlocker(context, authority)
             : new Progress(
+                WaitKind.Propagation,
                 $"all members and clients to trust the CA that will sign the certificate for {context.GetName(newMember.Index)}"
             );
     }
@@ -178,7 +179,7 @@ internal static class CertificateRules
         {
             if (!certificate.IsLoaded && CanReloadCertificate(context, index))
             {
-                return new($"{context.GetName(index)} to serve its new certificate");
+                return new(WaitKind.Propagation, $"{context.GetName(index)} to serve its new certificate");
             }
         }
 

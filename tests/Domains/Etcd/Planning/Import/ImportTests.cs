@@ -347,7 +347,7 @@ public sealed class ImportTests
 
         static (string, string) Status(EtcdLive live)
         {
-            var report = EtcdReport.Create(Three, live, new Decision<EtcdStep>.Progress("a step"), null);
+            var report = EtcdReport.Create(Three, live, new Decision<EtcdStep>.Progress(WaitKind.Clearance, "a step"), null);
             return (report.Summary, report.Conditions.Single(condition => condition.Type == "TakenOver").Message);
         }
     }
