@@ -34,7 +34,7 @@ public sealed class GoldenTests
     public async Task Every_rule_has_a_golden_case_or_a_listed_exemption()
     {
         // These rules need binary content, large inputs or a policy, which a golden case cannot provide. LimitsTests, EncodingTests,
-        // PolicyTests, PodPrivilegeTests and EtcdSpecSizeTests cover them. No known manifest triggers reader-failed, so DocumentReaderTests
+        // PolicyTests, PodPrivilegeTests and EtcdSpecSizeTests cover them. No known manifest triggers reader-failed, so ManifestReaderTests
         // simulates that failure.
         string[] elsewhere =
         [

@@ -120,7 +120,7 @@ internal sealed class RenderedFiles(SourceTree tree)
             _origins[(source, file.Inputs)] = originAndDigest;
         }
 
-        // DocumentReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because
+        // ManifestReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because
         // moving a line in a source file changes the line numbers in findings.
         var blobId = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.GetBlobId(file.Path);
         return new(tree.ToDisplay(file.Path), BuildInput.ComputeDigest([file.Identity, blobId, originAndDigest.Digest]), file.Content)

@@ -158,7 +158,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Reads a file immediately but defers parsing until the result is used. <c>DocumentReader</c> skips manifests that it has already
+    /// Reads a file immediately but defers parsing until the result is used. <c>ManifestReader</c> skips manifests that it has already
     /// read, so an unchanged file may never need to be parsed.
     /// </summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLazily(string file)
