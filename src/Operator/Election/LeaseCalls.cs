@@ -43,10 +43,10 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     public async Task<V1Lease?> TryWriteAsync(V1Lease? currentLease, string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
         var lease = BuildLease(currentLease, holder, pageUrl);
-        Task<V1Lease> CreateAsync(CancellationToken token) =>
-            client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token);
-        Task<V1Lease> ReplaceAsync(CancellationToken token) =>
-            client.CoordinationV1.ReplaceNamespacedLeaseAsync(lease, options.Name, options.Namespace, cancellationToken: token);
+        Task<V1Lease> CreateAsync(CancellationToken cancellationToken) =>
+            client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: cancellationToken);
+        Task<V1Lease> ReplaceAsync(CancellationToken cancellationToken) =>
+            client.CoordinationV1.ReplaceNamespacedLeaseAsync(lease, options.Name, options.Namespace, cancellationToken: cancellationToken);
 
         try
         {
