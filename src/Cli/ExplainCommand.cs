@@ -150,7 +150,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             var report = selection.SelectReports(status).Single();
             var response = $"{await shard.ExplainAsync(cluster, cancellationToken)}";
             var isOlderOperator = report.FindingDetails is null;
-            var explanation = isOlderOperator ? WithoutFindings(response, report.Findings ?? []) : response;
+            var explanation = isOlderOperator ? RemoveFindingLines(response, report.Findings ?? []) : response;
             return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
         catch (CommandException exception) when (options.HasConfigurationFile(parsed))
@@ -167,7 +167,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             ?? throw new CommandException(
                 $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
             );
-        return await session.DomainsByName[cluster.Domain].ExplainAsync(manifest.Manifest, manifest.Source, cancellationToken);
+        return await session.DomainsByName[cluster.Domain].ExplainAsync(manifest.Manifest, manifest.ManifestRevision, cancellationToken);
     }
 
     /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>
@@ -181,7 +181,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
     /// Removes the warnings that the cluster status already shows. Only older operators include them, because they ignore
     /// <c>omitFindings</c>.
     /// </summary>
-    internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
+    internal static string RemoveFindingLines(string explanation, IEnumerable<string> findings)
     {
         var printedLines = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
         return string.Join('\n', explanation.Split('\n').Where(line => !printedLines.Contains(line.TrimStart().TrimEnd('.'))));

@@ -39,17 +39,17 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         var sortedManifests = manifests.OrderBy(manifest => manifest.Cluster).ToList();
-        foreach (var (manifest, source) in sortedManifests)
+        foreach (var (manifest, manifestRevision) in sortedManifests)
         {
             try
             {
                 if (result.IsDiff)
                 {
-                    await AddDriftAsync(manifest, source, cancellationToken);
+                    await AddDriftAsync(manifest, manifestRevision, cancellationToken);
                 }
                 else
                 {
-                    await AddPlansAsync(manifest, source, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
+                    await AddPlansAsync(manifest, manifestRevision, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
                 }
             }
             catch (SecretsDeniedException exception)
@@ -70,7 +70,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
     private async Task AddPlansAsync(
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         ClusterReport? report,
         CancellationToken cancellationToken
     )
@@ -79,17 +79,17 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         IEnumerable<PlanForecast> plans;
         if (loss is { } simulatedLoss)
         {
-            plans = await domain.PlanAfterLossAsync(simulatedLoss, manifest, source, cancellationToken);
+            plans = await domain.PlanAfterLossAsync(simulatedLoss, manifest, manifestRevision, cancellationToken);
         }
         else
         {
-            var planAndDrift = await domain.PlanAsync(manifest, source, cancellationToken);
-            plans = [WithReportedBlocker(planAndDrift.Plan, source, report)];
+            var planAndDrift = await domain.PlanAsync(manifest, manifestRevision, cancellationToken);
+            plans = [WithReportedBlocker(planAndDrift.Plan, manifestRevision, report)];
         }
 
-        foreach (var plan in plans)
+        foreach (var forecast in plans)
         {
-            result.Add(source.IsDraft ? WithLocalPath(plan, manifest, source) : plan);
+            result.Add(manifestRevision.IsDraft ? WithLocalPath(forecast, manifest, manifestRevision) : forecast);
         }
     }
 
@@ -97,44 +97,44 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
     /// correct drift and repair failed members.
     /// </summary>
-    internal static bool IsApplied(PlanForecast plan, bool isSpecChanged, ImmutableArray<DriftEntry> drifts)
+    internal static bool IsApplied(PlanForecast forecast, bool isSpecChanged, ImmutableArray<DriftEntry> drifts)
     {
-        if (plan.Verdict == PlanVerdict.NothingToDo)
+        if (forecast.Verdict == PlanVerdict.NothingToDo)
         {
             return true;
         }
 
-        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(drift => drift.Fact.IsInProgress))
+        if (isSpecChanged || !forecast.Change.IsEmpty || forecast.NeedsCommit || drifts.Any(drift => drift.Fact.IsInProgress))
         {
             return false;
         }
 
         // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
         var hasOpenDrift = drifts.Any(drift => drift.IsOpen);
-        var hasRestartsOrBlocker = plan.Summary.Restart != 0 || plan.Stop is not null;
+        var hasRestartsOrBlocker = forecast.Summary.Restart != 0 || forecast.Stop is not null;
         return hasOpenDrift || !hasRestartsOrBlocker;
     }
 
-    private async Task AddDriftAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    private async Task AddDriftAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken)
     {
         // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
         // one in Git.
         var domain = session.DomainsByName[manifest.Key.Domain];
-        var (plan, drifts) = await domain.PlanAsync(manifest, source, cancellationToken);
-        if (plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        var (forecast, drifts) = await domain.PlanAsync(manifest, manifestRevision, cancellationToken);
+        if (forecast is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             result.Problems.Add(new(Verdict.Unknown, $"{manifest.Key}: cannot compute the plan: {failure.Reason}"));
             return;
         }
 
-        var isApplied = IsApplied(plan, domain.DiffersFromAcceptedSpec(manifest), drifts);
+        var isApplied = IsApplied(forecast, domain.DiffersFromAcceptedSpec(manifest), drifts);
         result.Add(manifest.Key, CommandRoutes.RenderDrift(manifest.Key, drifts, isApplied));
-        result.Problems.AddRange(plan.Skipped.Select(Problem.FromSkipped));
-        if (!isApplied && !manifest.IsSuspended && plan.Verdict != PlanVerdict.Suspended)
+        result.Problems.AddRange(forecast.Skipped.Select(Problem.FromSkipped));
+        if (!isApplied && !manifest.IsSuspended && forecast.Verdict != PlanVerdict.Suspended)
         {
             const string Activity = "run gitops-operator plan to see the remaining steps";
             result.Problems.Add(
-                Problem.FromUnappliedChange(manifest.Key, plan.Stop, isRefused: plan.Verdict == PlanVerdict.Refused, Activity)
+                Problem.FromUnappliedChange(manifest.Key, forecast.Stop, isRefused: forecast.Verdict == PlanVerdict.Refused, Activity)
             );
         }
     }
@@ -143,27 +143,31 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
     /// and applied.
     /// </summary>
-    private static PlanForecast WithLocalPath(PlanForecast plan, ClusterManifest manifest, ManifestRevision source) =>
-        plan with
+    private static PlanForecast WithLocalPath(PlanForecast forecast, ClusterManifest manifest, ManifestRevision manifestRevision) =>
+        forecast with
         {
             Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}",
-            Commit = source.Commit,
+            Commit = manifestRevision.Commit,
         };
 
     /// <summary>
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
     /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanForecast WithReportedBlocker(PlanForecast plan, ManifestRevision source, ClusterReport? report)
+    private static PlanForecast WithReportedBlocker(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
     {
         if (report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker })
         {
-            return plan;
+            return forecast;
         }
 
-        if (report.Revision != source.Commit || plan.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
+        if (
+            report.Revision != manifestRevision.Commit
+            || forecast.Verdict == PlanVerdict.Unknown
+            || ChangeControlBlockers.Contains(blocker.Rule)
+        )
         {
-            return plan;
+            return forecast;
         }
 
         if (report.BlockedSince is { } since)
@@ -172,6 +176,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var verdict = report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits;
-        return plan.WithBlocker(blocker, verdict);
+        return forecast.WithBlocker(blocker, verdict);
     }
 }

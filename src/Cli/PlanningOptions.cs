@@ -33,12 +33,12 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     {
         if (!HasConfigurationFile(parsed))
         {
-            return _connectionOptions.CreateClient(parsed, operatorId);
+            return _connectionOptions.CreateOperatorShards(parsed, operatorId);
         }
 
         var configuration = _configurationOptions.ReadWithFallback(parsed, fallbackYaml: "", differingKeys: [], requireComplete: false);
         return _connectionOptions.IsOperatorSpecified(parsed)
-            ? _connectionOptions.CreateClient(parsed, operatorId, configuration.Kubeconfig)
+            ? _connectionOptions.CreateOperatorShards(parsed, operatorId, configuration.Kubeconfig)
             : new(OperatorClient.FromConfiguration(configuration));
     }
 
@@ -57,7 +57,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
             return [new(CreateOperatorClient(parsed), clusters.ToHashSet())];
         }
 
-        using var defaultOperator = _connectionOptions.CreateClient(parsed);
+        using var defaultOperator = _connectionOptions.CreateOperatorShards(parsed);
         var kubernetes = defaultOperator.SharedClient.KubernetesClient;
         await ApiServerProbe.GetVersionAsync(kubernetes, TimeProvider.System, cancellationToken);
         var operatorIdsByCluster = await ObjectOwners.FindOperatorIdsAsync(
@@ -87,7 +87,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         using var shards = CreateOperatorClient(parsed);
         if (!HasConfigurationFile(parsed) && loss is null)
         {
-            await OperatorQueries.AddResultsAsync(shards, result, cancellationToken);
+            await OperatorQueries.PollGitAndAddResultsAsync(shards, result, cancellationToken);
             return;
         }
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Cli;
 
 internal static class PreviewCommand
 {
-    public static Command Create(ModuleFactory modules)
+    public static Command Create(ModuleFactory moduleFactory)
     {
         var command = new OperatorCommand(
             "preview",
@@ -38,7 +38,7 @@ internal static class PreviewCommand
             using var ruleReader = readers.Rules;
             using var routeReader = readers.Routes;
             var limits = readLimits(parsed);
-            var folder = new LocalFolder(parsed.GetRequiredValue(path), modules(), render.Read(parsed))
+            var folder = new LocalFolder(parsed.GetRequiredValue(path), moduleFactory(), render.Read(parsed))
             {
                 CommandLineIdentity = identity.Read(parsed),
             };

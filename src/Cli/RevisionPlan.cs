@@ -138,8 +138,11 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-            throw new InvalidOperationException("Cannot read the live state with --documents-only");
+        public Task<PlanAndDrift> PlanAsync(
+            ClusterManifest manifest,
+            ManifestRevision manifestRevision,
+            CancellationToken cancellationToken
+        ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 

@@ -43,7 +43,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
-    public sealed override ViewAge? StaleView => base.StaleView ?? Selectable.Stale;
+    public sealed override ViewAge? StaleView => base.StaleView ?? Selectable.AgeIfStale;
 
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
 
@@ -94,7 +94,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns the object that records the hash of the last applied spec, or null if the object does not exist.</summary>
     protected virtual IKubernetesObject<V1ObjectMeta>? FindLastAppliedObject(ClusterKey cluster) => FindStateSecret(cluster);
 
-    protected abstract TDesired CreateDesired(ClusterManifest manifest, ManifestRevision source);
+    protected abstract TDesired CreateDesired(ClusterManifest manifest, ManifestRevision manifestRevision);
 
     /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
     protected virtual bool? SelectsFromCluster(TDesired desired) => null;
@@ -114,10 +114,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
     /// notifications.
     /// </summary>
-    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? previousDesired)
+    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, TDesired? previousDesired)
     {
         var effectiveManifest = previousDesired is null ? manifest : manifest.WithLastKnownGood(previousDesired.Source);
-        return CreateDesired(effectiveManifest, source) with { Reviewed = source.ReviewedPlan };
+        return CreateDesired(effectiveManifest, manifestRevision) with { Reviewed = manifestRevision.ReviewedPlan };
     }
 
     protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken)
@@ -151,7 +151,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     {
         using var watch = WatchReferences(desired);
         var live = await Observer.ObserveAsync(desired, cancellationToken);
-        live = live with { Shards = live.MarkDueRestarts(desired, Services.Restarts) };
+        live = live with { Shards = live.ListShardsWithDueRestarts(desired, Services.Restarts) };
         await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
@@ -164,7 +164,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             Drifts = stateDrift.Detect(objectDrifts),
             PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken),
         };
-        return live with { Shards = live.MarkDueRestarts(desired, Services.Restarts) };
+        return live with { Shards = live.ListShardsWithDueRestarts(desired, Services.Restarts) };
     }
 
     protected sealed override PodReplacement? FindReplacement(TDesired desired, TLive live, ServerStep step)
@@ -179,7 +179,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// </summary>
     protected abstract ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest);
 
-    protected sealed override TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
+    protected sealed override TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision)
     {
         if (ReadStoredManifest(cluster) is not { } storedManifest)
         {
@@ -188,16 +188,17 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
         var manifest = RestoreManifest(cluster, storedManifest) with
         {
-            Policy = source.Policy,
+            Policy = manifestRevision.Policy,
             UnknownFields = [.. storedManifest.UnknownFields ?? []],
         };
 
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.
-        var acceptedRevision = new ManifestRevision(source.Repository, storedManifest.Commit, source.Mode);
+        var acceptedRevision = new ManifestRevision(manifestRevision.Repository, storedManifest.Commit, manifestRevision.Mode);
         return BuildDesired(manifest, acceptedRevision, previousDesired: null) with
         {
-            WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
+            WasPaused =
+                manifestRevision.StatusReadError is not null || manifestRevision.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
     }
 

@@ -56,12 +56,12 @@ public abstract class ManifestKind
 
     /// <summary>Combines a cluster's manifest with the other manifests that belong to the cluster.</summary>
     /// <param name="manifests">All valid manifests of the revision.</param>
-    /// <param name="unread">The unreadable files, which may contain more manifests.</param>
+    /// <param name="unreadFiles">The unreadable files, which may contain more manifests.</param>
     public virtual ClusterManifest Assemble(
         ClusterManifest manifest,
         IReadOnlyCollection<ClusterManifest> manifests,
         IReadOnlySet<ClusterKey> invalidKeys,
-        UnreadFiles unread
+        UnreadFiles unreadFiles
     ) => manifest;
 
     /// <param name="manifests">All manifests that are valid on their own.</param>

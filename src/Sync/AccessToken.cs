@@ -16,7 +16,7 @@ internal static class AccessToken
             return null;
         }
 
-        var token = (await ReadTextAsync(file, cancellationToken)).Trim();
+        var token = (await ReadCredentialFileAsync(file, cancellationToken)).Trim();
         return token switch
         {
             "" => throw new UnusableTokenException($"The token file {file} is empty. Write the token to this file."),
@@ -30,7 +30,7 @@ internal static class AccessToken
     /// <exception cref="UnusableTokenException">
     /// The file is unreadable or too large. The message includes the path but never the content.
     /// </exception>
-    public static async Task<string> ReadTextAsync(string file, CancellationToken cancellationToken)
+    public static async Task<string> ReadCredentialFileAsync(string file, CancellationToken cancellationToken)
     {
         try
         {

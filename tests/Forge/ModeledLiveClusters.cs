@@ -47,13 +47,13 @@ internal sealed class ModeledLiveClusters : ILiveClusters
     /// <summary>The source of the most recently planned manifest.</summary>
     public ManifestRevision? Source { get; private set; }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken)
     {
         Plans++;
-        Source = source;
+        Source = manifestRevision;
         BeforePlan();
         var live = Live.GetValueOrDefault(manifest.Key, EtcdTestStates.Nothing with { Cluster = manifest.Key });
-        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, source);
+        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, manifestRevision);
         var plan = _faults.AddFaultAnalysis(
             desired,
             live,

@@ -773,7 +773,7 @@ public sealed class ClusterLoopTests
 
         public int Rests => _rests;
 
-        public Denied? FindDenial(StepRequest step)
+        public Denied? ReserveSlotOrDeny(StepRequest step)
         {
             _requests.Enqueue(step);
             return step.Disruptive || !HoldsDisruptiveAlone ? step.SupersededDenial ?? Held : null;

@@ -62,20 +62,20 @@ internal sealed class NumberDomain(DomainServices services)
 
     public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
-    protected internal override NumberDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source) =>
+    protected internal override NumberDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision) =>
         Recorded is null ? null : new(Recorded, "accepted");
 
     protected internal override NumberDesired BuildDesired(
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         NumberDesired? previousDesired
     ) =>
         new(
             Read(((NumberManifest)manifest).Value) is var desired && desired != Unreadable ? desired : previousDesired?.Value ?? desired,
-            source.Commit
+            manifestRevision.Commit
         )
         {
-            Approvals = string.Join(',', source.Approvals),
+            Approvals = string.Join(',', manifestRevision.Approvals),
         };
 
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
@@ -182,7 +182,7 @@ internal sealed record NumberStep(string Sentence) : IStep<NumberLive>
 
     public string Subject { get; init; } = NumberDomain.Cluster.Name;
 
-    public StepDescription Describe(NumberLive before) =>
+    public StepDescription Describe(NumberLive liveBefore) =>
         new()
         {
             Symbol = StepSymbol.Change,

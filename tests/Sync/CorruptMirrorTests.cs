@@ -183,7 +183,7 @@ public sealed class CorruptMirrorTests : IDisposable
         for (var rebuild = 0; rebuild < 9; rebuild++)
         {
             Assert.True(pause.IsOver);
-            pause.Begin();
+            pause.RecordRebuildAttempt();
             Assert.False(pause.IsOver);
             waits.Add(pause.Remaining.TotalMinutes);
             _time.Advance(pause.Remaining);
@@ -191,7 +191,7 @@ public sealed class CorruptMirrorTests : IDisposable
 
         Assert.Equal([2, 4, 8, 16, 32, 64, 120, 120, 120], waits);
         _time.Advance(TimeSpan.FromHours(9));
-        pause.Begin();
+        pause.RecordRebuildAttempt();
         Assert.Equal(TimeSpan.FromMinutes(2), pause.Remaining);
     }
 

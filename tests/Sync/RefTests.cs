@@ -135,7 +135,7 @@ public sealed class RefTests : IDisposable
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         using var mirror = Open(revision);
-        mirror.SetAcceptedRevision(revision);
+        mirror.SetAcceptedRevisionIfValid(revision);
 
         Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
 

@@ -197,7 +197,7 @@ public sealed class SignatureTests : IDisposable
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
         var bad = Commit("two");
         using var mirror = Open();
-        mirror.SetAcceptedRevision(good);
+        mirror.SetAcceptedRevisionIfValid(good);
         Assert.Null(mirror.Revision);
 
         await RefusedAsync(mirror, bad, "signature is missing", good);

@@ -86,7 +86,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     private static string DescribeUnknownCluster(ClusterKey selectedKey, OperatorStatusDto status)
     {
         var reports = status.Clusters ?? [];
-        var hint = ClusterNameHint.Describe(selectedKey, [.. reports.Select(report => report.Cluster)]);
+        var hint = ClusterNameHint.SuggestKnownClusters(selectedKey, [.. reports.Select(report => report.Cluster)]);
         var syncProblems = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)

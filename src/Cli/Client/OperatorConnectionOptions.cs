@@ -40,16 +40,22 @@ internal sealed class OperatorConnectionOptions(Command command)
     /// <param name="id">
     /// The ID of an operator in <c>gitops-operator-system</c>. If the ID is null, the value of <c>--operator</c> is used.
     /// </param>
-    /// <param name="kubeconfig">
+    /// <param name="fallbackKubeconfig">
     /// The kubeconfig from a configuration file. It applies only if no flag or environment variable sets a kubeconfig.
     /// </param>
     /// <param name="timeout">The timeout for each request, or null for the default.</param>
-    public OperatorShards CreateClient(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null)
+    public OperatorShards CreateOperatorShards(
+        ParseResult parsed,
+        string? id = null,
+        string? fallbackKubeconfig = null,
+        TimeSpan? timeout = null
+    )
     {
         var operatorName = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
         var serverUrl = parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable);
         var server = serverUrl is null ? null : new Uri(serverUrl);
-        var kubeconfigPath = parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? kubeconfig ?? "";
+        var kubeconfigPath =
+            parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? fallbackKubeconfig ?? "";
         var context = parsed.GetValue(_context);
         var sharedClient = new OperatorClient(operatorName, server, kubeconfigPath, context, TimeProvider.System)
         {

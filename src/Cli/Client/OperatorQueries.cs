@@ -21,7 +21,7 @@ internal static class OperatorQueries
     /// takes too long, the results state the time of the last completed poll.
     /// </summary>
     /// <exception cref="CommandException">The operator does not respond or does not support the query.</exception>
-    public static async Task AddResultsAsync(OperatorShards shards, CommandResult result, CancellationToken cancellationToken)
+    public static async Task PollGitAndAddResultsAsync(OperatorShards shards, CommandResult result, CancellationToken cancellationToken)
     {
         var query = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
         var responsesByCluster = new SortedDictionary<ClusterKey, CommandResponse>();

@@ -99,7 +99,7 @@ internal static class Completion
         using var deadline = new CancellationTokenSource(ResponseTimeout);
         try
         {
-            using var shards = options.CreateClient(command.Parse(arguments));
+            using var shards = options.CreateOperatorShards(command.Parse(arguments));
             var status = await shards.ReadStatusAsync(deadline.Token);
             var repositoryNames = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
             return repositoryNames.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();

@@ -44,7 +44,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var client = options.CreateClient(parsed);
+                using var client = options.CreateOperatorShards(parsed);
                 var targetName = parsed.GetValue(target);
                 var shards = ClusterKey.TryParse(targetName, out var cluster)
                     ? [await client.FindShardAsync(cluster, cancellationToken)]

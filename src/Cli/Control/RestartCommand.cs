@@ -28,7 +28,7 @@ internal static class RestartCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 var key = cluster.Read(parsed).Cluster!.Value;
-                using var client = options.CreateClient(parsed);
+                using var client = options.CreateOperatorShards(parsed);
                 return await RunAsync(await client.FindShardAsync(key, cancellationToken), key, terminal, cancellationToken);
             }
         );

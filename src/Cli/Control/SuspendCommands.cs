@@ -50,7 +50,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var client = options.CreateClient(parsed);
+                using var client = options.CreateOperatorShards(parsed);
                 var suspendReason = reasonOption is null ? null : parsed.GetRequiredValue(reasonOption);
                 return await new SuspendCommands(suspendReason, terminal).SetSuspensionAsync(client, cancellationToken);
             }

@@ -34,8 +34,12 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         var location = FindLocation(folder, configuration, kinds, reports);
         var (trackedFiles, pathWarnings) = SplitByTrackedPath(folder.Read(configuration, location), location, kinds);
         var desiredState = trackedFiles.Validate(kinds, configuration, location).State;
-        var source = new ManifestRevision(folder.Path, "the working folder") { Approvals = desiredState.Approvals, IsDraft = true };
-        var manifests = desiredState.Manifests.Select(manifest => AttachSource(manifest, source, location)).ToImmutableArray();
+        var manifestRevision = new ManifestRevision(folder.Path, "the working folder")
+        {
+            Approvals = desiredState.Approvals,
+            IsDraft = true,
+        };
+        var manifests = desiredState.Manifests.Select(manifest => AttachSource(manifest, manifestRevision, location)).ToImmutableArray();
         var disabledKindWarnings = IgnoredManifests.ListDisabledKindWarnings(trackedFiles.Files, configuration.Modules);
         ImmutableArray<Finding> findings = [.. desiredState.Findings, .. pathWarnings, .. disabledKindWarnings];
         var revision = new RevisionInput(desiredState.Manifests, desiredState.Findings)
@@ -45,16 +49,16 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         return new(manifests, findings, revision) { Location = location, Files = trackedFiles.Files };
     }
 
-    private static SourcedManifest AttachSource(ClusterManifest manifest, ManifestRevision source, FolderLocation? location)
+    private static SourcedManifest AttachSource(ClusterManifest manifest, ManifestRevision manifestRevision, FolderLocation? location)
     {
         var repository = location?.FindRepository(manifest.Entry.Path);
         if (repository is null)
         {
-            return new(manifest, source);
+            return new(manifest, manifestRevision);
         }
 
         var windowDenial = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(manifest.Key);
-        return new(manifest, source with { Mode = repository.Mode, Note = windowDenial?.Reason });
+        return new(manifest, manifestRevision with { Mode = repository.Mode, Note = windowDenial?.Reason });
     }
 
     /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>

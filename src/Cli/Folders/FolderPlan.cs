@@ -12,8 +12,8 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Cli;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
-/// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
-internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, Loss? loss, Terminal terminal, IChartOutput? chart)
+/// <param name="simulatedLoss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
+internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, Loss? simulatedLoss, Terminal terminal, IChartOutput? chart)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddPlansToResultAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
@@ -66,10 +66,12 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
 
         var renderedManifests = new List<SourcedManifest>();
         var chartFindings = new List<Finding>();
-        foreach (var (manifest, source) in folder.Manifests)
+        foreach (var (manifest, manifestRevision) in folder.Manifests)
         {
-            var renderedState = chart.AddRenderedSpec(manifest);
-            renderedManifests.AddRange(renderedState.Manifests.Select(renderedManifest => new SourcedManifest(renderedManifest, source)));
+            var renderedState = chart.ReadStateWithRenderedSpec(manifest);
+            renderedManifests.AddRange(
+                renderedState.Manifests.Select(renderedManifest => new SourcedManifest(renderedManifest, manifestRevision))
+            );
             chartFindings.AddRange(renderedState.Findings);
         }
 
@@ -116,7 +118,11 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         folder = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
         result.Findings.AddRange(outcome.ConflictErrors);
         result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folder, configuration.Limits.ClustersChangedAtOnce));
-        await new LiveResults(session, result, loss).AddClusterResultsAsync(folder.Manifests, status?.Reports ?? [], cancellationToken);
+        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(
+            folder.Manifests,
+            status?.Reports ?? [],
+            cancellationToken
+        );
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>

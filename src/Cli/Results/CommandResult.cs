@@ -65,7 +65,7 @@ internal sealed class CommandResult
     }
 
     public void Add(PlanForecast plan, Verdict? reviewVerdict = null) =>
-        Add(plan.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewVerdict);
+        Add(plan.Cluster, CommandResponse.FromForecast(plan, IsVerbose), reviewVerdict);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanagedCluster(ClusterKey cluster)

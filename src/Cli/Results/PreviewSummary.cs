@@ -9,7 +9,7 @@ internal sealed record PreviewPolicy(bool FailsOnWarnings, int? MaxFirings);
 /// <summary>The verdict of <c>preview</c>, and the headline that explains it.</summary>
 internal sealed record PreviewSummary(Verdict Verdict, string Text)
 {
-    public static PreviewSummary Create(CheckoutComparison checkout, RuleChange rules, AlertPreview preview, PreviewPolicy policy)
+    public static PreviewSummary Create(CheckoutComparison checkout, RuleChange ruleChange, AlertPreview preview, PreviewPolicy policy)
     {
         if (SummarizeInvalidInput(checkout, preview) is { } invalidInputSummary)
         {
@@ -22,7 +22,7 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
         }
 
         // An outage of a server does not concern a change that needs no query.
-        var changes = DescribeChanges(checkout, rules, preview).ToList();
+        var changes = DescribeChanges(checkout, ruleChange, preview).ToList();
         if (changes.Count == 0)
         {
             return checkout.HasAlertingFiles
@@ -71,9 +71,13 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
     private static RulePreview? FindFailedRule(AlertPreview preview, ReplayFailureKind kind) =>
         preview.Rules.FirstOrDefault(rule => rule.After?.History.Failure?.Kind == kind);
 
-    private static IEnumerable<string> DescribeChanges(CheckoutComparison checkout, RuleChange rules, AlertPreview preview)
+    private static IEnumerable<string> DescribeChanges(CheckoutComparison checkout, RuleChange ruleChange, AlertPreview preview)
     {
-        (int Count, string Noun)[] tallies = [(preview.Rules.Length, "alerting rule"), (rules.ChangedMetrics.Count, "recorded metric")];
+        (int Count, string Noun)[] tallies =
+        [
+            (preview.Rules.Length, "alerting rule"),
+            (ruleChange.ChangedMetrics.Count, "recorded metric"),
+        ];
         var affectedCounts = tallies.Where(tally => tally.Count > 0).Select(tally => Plural.Format(tally.Count, tally.Noun)).ToList();
         if (affectedCounts.Count > 0)
         {

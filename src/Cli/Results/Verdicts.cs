@@ -21,20 +21,20 @@ internal static class Verdicts
     public static Verdict From(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
 
     /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
-    public static Verdict From(PlanVerdict plan, bool needsCommit)
+    public static Verdict From(PlanVerdict planVerdict, bool needsCommit)
     {
         // A newer operator can return a value that this CLI does not know.
-        if (plan == PlanVerdict.Unknown || !Enum.IsDefined(plan))
+        if (planVerdict == PlanVerdict.Unknown || !Enum.IsDefined(planVerdict))
         {
             return Verdict.Unknown;
         }
 
-        if (needsCommit || plan == PlanVerdict.Refused)
+        if (needsCommit || planVerdict == PlanVerdict.Refused)
         {
             return Verdict.Blocked;
         }
 
-        return plan switch
+        return planVerdict switch
         {
             PlanVerdict.Changes or PlanVerdict.ReportOnly => Verdict.Changes,
             PlanVerdict.Waits => Verdict.Waiting,

@@ -29,7 +29,7 @@ internal static class EventsCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                using var shards = options.CreateOperatorShards(parsed, timeout: parsed.GetValue(timeout));
                 var status = await shards.ReadStatusAsync(cancellationToken);
                 var events = cluster
                     .Read(parsed)

@@ -37,11 +37,11 @@ internal static class LogsCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var shards = options.CreateClient(parsed);
+                using var shards = options.CreateOperatorShards(parsed);
                 var pods = parsed.GetValue(cluster) is { } name
                     ? await ListClusterPodsAsync(
                         shards.SharedClient.KubernetesClient,
-                        ParseTargets(name, parsed.GetValue(@namespace)),
+                        ParseCandidateTargets(name, parsed.GetValue(@namespace)),
                         cancellationToken
                     )
                     : await ListOperatorPodsAsync(shards, cancellationToken);
@@ -53,7 +53,7 @@ internal static class LogsCommand
                     parsed.GetValue(tail),
                     parsed.GetValue(container)
                 );
-                await logs.WriteAsync(pods, cancellationToken);
+                await logs.PrintLogsAsync(pods, cancellationToken);
                 return Verdict.Done;
             }
         );
@@ -89,7 +89,7 @@ internal static class LogsCommand
     /// <c>orders</c> in the namespace <c>shop</c>. It can also mean the member <c>orders</c> of the cluster <c>shop</c>.
     /// </summary>
     /// <exception cref="CommandException">The name is not a valid cluster or member name.</exception>
-    internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> ParseTargets(string name, string? @namespace) =>
+    internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> ParseCandidateTargets(string name, string? @namespace) =>
         name.Split('/') switch
         {
             [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), Member: null)],

@@ -10,22 +10,22 @@ namespace GitOpsOperator.Cli.Running;
 /// <param name="Container">The name of the container, or null for the pod's main container.</param>
 internal sealed record PodLogs(IKubernetes Client, Terminal Terminal, bool Follow, bool Previous, int? Tail, string? Container)
 {
-    public async Task WriteAsync(IReadOnlyList<V1Pod> pods, CancellationToken cancellationToken)
+    public async Task PrintLogsAsync(IReadOnlyList<V1Pod> pods, CancellationToken cancellationToken)
     {
         if (Follow)
         {
-            await Task.WhenAll(pods.Select(pod => WriteAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken)));
+            await Task.WhenAll(pods.Select(pod => PrintLogsAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken)));
             return;
         }
 
         // Read the pods sequentially so that their logs are not interleaved.
         foreach (var pod in pods)
         {
-            await WriteAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken);
+            await PrintLogsAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken);
         }
     }
 
-    private async Task WriteAsync(V1Pod pod, bool isOnlyPod, CancellationToken cancellationToken)
+    private async Task PrintLogsAsync(V1Pod pod, bool isOnlyPod, CancellationToken cancellationToken)
     {
         var request = Client.CoreV1.ReadNamespacedPodLogAsync(
             pod.Name(),

@@ -40,7 +40,7 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                using var shards = options.CreateOperatorShards(parsed, timeout: parsed.GetValue(timeout));
                 var selection = cluster.Read(parsed);
                 OperatorStatusDto status;
                 try

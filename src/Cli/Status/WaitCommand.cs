@@ -51,7 +51,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var shards = options.CreateClient(parsed);
+                using var shards = options.CreateOperatorShards(parsed);
                 var keys = Array.ConvertAll(
                     parsed.GetRequiredValue(clusters),
                     name => ClusterSelection.Parse(name, parsed.GetValue(@namespace)).Cluster!.Value

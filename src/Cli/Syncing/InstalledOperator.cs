@@ -92,7 +92,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     /// <summary>Reads the status of the installed operator, unless the operator has released its Lease.</summary>
     /// <exception cref="CommandException">The operator holds its Lease, but the command cannot query the operator.</exception>
-    public async Task LoadStatusAsync(CancellationToken cancellationToken)
+    public async Task LoadStatusOrRefuseSyncAsync(CancellationToken cancellationToken)
     {
         // A Lease that seems to have expired does not skip the query, because the local clock may be ahead.
         if (string.IsNullOrEmpty(_lease?.Spec?.HolderIdentity))

@@ -44,7 +44,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
             return Problem.PrintAndCombineVerdicts(terminal, stop);
         }
 
-        await installation.LoadStatusAsync(cancellationToken);
+        await installation.LoadStatusOrRefuseSyncAsync(cancellationToken);
         using var loggers = OperatorLogging.Create((LogLevel)configuration.Logging.Level);
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
         await services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);

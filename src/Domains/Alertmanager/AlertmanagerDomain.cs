@@ -83,8 +83,15 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         return base.DisposeAsync();
     }
 
-    protected override AlertmanagerDesired CreateDesired(ClusterManifest manifest, ManifestRevision source) =>
-        new(manifest.Key, Services.Owner, source.Repository, source.Commit, (AlertmanagerManifest)manifest, source.Mode);
+    protected override AlertmanagerDesired CreateDesired(ClusterManifest manifest, ManifestRevision manifestRevision) =>
+        new(
+            manifest.Key,
+            Services.Owner,
+            manifestRevision.Repository,
+            manifestRevision.Commit,
+            (AlertmanagerManifest)manifest,
+            manifestRevision.Mode
+        );
 
     protected override ServerNames GetNames(ClusterKey cluster) => new AlertmanagerNames(cluster);
 

@@ -11,42 +11,43 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
-    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterManifest manifest, ManifestRevision source)
+    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterManifest manifest, ManifestRevision revision)
     {
-        var manifestVersion = new AcceptedSpec(source.Commit, manifest.Entry.Path, manifest.Entry.Line, manifest.BlobId, manifest.Spec);
-        var nextMemberName = source.RecordedStatus?.NextMember;
+        var manifestVersion = new AcceptedSpec(revision.Commit, manifest.Entry.Path, manifest.Entry.Line, manifest.BlobId, manifest.Spec);
+        var nextMemberName = revision.RecordedStatus?.NextMember;
         var nextMemberIndex = nextMemberName is null ? null : new EtcdNames(manifest.Key).ParseMemberIndex(nextMemberName);
-        return new(manifest.Key, owner, source.Repository, manifestVersion, GenerateIncarnation())
+        return new(manifest.Key, owner, revision.Repository, manifestVersion, GenerateIncarnation())
         {
             ThirdPartyOperatorName = manifest.WrittenFor,
-            RepositoryMode = source.Mode,
-            Reviewed = source.ReviewedPlan,
+            RepositoryMode = revision.Mode,
+            Reviewed = revision.ReviewedPlan,
             Tombstone = manifest.Tombstone,
             Approvals = manifest.Approvals,
             RestartBefore = manifest.RestartBefore,
-            RepositoryApprovals = source.Approvals,
-            KnownUid = source.RecordedStatus?.Uid,
+            RepositoryApprovals = revision.Approvals,
+            KnownUid = revision.RecordedStatus?.Uid,
             KnownNextIndex = nextMemberIndex,
-            StatusReadError = source.StatusReadError,
-            Import = CreateImportRequest(manifest, source),
+            StatusReadError = revision.StatusReadError,
+            Import = CreateImportRequest(manifest, revision),
         };
     }
 
-    private static RequestedImport? CreateImportRequest(EtcdClusterManifest manifest, ManifestRevision source)
+    private static RequestedImport? CreateImportRequest(EtcdClusterManifest manifest, ManifestRevision revision)
     {
         if (manifest.Spec.ImportFrom is not { } externalCluster)
         {
             return null;
         }
 
-        return new(externalCluster, url => manifest.Policy.AllowsImport(url, isMerged: !source.IsProposal));
+        return new(externalCluster, url => manifest.Policy.AllowsImport(url, isMerged: !revision.IsProposal));
     }
 
-    protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, EtcdDesired? previousDesired)
+    protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, EtcdDesired? previousDesired)
     {
-        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, source).WithEarlierVersionsFrom(previousDesired);
+        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, manifestRevision)
+            .WithEarlierVersionsFrom(previousDesired);
         var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults };
-        if (source.IsProposal && previousDesired is not null)
+        if (manifestRevision.IsProposal && previousDesired is not null)
         {
             // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
             desired = desired with
@@ -55,7 +56,7 @@ public sealed partial class EtcdDomain
             };
         }
 
-        return source.IsDraft ? WithAcceptedSourceIfUnchanged(desired) : desired;
+        return manifestRevision.IsDraft ? WithAcceptedSourceIfUnchanged(desired) : desired;
     }
 
     private EtcdDesired WithAcceptedSourceIfUnchanged(EtcdDesired desired)
@@ -64,7 +65,7 @@ public sealed partial class EtcdDomain
         return acceptedVersion is not null && acceptedVersion.Spec == desired.Spec ? desired with { Source = acceptedVersion } : desired;
     }
 
-    protected override EtcdDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
+    protected override EtcdDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision)
     {
         if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
         {
@@ -73,8 +74,15 @@ public sealed partial class EtcdDomain
 
         // If the cluster's status could not be read from Git, assume that the cluster was suspended. This prevents the operator from
         // resuming the cluster by accident.
-        var wasSuspended = source.StatusReadError is not null || source.RecordedStatus is { IsSuspended: true };
-        var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, GenerateIncarnation());
+        var wasSuspended = manifestRevision.StatusReadError is not null || manifestRevision.RecordedStatus is { IsSuspended: true };
+        var desired = EtcdDesired.FromRecord(
+            cluster,
+            Services.Owner,
+            manifestRevision.Repository,
+            record,
+            wasSuspended,
+            GenerateIncarnation()
+        );
         if (desired is null)
         {
             return null;
@@ -82,9 +90,9 @@ public sealed partial class EtcdDomain
 
         return desired with
         {
-            RepositoryMode = source.Mode,
-            RepositoryApprovals = source.Approvals,
-            KnownUid = source.RecordedStatus?.Uid,
+            RepositoryMode = manifestRevision.Mode,
+            RepositoryApprovals = manifestRevision.Approvals,
+            KnownUid = manifestRevision.RecordedStatus?.Uid,
             OperatorNamespace = Services.Namespace,
             Defaults = _defaults,
         };

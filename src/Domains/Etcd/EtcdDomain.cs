@@ -172,7 +172,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             return false;
         }
 
-        var denial = Services.ChangeControl.FindDenial(new(desired.Cluster, Disruptive: false, Urgent: false));
+        var denial = Services.ChangeControl.ReserveSlotOrDeny(new(desired.Cluster, Disruptive: false, Urgent: false));
         if (denial is not null)
         {
             return false;
@@ -204,7 +204,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         EtcdStep step,
         CancellationToken cancellationToken
     ) =>
-        new RefusalRecorder(desired, live, _observer.FindRefusals(desired.Cluster)).ExecuteAsync(
+        new RefusalRecorder(desired, live, _observer.FindRefusals(desired.Cluster)).ExecuteAndRecordRefusalsAsync(
             step,
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );

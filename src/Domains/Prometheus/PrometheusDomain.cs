@@ -48,7 +48,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             new KubernetesView(
                 services.Cache,
                 secrets: true,
-                claims: PrometheusNames.MayBeClaim,
+                claims: PrometheusNames.MayBeReplicaClaim,
                 daemonSets: clusterKind == MonitoringKind.PrometheusAgent
             ),
             options.ObjectsFromCluster ? [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))] : []
@@ -111,10 +111,17 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return base.DisposeAsync();
     }
 
-    protected override PrometheusDesired CreateDesired(ClusterManifest manifest, ManifestRevision source) =>
-        new(manifest.Key, Services.Owner, source.Repository, source.Commit, (PrometheusManifest)manifest, source.Mode)
+    protected override PrometheusDesired CreateDesired(ClusterManifest manifest, ManifestRevision manifestRevision) =>
+        new(
+            manifest.Key,
+            Services.Owner,
+            manifestRevision.Repository,
+            manifestRevision.Commit,
+            (PrometheusManifest)manifest,
+            manifestRevision.Mode
+        )
         {
-            ResourceCommits = source.ResourceCommits,
+            ResourceCommits = manifestRevision.ResourceCommits,
         };
 
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);

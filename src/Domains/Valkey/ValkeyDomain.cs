@@ -61,8 +61,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var source = new ManifestRevision(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
-        if (LoadAcceptedDesired(cluster, source) is not { Spec.Tls: { } tls } accepted)
+        var manifestRevision = new ManifestRevision(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
+        if (LoadAcceptedDesired(cluster, manifestRevision) is not { Spec.Tls: { } tls } accepted)
         {
             return [];
         }
@@ -72,7 +72,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
         if (
             live is { Obstacle: null, Certificate.IsOutdated: true }
-            && Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null
+            && Services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false)) is null
         )
         {
             await new StepExecution(Services, View, accepted, live).RunAsync(
@@ -85,8 +85,12 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return ValkeyReport.ListCertificates(live);
     }
 
-    protected override ValkeyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ValkeyDesired? previousDesired) =>
-        new((ValkeyManifest)manifest, source, Services.Owner)
+    protected override ValkeyDesired BuildDesired(
+        ClusterManifest manifest,
+        ManifestRevision manifestRevision,
+        ValkeyDesired? previousDesired
+    ) =>
+        new((ValkeyManifest)manifest, manifestRevision, Services.Owner)
         {
             OperatorNamespace = Services.Namespace,
             AssignsUserIds = _options.AssignUserIds,
@@ -96,7 +100,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
         _backups.AddRestoreImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
 
-    protected override ValkeyDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source)
+    protected override ValkeyDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision)
     {
         if (_observer.ReadObjects(cluster).Record is not { IsDeleted: false } record)
         {
@@ -106,10 +110,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var emptyMap = ImmutableSortedDictionary<string, string>.Empty;
         var manifest = new ValkeyManifest(cluster, new(record.Path, 1, 1), BlobId: "", emptyMap, emptyMap, record.Spec)
         {
-            Policy = source.Policy,
+            Policy = manifestRevision.Policy,
             Suspend = record.IsSuspended,
         };
-        return BuildDesired(manifest, source with { Commit = record.Commit }, previousDesired: null) with { IsFromRecord = true };
+        return BuildDesired(manifest, manifestRevision with { Commit = record.Commit }, previousDesired: null) with { IsFromRecord = true };
     }
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)

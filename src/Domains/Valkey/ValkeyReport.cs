@@ -26,7 +26,7 @@ internal static class ValkeyReport
             };
         }
 
-        var uid = live.Record?.Uid ?? live.LastUid ?? desired.Source.RecordedStatus?.Uid;
+        var uid = live.Record?.Uid ?? live.LastUid ?? desired.ManifestRevision.RecordedStatus?.Uid;
         var hasDeletionStoppedPrimary = isDeleted && !live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index));
         var hasExisted = uid is not null || live.Routed is not null;
         var shouldServe = hasExisted && !hasDeletionStoppedPrimary && live.Record?.Operation is not Operation.Bootstrap;

@@ -55,7 +55,7 @@ public sealed class CachedKind<T> : ICachedKind
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));
 
     /// <summary>Keeps the watch running until the returned handle is disposed of.</summary>
-    public IDisposable Watch()
+    public IDisposable AcquireWatchHandle()
     {
         AdjustUseCount(1);
         return new Usage(this);

@@ -7,12 +7,12 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
     public ViewAge? OldestAge => kinds.Select(kind => kind.Age).OfType<ViewAge>().MaxBy(age => age.Age);
 
     /// <summary>The kind whose cache exceeds the maximum age, or null if all caches are fresh.</summary>
-    public ViewAge? Stale => OldestAge is { } oldest && oldest.Age >= maxAge ? oldest : null;
+    public ViewAge? AgeIfStale => OldestAge is { } oldest && oldest.Age >= maxAge ? oldest : null;
 
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh()
     {
-        if (Stale is { } staleAge)
+        if (AgeIfStale is { } staleAge)
         {
             throw new StaleViewException(staleAge);
         }

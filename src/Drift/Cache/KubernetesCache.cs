@@ -56,7 +56,7 @@ public sealed class KubernetesCache
             return new JoinedSource<T>(_reflectors, collection, Owner, content, publish);
         }
 
-        return new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.PruneStatusManagedFields, publish);
+        return new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.PruneAndInternFullObject, publish);
     }
 
     /// <summary>
@@ -132,7 +132,7 @@ public sealed class KubernetesCache
             if (isAlwaysWatched)
             {
                 // The handle is never disposed of, so the kind is watched for as long as the cache runs.
-                newKind.Watch();
+                newKind.AcquireWatchHandle();
             }
 
             _cachedKindsByName.Add(resource.Kind, newKind);

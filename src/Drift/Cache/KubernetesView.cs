@@ -102,7 +102,7 @@ public sealed class KubernetesView
     public CachedKind<V1DaemonSet>? DaemonSets { get; }
 
     /// <summary>The kind whose cache exceeds the maximum age, or null if all caches are fresh.</summary>
-    public ViewAge? Stale => _kinds.Stale;
+    public ViewAge? AgeIfStale => _kinds.AgeIfStale;
 
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh() => _kinds.EnsureFresh();

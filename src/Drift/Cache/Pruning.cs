@@ -15,7 +15,7 @@ public static class Pruning
     /// Keeps the full object, but removes the <c>managedFields</c> entries for the status subresource. The remaining entries show which
     /// manager set each field.
     /// </summary>
-    public static T PruneStatusManagedFields<T>(T liveObject)
+    public static T PruneAndInternFullObject<T>(T liveObject)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         liveObject.Metadata.ManagedFields = liveObject.Metadata.ManagedFields?.Where(entry => entry.Subresource != "status").ToList();
@@ -26,10 +26,10 @@ public static class Pruning
 
     public static T PruneUnlessOwned<T>(T liveObject, OwnerId owner)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
-        Ownership.IsOwned(liveObject.Metadata, owner) ? PruneStatusManagedFields(liveObject) : KeepNameAndOwner(liveObject);
+        Ownership.IsOwned(liveObject.Metadata, owner) ? PruneAndInternFullObject(liveObject) : CreateMetadataStub(liveObject);
 
     /// <summary>Keeps only an object's name and owner, which are enough to detect a name conflict.</summary>
-    public static T KeepNameAndOwner<T>(T liveObject)
+    public static T CreateMetadataStub<T>(T liveObject)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         var metadata = liveObject.Metadata;

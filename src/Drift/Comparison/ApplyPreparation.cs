@@ -14,7 +14,7 @@ public static class ApplyPreparation
     private static readonly string[] ContainerListNames = ["containers", "initContainers"];
 
     /// <summary>Returns the JSON patch to send before applying the object, or null if no patch is needed.</summary>
-    public static JsonArray? BuildPatch<T>(T rendered, T live)
+    public static JsonArray? BuildPortAndServicePatch<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var gitSpec = ObjectDrift.ToJson(rendered)["spec"];

@@ -55,7 +55,7 @@ public sealed class FieldOwners
     /// Returns true if another field manager owns a field atomically, that is, as a single value. Lists without merge keys are always
     /// atomic, and some maps are atomic. <c>managedFields</c> does not list the items of an atomic field separately.
     /// </summary>
-    public bool IsForeignAtomic(FieldPath path) =>
+    public bool IsOwnedAsWholeByOthers(FieldPath path) =>
         _entries.Any(entry => !entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0, atomicOnly: true));
 
     /// <summary>

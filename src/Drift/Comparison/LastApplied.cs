@@ -18,7 +18,7 @@ public static class LastApplied
     public static T BuildRevertedObject<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var applyEntry = RestoredObject.ListManagers(rendered, live).FirstOrDefault(RestoredObject.IsOperatorApplyEntry);
+        var applyEntry = RestoredObject.ListManagersAsBeforeBackup(rendered, live).FirstOrDefault(RestoredObject.IsOperatorApplyEntry);
         var gitJson = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
         var lastApplied = ExtractAppliedObject(applyEntry, liveJson);

@@ -17,7 +17,7 @@ public sealed class ObjectComparison
     private readonly ImmutableArray<FieldDifference>.Builder _differences = ImmutableArray.CreateBuilder<FieldDifference>();
     private readonly Func<FieldPath, bool> _isForeignAtomic;
 
-    private ObjectComparison(Func<FieldPath, bool> isForeignAtomic) => _isForeignAtomic = isForeignAtomic;
+    private ObjectComparison(Func<FieldPath, bool> isOwnedAsWholeByOthers) => _isForeignAtomic = isOwnedAsWholeByOthers;
 
     /// <summary>
     /// Returns whether a field is a selector. Selectors are compared as a whole, because an additional label changes which pods they
@@ -35,12 +35,16 @@ public sealed class ObjectComparison
         return isLabelSelector || field == "emptyDir";
     }
 
-    /// <param name="isForeignAtomic">
-    /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsForeignAtomic"/>).
+    /// <param name="isOwnedAsWholeByOthers">
+    /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsOwnedAsWholeByOthers"/>).
     /// </param>
-    public static ImmutableArray<FieldDifference> Compare(JsonObject git, JsonObject live, Func<FieldPath, bool>? isForeignAtomic = null)
+    public static ImmutableArray<FieldDifference> Compare(
+        JsonObject git,
+        JsonObject live,
+        Func<FieldPath, bool>? isOwnedAsWholeByOthers = null
+    )
     {
-        var comparison = new ObjectComparison(isForeignAtomic ?? (_ => false));
+        var comparison = new ObjectComparison(isOwnedAsWholeByOthers ?? (_ => false));
         foreach (var (fieldName, gitValue) in git.Where(field => !IgnoredRootFields.Contains(field.Key)))
         {
             var path = FieldPath.Root.WithField(fieldName);
@@ -158,7 +162,7 @@ public sealed class ObjectComparison
             return AreEquivalentLists(path, gitItems, liveItems);
         }
 
-        var comparison = new ObjectComparison(isForeignAtomic: _ => false);
+        var comparison = new ObjectComparison(isOwnedAsWholeByOthers: _ => false);
         comparison.CompareNode(path, git, live);
         return comparison._differences.Count == 0;
     }

@@ -78,7 +78,7 @@ public static class ObjectDrift
     public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool isManifestUnchanged = false)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
+        var owners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(rendered, live));
         var admissionChanges = AdmissionChanges.Read(live);
         if (!owners.HasOtherManagers && admissionChanges.IsEmpty && TypedComparison.IsSame(rendered, live))
         {
@@ -130,7 +130,7 @@ public static class ObjectDrift
     internal static IEnumerable<ClassifiedDifference> ListDifferences<T>(T rendered, T live, JsonObject gitJson, JsonObject liveJson)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
+        var owners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(rendered, live));
         var admissionChanges = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
         bool? isOutdated = IsHashOwned(live) ? HasOutdatedHash(rendered, live, gitJson, liveJson) : null;
@@ -140,7 +140,7 @@ public static class ObjectDrift
                 ? CreateAdmissionFact(target, difference)
                 : CreateClassifiedFact(target, rendered.Kind, difference, owners, isOutdated);
 
-        Func<FieldPath, bool>? isForeignAtomic = owners.HasOtherManagers ? owners.IsForeignAtomic : null;
+        Func<FieldPath, bool>? isForeignAtomic = owners.HasOtherManagers ? owners.IsOwnedAsWholeByOthers : null;
         return ObjectComparison
             .Compare(gitJson, liveJson, isForeignAtomic)
             .Where(difference => !IsDeferredAnnotation(difference, live))

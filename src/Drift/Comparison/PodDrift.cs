@@ -8,7 +8,12 @@ namespace GitOpsOperator.Drift.Comparison;
 /// also changes pods, so only a difference in that template, or an image with another field manager, counts as an edit.
 /// </summary>
 /// <param name="workloadFacts">The differences between the live workload and Git.</param>
-public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTemplate source, IReadOnlyList<DriftFact> workloadFacts)
+public sealed class PodDrift(
+    V1PodSpec rendered,
+    PodRevision revision,
+    SourceTemplate originalTemplate,
+    IReadOnlyList<DriftFact> workloadFacts
+)
 {
     internal const string TemplatePath = "spec.template.spec";
 
@@ -68,7 +73,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
             return imageEdits;
         }
 
-        if (source.Spec is { } sourceTemplate)
+        if (originalTemplate.Spec is { } sourceTemplate)
         {
             var templateEdits = FindTemplateEdits(sourceTemplate).Select(difference => CreateFact(difference, actor: null, mayRestart));
             return imageEdits.Concat(templateEdits);
@@ -80,7 +85,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
             return imageEdits;
         }
 
-        var reason = source.Error ?? "the pod's template has not been read";
+        var reason = originalTemplate.Error ?? "the pod's template has not been read";
         return imageEdits.Append(DriftFact.CreateNotChecked(Target, "spec", reason));
     }
 

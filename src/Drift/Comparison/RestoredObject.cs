@@ -36,7 +36,10 @@ public static class RestoredObject
     }
 
     /// <summary>Returns the field managers as they were before the backup. Those of any other object are returned unchanged.</summary>
-    public static IList<V1ManagedFieldsEntry> ListManagers(IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live)
+    public static IList<V1ManagedFieldsEntry> ListManagersAsBeforeBackup(
+        IKubernetesObject<V1ObjectMeta> rendered,
+        IKubernetesObject<V1ObjectMeta> live
+    )
     {
         var entries = live.Metadata.ManagedFields ?? [];
         var backupToolEntry = FindBackupToolEntry(live);

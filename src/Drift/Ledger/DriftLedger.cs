@@ -30,7 +30,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         var now = time.GetUtcNow();
         var currentKeys = facts.Select(EntryKey.From).ToHashSet();
         var unverifiedEntries = ListUnverifiedEntries(facts, currentKeys);
-        currentKeys.UnionWith(unverifiedEntries.Select(entry => EntryKey.From(entry.Fact)));
+        currentKeys.UnionWith(unverifiedEntries.Select(driftEntry => EntryKey.From(driftEntry.Fact)));
         foreach (var resolvedKey in _firstSeenByKey.Keys.Where(key => !currentKeys.Contains(key)).ToList())
         {
             _firstSeenByKey.Remove(resolvedKey);
@@ -42,17 +42,17 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             _resolvedAtByKey.Remove(key);
         }
 
-        _attempts.UpdateBackoffs([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(entry => entry.Fact)]);
+        _attempts.UpdateBackoffs([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(driftEntry => driftEntry.Fact)]);
         var openEntries = facts.Select(CreateEntryWithRevertSchedule).ToImmutableArray();
         _entries = new([.. openEntries, .. unverifiedEntries, .. RetainRecentlyResolvedEntries(currentKeys, now)]);
-        return [.. openEntries.Select(entry => entry.Fact)];
+        return [.. openEntries.Select(driftEntry => driftEntry.Fact)];
     }
 
     public void RecordRevert(string target)
     {
         var revertedFields = Entries
-            .Where(entry => entry.ResolvedAt is null && entry.Fact.Reverts && entry.Fact.Target == target)
-            .Select(entry => entry.Fact.FieldKey);
+            .Where(driftEntry => driftEntry.ResolvedAt is null && driftEntry.Fact.Reverts && driftEntry.Fact.Target == target)
+            .Select(driftEntry => driftEntry.Fact.FieldKey);
         _attempts.RecordRevert(target, revertedFields);
     }
 
@@ -64,14 +64,14 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     private List<DriftEntry> ListUnverifiedEntries(ImmutableArray<DriftFact> facts, HashSet<EntryKey> currentKeys)
     {
         var unverifiedEntries = new List<DriftEntry>();
-        var unobservedEntries = Entries.Where(entry => entry.IsOpen && !currentKeys.Contains(EntryKey.From(entry.Fact)));
-        foreach (var entry in unobservedEntries)
+        var unobservedEntries = Entries.Where(driftEntry => driftEntry.IsOpen && !currentKeys.Contains(EntryKey.From(driftEntry.Fact)));
+        foreach (var driftEntry in unobservedEntries)
         {
-            var factKeepingEntryOpen = facts.FirstOrDefault(fact => fact.KeepsOpen(entry.Fact));
+            var factKeepingEntryOpen = facts.FirstOrDefault(fact => fact.KeepsOpen(driftEntry.Fact));
             if (factKeepingEntryOpen is not null)
             {
-                var factWithoutRevert = entry.Fact with { Reverts = false };
-                unverifiedEntries.Add(entry with { Fact = factWithoutRevert, Action = factKeepingEntryOpen.Action, When = null });
+                var factWithoutRevert = driftEntry.Fact with { Reverts = false };
+                unverifiedEntries.Add(driftEntry with { Fact = factWithoutRevert, Action = factKeepingEntryOpen.Action, When = null });
             }
         }
 
@@ -102,15 +102,15 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     {
         const string ResolvedAction = "resolved: the live state matches the desired state again";
         var retainedEntries = new List<DriftEntry>();
-        var resolvedEntries = Entries.Where(entry => entry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(entry.Fact)));
-        foreach (var entry in resolvedEntries)
+        var resolvedEntries = Entries.Where(driftEntry => driftEntry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(driftEntry.Fact)));
+        foreach (var driftEntry in resolvedEntries)
         {
-            var key = EntryKey.From(entry.Fact);
+            var key = EntryKey.From(driftEntry.Fact);
             _resolvedAtByKey.TryAdd(key, time.GetTimestamp());
             var isRecent = time.GetElapsedTime(_resolvedAtByKey[key]) < options.ResolvedRetention;
             if (isRecent)
             {
-                retainedEntries.Add(entry with { ResolvedAt = entry.ResolvedAt ?? now, Action = ResolvedAction, When = null });
+                retainedEntries.Add(driftEntry with { ResolvedAt = driftEntry.ResolvedAt ?? now, Action = ResolvedAction, When = null });
             }
             else
             {

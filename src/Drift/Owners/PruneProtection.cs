@@ -18,10 +18,10 @@ public static class PruneProtection
         (CompareOptions, ["IgnoreExtraneous"]),
     ];
 
-    public static Dictionary<string, string> AddTo(IEnumerable<KeyValuePair<string, string>> annotations)
+    public static Dictionary<string, string> WithProtectionAnnotations(IEnumerable<KeyValuePair<string, string>> annotations)
     {
         var protectedAnnotations = new Dictionary<string, string>(annotations);
-        foreach (var (key, value) in FindMissingAnnotations(protectedAnnotations))
+        foreach (var (key, value) in BuildAnnotationUpdates(protectedAnnotations))
         {
             protectedAnnotations[key] = value;
         }
@@ -33,7 +33,7 @@ public static class PruneProtection
     public static T Protect<T>(T rendered)
         where T : IMetadata<V1ObjectMeta>
     {
-        rendered.Metadata.Annotations = AddTo(rendered.Metadata.Annotations ?? new Dictionary<string, string>());
+        rendered.Metadata.Annotations = WithProtectionAnnotations(rendered.Metadata.Annotations ?? new Dictionary<string, string>());
         return rendered;
     }
 
@@ -41,7 +41,7 @@ public static class PruneProtection
     /// Returns the annotations that must be added or extended. Options that the object already has, such as <c>Prune=confirm</c> from the
     /// manifest, are kept.
     /// </summary>
-    public static Dictionary<string, string> FindMissingAnnotations(IDictionary<string, string>? annotations)
+    public static Dictionary<string, string> BuildAnnotationUpdates(IDictionary<string, string>? annotations)
     {
         var missingAnnotations = new Dictionary<string, string>();
         foreach (var (key, requiredOptions) in RequiredOptionsByAnnotation)

@@ -69,15 +69,15 @@ public sealed class ServerClient : IDisposable
     }
 
     /// <summary>Runs a series of requests with the default timeout. Returns null if a request fails.</summary>
-    public Task<T?> QueryAsync<T>(
+    public Task<T?> TryQueryAsync<T>(
         ServerAddress server,
         Func<ServerSession, CancellationToken, Task<T?>> query,
         CancellationToken cancellationToken
     )
-        where T : class => QueryAsync(server, _deadline, query, cancellationToken);
+        where T : class => TryQueryAsync(server, _deadline, query, cancellationToken);
 
     /// <summary>Runs a series of requests with the specified timeout. Returns null if a request fails.</summary>
-    public async Task<T?> QueryAsync<T>(
+    public async Task<T?> TryQueryAsync<T>(
         ServerAddress server,
         TimeSpan deadline,
         Func<ServerSession, CancellationToken, Task<T?>> query,
@@ -87,7 +87,7 @@ public sealed class ServerClient : IDisposable
     {
         try
         {
-            return await QueryStatusAsync(server, deadline, query, cancellationToken);
+            return await QueryOrThrowIfDeniedAsync(server, deadline, query, cancellationToken);
         }
         catch (AccessDeniedException)
         {
@@ -99,7 +99,7 @@ public sealed class ServerClient : IDisposable
     /// <summary>Runs the requests that determine a replica's status. Returns null if the process is unresponsive.</summary>
     /// <param name="deadline">The timeout, or null for the default timeout.</param>
     /// <exception cref="AccessDeniedException">The server, or a proxy in front of it, returns HTTP 401 or 403.</exception>
-    public async Task<T?> QueryStatusAsync<T>(
+    public async Task<T?> QueryOrThrowIfDeniedAsync<T>(
         ServerAddress server,
         TimeSpan? deadline,
         Func<ServerSession, CancellationToken, Task<T?>> query,
@@ -134,7 +134,7 @@ public sealed class ServerClient : IDisposable
 
     /// <summary>Makes the server reload its files. Returns null on success, or the server's error message on failure.</summary>
     /// <exception cref="ServerCallException">The server is unresponsive or returns an unexpected status code.</exception>
-    public async Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
+    public async Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         var root = RegisterServer(server);
         using var timeout = new CancellationTokenSource(ReloadDeadline, _time);

@@ -13,7 +13,7 @@ public sealed class UnresponsivePods(TimeProvider time)
     private readonly ConcurrentDictionary<string, Outage> _outagesByPodUid = [];
 
     /// <summary>Records whether a pod responded. Returns true if the pod has been unresponsive for the entire grace period.</summary>
-    public bool RecordAndCheckUnreachable(string podUid, bool isUnresponsive)
+    public bool RecordResponseAndCheckLastingOutage(string podUid, bool isUnresponsive)
     {
         var now = time.GetTimestamp();
         if (!isUnresponsive)

@@ -105,11 +105,11 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
 
     private bool NeedsPatch(IMetadata<V1ObjectMeta> resource) =>
         resource.Metadata.DeletionTimestamp is null
-        && PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations).Count > 0
+        && PruneProtection.BuildAnnotationUpdates(resource.Metadata.Annotations).Count > 0
         && !_failureTimesByUid.ContainsKey(resource.Metadata.Uid);
 
     private bool MayWrite(ClusterKey cluster) =>
-        services.Leadership.IsLeader && services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
+        services.Leadership.IsLeader && services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false)) is null;
 
     private async Task AddMissingAnnotationsAsync<T>(
         ClusterKey cluster,
@@ -122,7 +122,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         bool IsTimeout(Exception exception) => exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
 
         // The resource version ensures that the patch changes only the object whose owner was checked.
-        var annotations = PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations);
+        var annotations = PruneProtection.BuildAnnotationUpdates(resource.Metadata.Annotations);
         var metadata = new { resourceVersion = resource.Metadata.ResourceVersion, annotations };
         try
         {

@@ -29,17 +29,17 @@ internal sealed class CheckTracker(HealthCheck check)
         var problems = MergeProblems(reportedProblems.Concat(deliveryProblems));
         _sampledAt = now;
         var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
-        var result = AddEvidence(new(check, problems) { IsSettling = awaitsEvidence }, sample);
+        var healthResult = AddEvidence(new(check, problems) { IsSettling = awaitsEvidence }, sample);
 
         // A process that has just started has no problems only because it has not discovered its work yet.
         var isRecentlyLoaded = now - loadedAt < settleTime;
         var mayStillDiscoverWork = isRecentlyLoaded && !sample.Unproven.IsEmpty;
-        var isDecided = !result.IsPending && !mayStillDiscoverWork;
-        if (isDecided || result.Confirmed.Any())
+        var isDecided = !healthResult.IsPending && !mayStillDiscoverWork;
+        if (isDecided || healthResult.Confirmed.Any())
         {
             _hasVerdict = true;
         }
-        _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || isRecentlyLoaded };
+        _lastResult = healthResult with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || isRecentlyLoaded };
         return _lastResult;
     }
 
@@ -62,12 +62,12 @@ internal sealed class CheckTracker(HealthCheck check)
         return new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
     }
 
-    private HealthResult AddEvidence(HealthResult result, CheckSample sample)
+    private HealthResult AddEvidence(HealthResult healthResult, CheckSample sample)
     {
         var unusedDestinations = sample.Deliveries.Where(counters => !_trackersByDestination[counters.Id].HasEverSucceeded);
         var unprovenKeys = sample.Unproven.Union(sample.Undecided).Union(unusedDestinations.Select(counters => counters.Problem.Key));
         var hasDelivered = sample.Deliveries.Any(counters => !unprovenKeys.Contains(counters.Problem.Key));
-        return result with
+        return healthResult with
         {
             Working = sample.Working,
             Unproven = unprovenKeys,

@@ -26,18 +26,19 @@ public sealed class ClusterHealth
     public IEnumerable<Condition> Conditions => Results.Select(CreateCondition);
 
     /// <summary>The failures that make the cluster degraded, as a suffix for its summary. Empty if there are none.</summary>
-    public string SummarySuffix => string.Concat(DegradingResults.Select(result => $", {result.Check.Failure}"));
+    public string SummarySuffix => string.Concat(DegradingResults.Select(healthResult => $", {healthResult.Check.Failure}"));
 
     /// <summary>The true <c>Degraded</c> condition that follows from the checks, or null if no check makes the cluster degraded.</summary>
     public Condition? Degraded =>
-        DegradingResults.Select(result => CreateCondition(result) with { Type = "Degraded", Status = true }).FirstOrDefault();
+        DegradingResults.Select(healthResult => CreateCondition(healthResult) with { Type = "Degraded", Status = true }).FirstOrDefault();
 
-    private IEnumerable<HealthResult> DegradingResults => Results.Where(result => !result.Check.IsAdvisory && result.Confirmed.Any());
+    private IEnumerable<HealthResult> DegradingResults =>
+        Results.Where(healthResult => !healthResult.Check.IsAdvisory && healthResult.Confirmed.Any());
 
     /// <summary>Returns the lines that <c>explain</c> shows. Unlike a condition, they list every problem and its likely cause.</summary>
     public IEnumerable<string> ExplainProblems() =>
         Results
-            .SelectMany(result => result.Problems)
+            .SelectMany(healthResult => healthResult.Problems)
             .Where(problem => problem is { State: ProblemState.Suspected or ProblemState.Confirmed, IsExpected: false })
             .Select(FormatProblemLine);
 
@@ -75,34 +76,35 @@ public sealed class ClusterHealth
         var observedResultsByGroup = resultsByGroup.ConvertAll(ListObservedResults);
         var problems = check.IsAdvisory
             ? FindCommonProblems(observedResultsByGroup.ConvertAll(PreferDecidedResults))
-            : results.SelectMany(result => result.Problems);
+            : results.SelectMany(healthResult => healthResult.Problems);
         var canQueryAll = _groups.TrueForAll(replicas => replicas.Count > 0 && replicas.TrueForAll(CanBeQueried));
         var undecidedGroups = observedResultsByGroup.FindAll(groupResults => !HasAnyVerdict(groupResults));
         var keysUnprovenEverywhere = results
-            .Select(result => result.Unproven)
+            .Select(healthResult => healthResult.Unproven)
             .DefaultIfEmpty([])
             .Aggregate((commonKeys, keys) => commonKeys.Intersect(keys));
         return new(check, CheckTracker.MergeProblems(problems))
         {
-            IsObserved = canQueryAll && results.TrueForAll(result => result.IsObserved),
+            IsObserved = canQueryAll && results.TrueForAll(healthResult => healthResult.IsObserved),
             HasVerdict = undecidedGroups.Count == 0,
-            IsSettling = results.Exists(result => result.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
-            Working = [.. results.SelectMany(result => result.Working)],
+            IsSettling = results.Exists(healthResult => healthResult.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
+            Working = [.. results.SelectMany(healthResult => healthResult.Working)],
             Unproven = keysUnprovenEverywhere,
-            HasSuccess = results.Exists(result => result.HasSuccess),
+            HasSuccess = results.Exists(healthResult => healthResult.HasSuccess),
         };
     }
 
     private static List<HealthResult> ListResults(List<ReplicaLive> replicas, HealthCheck check) =>
         [.. replicas.Select(replica => replica.FindHealth(check)).OfType<HealthResult>()];
 
-    private static List<HealthResult> ListObservedResults(List<HealthResult> results) => results.FindAll(result => result.IsObserved);
+    private static List<HealthResult> ListObservedResults(List<HealthResult> results) =>
+        results.FindAll(healthResult => healthResult.IsObserved);
 
-    private static bool HasAnyVerdict(List<HealthResult> results) => results.Exists(result => result.HasVerdict);
+    private static bool HasAnyVerdict(List<HealthResult> results) => results.Exists(healthResult => healthResult.HasVerdict);
 
     /// <summary>A replica that has just restarted cannot contradict the problems of its peers.</summary>
     private static List<HealthResult> PreferDecidedResults(List<HealthResult> group) =>
-        HasAnyVerdict(group) ? group.FindAll(result => result.HasVerdict) : group;
+        HasAnyVerdict(group) ? group.FindAll(healthResult => healthResult.HasVerdict) : group;
 
     private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !replica.Server!.IsAssumed;
 
@@ -123,11 +125,11 @@ public sealed class ClusterHealth
     }
 
     private static bool MustConfirmProblem(List<HealthResult> group, HealthProblem problem) =>
-        group.Count == 0 || group.Exists(result => CanDetectProblem(result, problem));
+        group.Count == 0 || group.Exists(healthResult => CanDetectProblem(healthResult, problem));
 
     private static IEnumerable<HealthProblem> FindProblemsOfEveryReplica(List<HealthResult> group)
     {
-        foreach (var occurrences in group.SelectMany(result => result.Problems).GroupBy(problem => problem.Key))
+        foreach (var occurrences in group.SelectMany(healthResult => healthResult.Problems).GroupBy(problem => problem.Key))
         {
             var affectsEveryReplica = occurrences.Count() == group.Count;
             if (affectsEveryReplica)
@@ -138,20 +140,20 @@ public sealed class ClusterHealth
     }
 
     /// <summary>A shard that has no targets of a job shows nothing about the job's scrapes.</summary>
-    private static bool CanDetectProblem(HealthResult result, HealthProblem problem) =>
-        result.Check != HealthCheck.Scrapes
-        || problem.HasWorked(result.Working.Contains)
-        || result.Problems.Any(reportedProblem => reportedProblem.Key == problem.Key);
+    private static bool CanDetectProblem(HealthResult healthResult, HealthProblem problem) =>
+        healthResult.Check != HealthCheck.Scrapes
+        || problem.HasWorked(healthResult.Working.Contains)
+        || healthResult.Problems.Any(reportedProblem => reportedProblem.Key == problem.Key);
 
-    private Condition CreateCondition(HealthResult result)
+    private Condition CreateCondition(HealthResult healthResult)
     {
-        var check = result.Check;
-        if (result.Confirmed.FirstOrDefault() is { } problem)
+        var check = healthResult.Check;
+        if (healthResult.Confirmed.FirstOrDefault() is { } problem)
         {
-            return new(check.Type, false, problem.Reason, $"{HealthText.FormatProblems(result.Confirmed)}. {check.Remedy}");
+            return new(check.Type, false, problem.Reason, $"{HealthText.FormatProblems(healthResult.Confirmed)}. {check.Remedy}");
         }
 
-        if (!result.IsObserved)
+        if (!healthResult.IsObserved)
         {
             var targetLimitHint = check == HealthCheck.Scrapes ? " or has too many targets" : "";
             var cause = _desired.ListensLocally
@@ -160,7 +162,7 @@ public sealed class ClusterHealth
             return new(check.Type, null, "NotObserved", $"The operator cannot run this check, because {cause}");
         }
 
-        return result.HasVerdict
+        return healthResult.HasVerdict
             ? new(check.Type, true, "Healthy", check.Success)
             : new(check.Type, null, "Pending", "The operator has not observed the replicas for long enough");
     }

@@ -86,7 +86,7 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         lock (_gate)
         {
             var now = Now;
-            var interval = _results.Any(result => result.IsPending) ? PendingInterval : Interval;
+            var interval = _results.Any(healthResult => healthResult.IsPending) ? PendingInterval : Interval;
             var isRecent = now - _requestedAt < interval;
             if (configuration != _configuration)
             {
@@ -156,7 +156,7 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
             }
 
             var predatesReload = sampledAt < _loadedAt;
-            return predatesReload ? [.. _results.Select(result => result with { IsSettling = true })] : _results;
+            return predatesReload ? [.. _results.Select(healthResult => healthResult with { IsSettling = true })] : _results;
         }
     }
 }

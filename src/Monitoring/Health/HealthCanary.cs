@@ -16,7 +16,7 @@ namespace GitOpsOperator.Monitoring.Health;
 public static class HealthCanary
 {
     /// <summary>Returns the decision to restart an outdated replica, unless a canary is worse or its results are still pending.</summary>
-    public static Decision<ServerStep>? GuardRestart(ServerComparison context, Decision<ServerStep>? restart) =>
+    public static Decision<ServerStep>? HoldRestartUnlessCanariesAreHealthy(ServerComparison context, Decision<ServerStep>? restart) =>
         DecideRolloutHold(context) switch
         {
             Blocked blocked => blocked,
@@ -79,18 +79,18 @@ public static class HealthCanary
     {
         foreach (var canary in canaries)
         {
-            foreach (var result in canary.Server?.Health ?? [])
+            foreach (var healthResult in canary.Server?.Health ?? [])
             {
-                var dependsOnNode = result.Check.IsAdvisory && context.Desired.OnEachNode;
+                var dependsOnNode = healthResult.Check.IsAdvisory && context.Desired.OnEachNode;
                 if (dependsOnNode)
                 {
                     continue;
                 }
 
-                var baselines = ListObservedResults(outdatedReplicas, result.Check);
+                var baselines = ListObservedResults(outdatedReplicas, healthResult.Check);
                 if (baselines.Count > 0)
                 {
-                    var resultWithNewProblems = result with { Problems = [.. ListNewProblems(result, baselines)] };
+                    var resultWithNewProblems = healthResult with { Problems = [.. ListNewProblems(healthResult, baselines)] };
                     yield return new(context.GetPodName(shard, canary), resultWithNewProblems, baselines);
                 }
             }
@@ -98,7 +98,7 @@ public static class HealthCanary
     }
 
     private static List<HealthResult> ListObservedResults(List<ReplicaLive> replicas, HealthCheck check) =>
-        [.. replicas.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().Where(result => result.IsObserved)];
+        [.. replicas.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().Where(healthResult => healthResult.IsObserved)];
 
     private static bool HoldsRollout(CanaryComparison comparison) => comparison.Result.IsPending || comparison.Result.Blocking.Any();
 
@@ -138,13 +138,13 @@ public static class HealthCanary
         return comparison with { Result = canaryResult with { Problems = [stoppedWork] } };
     }
 
-    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> baselines)
+    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult healthResult, List<HealthResult> baselines)
     {
         var knownKeys = baselines.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
 
         bool HasWorkedBefore(HealthProblem problem) => baselines.Exists(baseline => problem.HasWorked(baseline.Working.Contains));
-        var newProblems = result.Problems.Where(problem => !problem.MatchesKeyOrParentKey(knownKeys.Contains));
-        return result.Check.IsAdvisory ? newProblems.Where(HasWorkedBefore) : newProblems;
+        var newProblems = healthResult.Problems.Where(problem => !problem.MatchesKeyOrParentKey(knownKeys.Contains));
+        return healthResult.Check.IsAdvisory ? newProblems.Where(HasWorkedBefore) : newProblems;
     }
 
     private sealed record CanaryComparison(string PodName, HealthResult Result, List<HealthResult> Baselines);

@@ -108,7 +108,7 @@ public sealed record ReplicaLive(
         DenialStatus is { } status ? $"rejects the operator's requests with HTTP {(int)status} {status}" : null;
 
     /// <summary>Returns the result of a health check, or null if the server does not respond or the check does not apply.</summary>
-    public HealthResult? FindHealth(HealthCheck check) => Server?.Health.FirstOrDefault(result => result.Check == check);
+    public HealthResult? FindHealth(HealthCheck check) => Server?.Health.FirstOrDefault(healthResult => healthResult.Check == check);
 }
 
 /// <summary>

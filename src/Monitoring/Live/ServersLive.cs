@@ -85,13 +85,16 @@ public abstract record ServersLive
     /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
     public PodCheck? PodCheck { get; init; }
 
-    public ImmutableArray<ShardLive> MarkDueRestarts(ServersDesired desired, RestartRequests requests) =>
-        MarkForRestart(
+    public ImmutableArray<ShardLive> ListShardsWithDueRestarts(ServersDesired desired, RestartRequests requests) =>
+        ListShardsWithRestartMarks(
             fact => !fact.AwaitsRevert,
             replica => requests.IsRestartDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt)
         );
 
-    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> causesRestart, Func<ReplicaLive, bool> isRestartRequested)
+    internal ImmutableArray<ShardLive> ListShardsWithRestartMarks(
+        Func<DriftFact, bool> causesRestart,
+        Func<ReplicaLive, bool> isRestartRequested
+    )
     {
         ReplicaLive MarkReplica(ShardLive shard, ReplicaLive replica) =>
             replica with

@@ -18,23 +18,23 @@ public static class SetReader
     private const string VersionLabel = "app.kubernetes.io/version";
 
     /// <param name="isUpstream">Whether prometheus-operator created the StatefulSet.</param>
-    public static ShardSetLive ReadShardSet(V1StatefulSet set, string containerName, bool isUpstream)
+    public static ShardSetLive ReadShardSet(V1StatefulSet statefulSet, string containerName, bool isUpstream)
     {
-        var template = set.Spec.Template;
+        var template = statefulSet.Spec.Template;
         return new(
-            set.Metadata.Uid,
-            set.GetAnnotation(ObjectLabels.SpecHashAnnotation),
-            set.Spec.Replicas ?? 1,
-            Terminating: set.Metadata.DeletionTimestamp is not null
+            statefulSet.Metadata.Uid,
+            statefulSet.GetAnnotation(ObjectLabels.SpecHashAnnotation),
+            statefulSet.Spec.Replicas ?? 1,
+            Terminating: statefulSet.Metadata.DeletionTimestamp is not null
         )
         {
             IsUpstream = isUpstream,
-            DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            DesiredHash = statefulSet.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             TemplateHash = isUpstream ? UpstreamTemplate : FindValue(template.Metadata?.Annotations, ObjectLabels.SpecHashAnnotation),
             Version = FindValue(template.Metadata?.Labels, VersionLabel),
-            ServiceName = set.Spec.ServiceName,
-            PodManagement = set.Spec.PodManagementPolicy,
-            Claim = ClaimTemplate.FromClaim(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+            ServiceName = statefulSet.Spec.ServiceName,
+            PodManagement = statefulSet.Spec.PodManagementPolicy,
+            Claim = ClaimTemplate.FromClaim(statefulSet.Spec.VolumeClaimTemplates?.FirstOrDefault()),
             Arguments = [.. template.Spec?.Containers.FirstOrDefault(candidate => candidate.Name == containerName)?.Args ?? []],
         };
     }

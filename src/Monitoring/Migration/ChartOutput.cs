@@ -43,7 +43,7 @@ public sealed class ChartOutput : IChartOutput
 
     public ImmutableArray<SourceLocation> Unreadable { get; }
 
-    public DesiredState AddRenderedSpec(ClusterManifest manifest)
+    public DesiredState ReadStateWithRenderedSpec(ClusterManifest manifest)
     {
         if (!manifest.AwaitsSpec)
         {

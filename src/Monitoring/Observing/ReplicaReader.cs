@@ -44,7 +44,7 @@ public abstract class ReplicaReader(
 
     public abstract Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken);
 
-    public abstract Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken);
+    public abstract Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken);
 
     public void RecordReloadResult(string podUid, ReloadError? refusal)
     {
@@ -115,7 +115,7 @@ public abstract class ReplicaReader(
         }
 
         var isUnresponsive = replica is { Ready: true, Server: null };
-        var isUnreachable = _unresponsivePods.RecordAndCheckUnreachable(replica.PodUid, isUnresponsive);
+        var isUnreachable = _unresponsivePods.RecordResponseAndCheckLastingOutage(replica.PodUid, isUnresponsive);
         return TrackReadyTime(desired, replica with { IsUnreachable = isUnreachable });
     }
 

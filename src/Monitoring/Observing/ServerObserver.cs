@@ -90,20 +90,20 @@ public sealed class ServerObserver<TLive>(
         var cachedSets =
             kind == StatefulSet ? view.StatefulSets.Objects.Values : view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet);
         var sets = new List<FoundSet>();
-        foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(indexedSet => indexedSet.Key))
+        foreach (var (index, statefulSet) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(indexedSet => indexedSet.Key))
         {
-            var isUpstream = desired.Names.Upstream.HasCreatedOrAdopted(set.Metadata);
+            var isUpstream = desired.Names.Upstream.HasCreatedOrAdopted(statefulSet.Metadata);
             var upstream = isUpstream
-                ? await _upstreamSets.ReadOperatedSetAsync(desired.Names, kind, set.Metadata.Name, cancellationToken)
+                ? await _upstreamSets.ReadOperatedSetAsync(desired.Names, kind, statefulSet.Metadata.Name, cancellationToken)
                 : null;
-            var isForeign = upstream is null && !objects.IsOwned(set);
+            var isForeign = upstream is null && !objects.IsOwned(statefulSet);
             if (isUpstream && isForeign)
             {
                 // A takeover has deleted the workload, but the cache still contains it.
                 continue;
             }
 
-            sets.Add(new(index, upstream?.Set ?? set, upstream, isForeign));
+            sets.Add(new(index, upstream?.Set ?? statefulSet, upstream, isForeign));
         }
 
         return sets;

@@ -21,17 +21,17 @@ public static class ShardSets
     {
         var names = desired.Names;
         var setsByShardIndex = new Dictionary<int, V1StatefulSet>();
-        foreach (var set in sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace))
+        foreach (var statefulSet in sets.Where(statefulSet => statefulSet.Metadata.NamespaceProperty == desired.Cluster.Namespace))
         {
-            if (names.ParseShardIndex(set.Metadata.Name) is not { } shardIndex)
+            if (names.ParseShardIndex(statefulSet.Metadata.Name) is not { } shardIndex)
             {
                 continue;
             }
 
             var isDesiredShard = shardIndex < desired.Shards;
-            if (isDesiredShard || !BelongsToOtherCluster(desired, set))
+            if (isDesiredShard || !BelongsToOtherCluster(desired, statefulSet))
             {
-                setsByShardIndex.Add(shardIndex, set);
+                setsByShardIndex.Add(shardIndex, statefulSet);
             }
         }
 

@@ -9,7 +9,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
     /// <summary>These labels change with each release, so no selector can rely on them.</summary>
     private static readonly string[] VersionLabels = ["app.kubernetes.io/version", "helm.sh/chart", "chart"];
 
-    public void Report()
+    public void RecordInCheckoutComparison()
     {
         foreach (var version in checkout.Versions)
         {

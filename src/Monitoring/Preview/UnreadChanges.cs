@@ -32,7 +32,7 @@ public sealed partial class UnreadChanges
         _mounts = new(alertingPaths.FindAll(ExistsInBothVersions), files.Select(file => file.Path).Except(alertingPaths));
     }
 
-    public void Report()
+    public void RecordInCheckoutComparison()
     {
         _checkout.HasAlertingFiles |= _alertingFiles.Count > 0;
         foreach (var path in _checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path)))

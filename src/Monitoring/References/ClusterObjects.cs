@@ -72,7 +72,7 @@ public sealed class ClusterObjects : ISelectableObjects
     public bool KnowsNamespaces => _namespaces is not null;
 
     /// <summary>Identifies the cached objects that are too stale for making decisions. Null if all objects are fresh.</summary>
-    public ViewAge? Stale => _allKinds.Stale;
+    public ViewAge? AgeIfStale => _allKinds.AgeIfStale;
 
     /// <summary>Starts watching the objects that a manifest can select. Dispose of the result to stop watching.</summary>
     /// <param name="selectsFromCluster">
@@ -80,8 +80,8 @@ public sealed class ClusterObjects : ISelectableObjects
     /// </param>
     public IDisposable Watch(bool? selectsFromCluster)
     {
-        IDisposable[] namespaceWatches = _namespaces is null ? [] : [_namespaces.Watch()];
-        var objectWatches = SelectsObjects(selectsFromCluster) ? _kinds.Select(kind => kind.Watch()) : [];
+        IDisposable[] namespaceWatches = _namespaces is null ? [] : [_namespaces.AcquireWatchHandle()];
+        var objectWatches = SelectsObjects(selectsFromCluster) ? _kinds.Select(kind => kind.AcquireWatchHandle()) : [];
         return new WatchHandles([.. namespaceWatches, .. objectWatches]);
     }
 

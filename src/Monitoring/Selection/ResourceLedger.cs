@@ -42,20 +42,20 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     public void AddWarnings(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
 
-    public void Add(Candidate candidate, SelectionResult selection)
+    public void AddAndRejectIfUnreadable(Candidate candidate, SelectionResult selection)
     {
         _entriesByResourceName[candidate.Name] = selection.IsSelected
             ? new(candidate, ResourceForm.Current, selection.Reason) { Error = candidate.Error }
             : new(candidate, ResourceForm.NotSelected, selection.Reason);
         if (candidate is { Manifest: null, Error: { } error })
         {
-            Reject(candidate.Name, error);
+            TryReject(candidate.Name, error);
         }
     }
 
     /// <summary>Replaces the form that is in use. Returns false if the configuration does not include such a resource.</summary>
     /// <param name="error">The reason for users. If the last known good form fails too, the error of the current form is reported.</param>
-    public bool Reject(string resourceName, string error)
+    public bool TryReject(string resourceName, string error)
     {
         if (_entriesByResourceName.GetValueOrDefault(resourceName) is not { IsIncluded: true } entry)
         {
@@ -73,13 +73,13 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
         return true;
     }
 
-    /// <summary>Calls <see cref="Reject"/> with each name and error. Returns false if no resource changed its form.</summary>
+    /// <summary>Calls <see cref="TryReject"/> with each name and error. Returns false if no resource changed its form.</summary>
     public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors)
     {
         var hasChanged = false;
         foreach (var (resourceName, error) in errors.ToList())
         {
-            hasChanged |= Reject(resourceName, error);
+            hasChanged |= TryReject(resourceName, error);
         }
 
         return hasChanged;
@@ -93,7 +93,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     /// Records whether the values that a resource refers to are available. If a value is missing, the resource keeps its last known good
     /// form for a grace period. If the API server denies access, the resource keeps that form until access is granted.
     /// </summary>
-    public void RecordReferences(string resourceName, MissingReference? missingReference)
+    public void TrackReferencesAndRejectIfMissing(string resourceName, MissingReference? missingReference)
     {
         IsProvisional |= missingReference is not null;
         var isOverdue = incompleteResources.RecordAndCheckOverdue(
@@ -113,7 +113,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
         }
 
         var deadlineNotice = missingReference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : "";
-        Reject(resourceName, missingReference.Reason + deadlineNotice);
+        TryReject(resourceName, missingReference.Reason + deadlineNotice);
     }
 
     protected abstract bool HasLastKnownGood(Candidate resource);
@@ -132,7 +132,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
             var selection = candidate.Labels is null
                 ? new SelectionResult(IsSelected: true, Reason: "")
                 : evaluateSelectors(candidate, sources.GetNamespaceLabels(candidate.Key.Namespace));
-            Add(candidate, selection);
+            AddAndRejectIfUnreadable(candidate, selection);
         }
 
         if (!sources.KnowsNamespaces)

@@ -8,10 +8,10 @@ public abstract partial record ServerStep
     /// <summary>Applies a PodDisruptionBudget that lets node drains evict only one replica of a shard at a time.</summary>
     public sealed record ApplyDisruptionBudget(int Shard) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
+        public override StepDescription Describe(ServersLive liveBefore) =>
             DescribeMinorStep(
-                before,
-                $"apply PodDisruptionBudget {before.Names.GetBudgetName(Shard)} to limit evictions to one replica at a time"
+                liveBefore,
+                $"apply PodDisruptionBudget {liveBefore.Names.GetBudgetName(Shard)} to limit evictions to one replica at a time"
             );
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)

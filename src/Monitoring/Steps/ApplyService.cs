@@ -7,8 +7,8 @@ public abstract partial record ServerStep
 {
     public sealed record ApplyService : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            DescribeMinorStep(before, $"apply Service {before.Names.GoverningService}");
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            DescribeMinorStep(liveBefore, $"apply Service {liveBefore.Names.GoverningService}");
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

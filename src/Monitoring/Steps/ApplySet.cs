@@ -11,15 +11,15 @@ public abstract partial record ServerStep
         /// <summary>Whether the workload is a DaemonSet. If so, the replica count is the number of nodes.</summary>
         public bool OnEachNode { get; init; }
 
-        public override StepDescription Describe(ServersLive before)
+        public override StepDescription Describe(ServersLive liveBefore)
         {
             var undo = IsNew ? $"remove {WorkloadNoun}" : "apply the previous StatefulSet";
             return new()
             {
                 Symbol = IsNew ? StepSymbol.Add : StepSymbol.Change,
-                Subject = before.Names.GetShardName(Shard),
-                Sentence = DescribeAction(before),
-                ClientImpact = WithRepairNote(DescribeImpact(before)),
+                Subject = liveBefore.Names.GetShardName(Shard),
+                Sentence = DescribeAction(liveBefore),
+                ClientImpact = WithRepairNote(DescribeImpact(liveBefore)),
                 Risk = RiskClass.None,
                 Undo = undo,
                 IsMinor = false,
@@ -30,14 +30,14 @@ public abstract partial record ServerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var set = execution.Rendering.RenderStatefulSet(Shard, Replicas);
+            var statefulSet = execution.Rendering.RenderStatefulSet(Shard, Replicas);
             if (OnEachNode)
             {
-                await execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(set), cancellationToken);
+                await execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(statefulSet), cancellationToken);
             }
             else
             {
-                await execution.ApplyAsync(objects.Kinds.StatefulSets, set, cancellationToken);
+                await execution.ApplyAsync(objects.Kinds.StatefulSets, statefulSet, cancellationToken);
             }
             return Done;
         }
@@ -54,20 +54,20 @@ public abstract partial record ServerStep
         /// </summary>
         protected abstract string WorkloadNoun { get; }
 
-        protected abstract ClientImpact DescribeImpact(ServersLive before);
+        protected abstract ClientImpact DescribeImpact(ServersLive liveBefore);
 
-        protected bool HasPods(ServersLive before) => before.FindShard(Shard) is { Replicas.IsEmpty: false };
+        protected bool HasPods(ServersLive liveBefore) => liveBefore.FindShard(Shard) is { Replicas.IsEmpty: false };
 
-        private string DescribeAction(ServersLive before)
+        private string DescribeAction(ServersLive liveBefore)
         {
             var kind = OnEachNode ? NodeSet.Kind : "StatefulSet";
-            var name = before.Names.GetShardName(Shard);
+            var name = liveBefore.Names.GetShardName(Shard);
             if (!IsNew)
             {
                 return $"update {kind} {name} ({DescribeSize()})";
             }
 
-            return HasPods(before)
+            return HasPods(liveBefore)
                 ? $"create {kind} {name} to adopt the existing pods ({DescribeSize()})"
                 : $"create {name} with {DescribeSize()}";
         }

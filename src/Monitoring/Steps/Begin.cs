@@ -11,7 +11,8 @@ public abstract partial record ServerStep
     /// </summary>
     public sealed record Begin : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, "record the start of a new rollout");
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            DescribeMinorStep(liveBefore, "record the start of a new rollout");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.StoreStateAsync(MarkStarted(execution.Live), cancellationToken);

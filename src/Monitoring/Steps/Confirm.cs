@@ -13,7 +13,7 @@ public abstract partial record ServerStep
         /// <summary>Whether every replica is responsive and the desired state is fully applied.</summary>
         public bool IsFullyRolledOut { get; init; } = true;
 
-        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, DescribeAction(before));
+        public override StepDescription Describe(ServersLive liveBefore) => DescribeMinorStep(liveBefore, DescribeAction(liveBefore));
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.StoreStateAsync(
@@ -24,9 +24,9 @@ public abstract partial record ServerStep
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
             model.Compare(live).BuildConfirmedState(Files, IsFullyRolledOut, DateTimeOffset.UnixEpoch);
 
-        private string DescribeAction(ServersLive before)
+        private string DescribeAction(ServersLive liveBefore)
         {
-            var liveReplicas = before.Shards.SelectMany(shard => shard.Replicas).ToList();
+            var liveReplicas = liveBefore.Shards.SelectMany(shard => shard.Replicas).ToList();
             if (liveReplicas.Count == 0)
             {
                 return $"record configuration {Files.Digest} as last known good (unverified, because no replica exists)";

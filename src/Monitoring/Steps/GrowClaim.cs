@@ -8,8 +8,8 @@ public abstract partial record ServerStep
     /// <summary>Requests a larger volume for a replica. Most storage classes can expand a volume while it is in use.</summary>
     public sealed record GrowClaim(int Shard, int Ordinal, string ClaimUid, Quantity From, Quantity To) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            CommonSteps.DescribeExpansion(before.Names.GetPodName(Shard, Ordinal), From, To);
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            CommonSteps.DescribeExpansion(liveBefore.Names.GetPodName(Shard, Ordinal), From, To);
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

@@ -17,10 +17,10 @@ public abstract partial record ServerStep
         /// </summary>
         public bool ChangesTemplate { get; init; }
 
-        public override StepDescription Describe(ServersLive before) =>
-            CommonSteps.DescribeOrphaning(before.Names.GetShardName(Shard)) with
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            CommonSteps.DescribeOrphaning(liveBefore.Names.GetShardName(Shard)) with
             {
-                ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
+                ClientImpact = WithRepairNote(DescribeKeptPods(liveBefore, Shard)),
                 IsDisruptive = ChangesTemplate,
             };
 

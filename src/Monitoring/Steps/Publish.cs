@@ -14,15 +14,15 @@ public abstract partial record ServerStep
         /// </summary>
         public bool NeedsWrite(string? liveDigest, string digest) => liveDigest != digest || Reason == PublishReason.EditLoaded;
 
-        public override StepDescription Describe(ServersLive before)
+        public override StepDescription Describe(ServersLive liveBefore)
         {
             var isRollback = Reason == PublishReason.RollBack;
             var undo = isRollback ? "republish the new configuration" : "restore the last known good configuration";
             return new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
-                Sentence = DescribeAction(before),
+                Subject = liveBefore.Cluster.Name,
+                Sentence = DescribeAction(liveBefore),
                 ClientImpact = isRollback ? ClientImpact.None : "",
                 Risk = RiskClass.None,
                 Undo = undo,
@@ -65,11 +65,11 @@ public abstract partial record ServerStep
             };
         }
 
-        private string DescribeAction(ServersLive before) =>
+        private string DescribeAction(ServersLive liveBefore) =>
             Reason switch
             {
                 PublishReason.RollBack => "restore the last known good configuration",
-                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(before.Names.GetShardName))}",
+                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(liveBefore.Names.GetShardName))}",
                 PublishReason.Change => $"write configuration {Files.Digest}",
                 PublishReason.EditLoaded => $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
                 _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),

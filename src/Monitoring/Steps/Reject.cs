@@ -7,8 +7,8 @@ public abstract partial record ServerStep
 {
     public sealed record Reject(RejectedFiles Rejected) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            DescribeMinorStep(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            DescribeMinorStep(liveBefore, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

@@ -29,12 +29,12 @@ public abstract partial record ServerStep
 
         protected override TimeSpan? Limit => MaxReloadTime;
 
-        public override StepDescription Describe(ServersLive before) =>
+        public override StepDescription Describe(ServersLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.GetPodName(Shard, Ordinal),
-                Sentence = $"reload {before.GetPodName(Shard, Ordinal)} with configuration {Digest}",
+                Subject = liveBefore.GetPodName(Shard, Ordinal),
+                Sentence = $"reload {liveBefore.GetPodName(Shard, Ordinal)} with configuration {Digest}",
                 ClientImpact = ClientImpact.NoneBecause("no pod is restarted"),
                 Risk = RiskClass.None,
                 Undo = "restore the last known good configuration",
@@ -104,7 +104,12 @@ public abstract partial record ServerStep
             foreach (var (shard, ordinal, uid) in podsToSync)
             {
                 var key = execution.GetKey(live.GetPodName(shard, ordinal));
-                var error = await execution.Volumes.RequestSyncAsync(key, execution.Desired.Owner, execution.Generation, cancellationToken);
+                var error = await execution.Volumes.RequestSyncAndGetErrorAsync(
+                    key,
+                    execution.Desired.Owner,
+                    execution.Generation,
+                    cancellationToken
+                );
                 execution.Schedule.StartDelivery(live.Cluster, uid, Digest, error);
             }
 
@@ -121,7 +126,7 @@ public abstract partial record ServerStep
         )
         {
             execution.Leadership.EnsureLeader();
-            var reloadError = await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken);
+            var reloadError = await execution.Reloads.ReloadAndGetErrorAsync(PodUid, address, Digest, cancellationToken);
             if (reloadError is not null)
             {
                 // The kubelet updates each volume separately, so a job file can arrive before a certificate that it refers to.
@@ -140,7 +145,7 @@ public abstract partial record ServerStep
         private StepOutcome RecordRefusal(ServerExecution execution, string message)
         {
             var error = new ReloadError(Digest, execution.Rendering.MaskSecrets(message, Shard));
-            if (!execution.Refusals.TryRecordRefusal(execution.Live, PodUid, error))
+            if (!execution.Refusals.RecordRefusalUnlessFilesMayBeStale(execution.Live, PodUid, error))
             {
                 return new StepOutcome.NotYet("the pod may still have the configuration files that were rejected earlier");
             }

@@ -9,15 +9,15 @@ public abstract partial record ServerStep
     /// <summary>Deletes a replica's pod so that the StatefulSet or DaemonSet recreates it.</summary>
     public abstract record Restart(int Shard, int Ordinal, string PodUid) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
+        public override StepDescription Describe(ServersLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.GetPodName(Shard, Ordinal),
-                Sentence = $"restart {before.GetPodName(Shard, Ordinal)}",
-                ClientImpact = WithRepairNote(DescribeImpact(before)),
-                Risk = GetRisk(before),
-                Undo = GetRisk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
+                Subject = liveBefore.GetPodName(Shard, Ordinal),
+                Sentence = $"restart {liveBefore.GetPodName(Shard, Ordinal)}",
+                ClientImpact = WithRepairNote(DescribeImpact(liveBefore)),
+                Risk = GetRisk(liveBefore),
+                Undo = GetRisk(liveBefore) == RiskClass.Data ? null : "restart the replica with the previous pod template",
                 IsMinor = false,
                 IsDisruptive = true,
             };
@@ -41,21 +41,21 @@ public abstract partial record ServerStep
                 shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
             );
 
-        protected abstract string DescribeImpact(ServersLive before);
+        protected abstract string DescribeImpact(ServersLive liveBefore);
 
-        protected abstract RiskClass GetRisk(ServersLive before);
+        protected abstract RiskClass GetRisk(ServersLive liveBefore);
 
         /// <summary>Returns the best availability among the shard's other replicas, or null if the shard has no other replica.</summary>
-        protected Availability? GetPeerAvailability(ServersLive before) =>
-            before
+        protected Availability? GetPeerAvailability(ServersLive liveBefore) =>
+            liveBefore
                 .FindShard(Shard)!
                 .Replicas.Where(replica => replica.PodUid != PodUid)
                 .Max(replica => (Availability?)ProcessComparison.GetAvailability(replica));
 
         /// <summary>Returns true if deleting the pod deletes data, because the pod has run without a persistent volume.</summary>
-        protected bool DeletesData(ServersLive before) =>
-            before.FindShard(Shard)!.Replicas.Any(replica => replica.PodUid == PodUid && replica.HoldsData);
+        protected bool DeletesData(ServersLive liveBefore) =>
+            liveBefore.FindShard(Shard)!.Replicas.Any(replica => replica.PodUid == PodUid && replica.HoldsData);
 
-        protected bool HasPeers(ServersLive before) => before.FindShard(Shard)!.Replicas.Length > 1;
+        protected bool HasPeers(ServersLive liveBefore) => liveBefore.FindShard(Shard)!.Replicas.Length > 1;
     }
 }

@@ -9,7 +9,7 @@ public abstract partial record ServerStep
     /// <param name="Target">The object's kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
     public sealed record RevertDrift(string Target) : ServerStep, IRevertStep
     {
-        public override StepDescription Describe(ServersLive before) => CommonSteps.DescribeRevert(Target);
+        public override StepDescription Describe(ServersLive liveBefore) => CommonSteps.DescribeRevert(Target);
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
@@ -37,7 +37,7 @@ public abstract partial record ServerStep
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var markedShards = live.MarkForRestart(fact => fact.Workload == Target, replica => replica.IsRestartDue);
+            var markedShards = live.ListShardsWithRestartMarks(fact => fact.Workload == Target, replica => replica.IsRestartDue);
             var revertedState = SimulateRevert(live with { Shards = markedShards }, model);
             return revertedState with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
         }

@@ -40,10 +40,10 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
     }
 
     /// <summary>Every object that the spec does not name is generated.</summary>
-    private static NewPod CreateNewPod(ServersDesired desired, V1StatefulSet set)
+    private static NewPod CreateNewPod(ServersDesired desired, V1StatefulSet statefulSet)
     {
         var spec = desired.Spec.ToString();
-        return new(set, IsGenerated: name => !spec.Contains($"\"{name}\"", StringComparison.Ordinal));
+        return new(statefulSet, IsGenerated: name => !spec.Contains($"\"{name}\"", StringComparison.Ordinal));
     }
 
     private PodReplacement? FindReplacementForRestart(ShardLive shard, string podUid)
@@ -80,7 +80,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         var representativeReplica = workingReplicas.FirstOrDefault() ?? shard.Replicas.FirstOrDefault();
         var isPermanentlyDown = workingReplicas.IsEmpty && !MayRecover(shard);
         var needsTest = shard.Set.IsUpstream && workingReplicas.Length == 1;
-        return CreateReplacement(shard, representativeReplica, set: null, isLastServing) with
+        return CreateReplacement(shard, representativeReplica, statefulSet: null, isLastServing) with
         {
             IsRepair = purpose == StepPurpose.Repair || isPermanentlyDown,
             Test = needsTest ? CreateConfigurationTest(shard) : null,
@@ -94,10 +94,10 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
 
     private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 
-    private PodReplacement CreateReplacement(ShardLive shard, ReplicaLive? replica, V1StatefulSet? set, bool isLastServing)
+    private PodReplacement CreateReplacement(ShardLive shard, ReplicaLive? replica, V1StatefulSet? statefulSet, bool isLastServing)
     {
         var podName = replica is null ? context.Names.GetPodName(shard.Index, ordinal: 0) : context.GetPodName(shard, replica);
-        var newPod = CreateNewPod(context.Desired, set ?? rendering.RenderStatefulSet(shard.Index, replicas: 1));
+        var newPod = CreateNewPod(context.Desired, statefulSet ?? rendering.RenderStatefulSet(shard.Index, replicas: 1));
         return new(context.Live.Cluster, podName, newPod, context.Pods.DesiredHash, context.Desired.Source.Approvals)
         {
             IsLastServing = isLastServing,

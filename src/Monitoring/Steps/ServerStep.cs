@@ -16,7 +16,7 @@ public abstract partial record ServerStep : IStep<ServersLive>
     /// <summary>Whether the step replaces a postponed step, and runs regardless of maintenance windows and planned changes.</summary>
     public bool IsUrgent { get; init; }
 
-    public abstract StepDescription Describe(ServersLive before);
+    public abstract StepDescription Describe(ServersLive liveBefore);
 
     TimeSpan? IStep<ServersLive>.TimeLimit => Limit;
 
@@ -40,19 +40,19 @@ public abstract partial record ServerStep : IStep<ServersLive>
     }
 
     /// <summary>Returns the client impact of a step that replaces a shard's workload and leaves its pods alone.</summary>
-    protected static ClientImpact DescribeKeptPods(ServersLive before, int shard)
+    protected static ClientImpact DescribeKeptPods(ServersLive liveBefore, int shard)
     {
-        var replicas = before.FindShard(shard)?.Replicas ?? [];
+        var replicas = liveBefore.FindShard(shard)?.Replicas ?? [];
         var areAllRunning = !replicas.IsEmpty && replicas.All(replica => replica is { Running: true, IsNodeUnresponsive: false });
         return areAllRunning ? ClientImpact.NoneBecause("the pods keep running") : ClientImpact.NoneBecause("no pod is restarted");
     }
 
     /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
-    protected static StepDescription DescribeMinorStep(ServersLive before, string sentence) =>
+    protected static StepDescription DescribeMinorStep(ServersLive liveBefore, string sentence) =>
         new()
         {
             Symbol = StepSymbol.Change,
-            Subject = before.Cluster.Name,
+            Subject = liveBefore.Cluster.Name,
             Sentence = sentence,
             ClientImpact = "",
             Risk = RiskClass.None,

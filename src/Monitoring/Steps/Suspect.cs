@@ -8,7 +8,7 @@ public abstract partial record ServerStep
     /// <summary>Records which selected resources keep their last known good version after a server rejected the configuration.</summary>
     public sealed record Suspect(SuspectResources Resources, string Description) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, Description);
+        public override StepDescription Describe(ServersLive liveBefore) => DescribeMinorStep(liveBefore, Description);
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

@@ -9,8 +9,8 @@ public abstract partial record ServerStep
     /// <param name="Digest">The digest of the approved change, or null to mark the approval as used.</param>
     public sealed record TakeApproval(ApprovalLive Approval, string? Digest) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            DescribeMinorStep(before, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            DescribeMinorStep(liveBefore, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.StoreStateAsync(execution.Live with { Approval = Approval }, cancellationToken);

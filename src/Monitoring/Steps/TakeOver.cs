@@ -15,15 +15,17 @@ public abstract partial record ServerStep
         /// <summary>Whether the workload is a DaemonSet.</summary>
         public bool OnEachNode { get; init; }
 
-        public override StepDescription Describe(ServersLive before) =>
+        public override StepDescription Describe(ServersLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Names.GetShardName(Shard),
-                Sentence = $"take over {before.Names.GetShardName(Shard)}'s {DescribeAdoptedObjects(before)} from prometheus-operator",
-                ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
+                Subject = liveBefore.Names.GetShardName(Shard),
+                Sentence =
+                    $"take over {liveBefore.Names.GetShardName(Shard)}'s {DescribeAdoptedObjects(liveBefore)} from prometheus-operator",
+                ClientImpact = WithRepairNote(DescribeKeptPods(liveBefore, Shard)),
                 Risk = RiskClass.None,
-                Undo = $"let prometheus-operator recreate its {GetWorkloadKind()}, which adopts the same {DescribeAdoptedObjects(before)}",
+                Undo =
+                    $"let prometheus-operator recreate its {GetWorkloadKind()}, which adopts the same {DescribeAdoptedObjects(liveBefore)}",
                 IsMinor = false,
 
                 // Adopted pods receive no configuration updates until they restart. The takeover therefore counts as disruptive, so that it
@@ -50,7 +52,14 @@ public abstract partial record ServerStep
             {
                 var replicaCount = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
                 await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicaCount), cancellationToken);
-                await objects.AdoptPodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken);
+                await objects.AdoptPodsAsync(
+                    objects.Kinds.StatefulSets,
+                    key,
+                    Uid,
+                    statefulSet => statefulSet.Spec.Selector,
+                    labels,
+                    cancellationToken
+                );
             }
             return Done;
         }
@@ -64,7 +73,7 @@ public abstract partial record ServerStep
 
         private string GetWorkloadKind() => OnEachNode ? NodeSet.Kind : "StatefulSet";
 
-        private string DescribeAdoptedObjects(ServersLive before) =>
-            before.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
+        private string DescribeAdoptedObjects(ServersLive liveBefore) =>
+            liveBefore.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
     }
 }

@@ -22,7 +22,7 @@ internal sealed class OperatorChangeControl(
 {
     public ChangeSignal Changes => changes;
 
-    public Denied? FindDenial(StepRequest step)
+    public Denied? ReserveSlotOrDeny(StepRequest step)
     {
         if (findStop() is { } stopDenial)
         {

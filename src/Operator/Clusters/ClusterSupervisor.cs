@@ -43,7 +43,7 @@ internal sealed class ClusterSupervisor(
     public bool AssignManifestUnlessOwnedElsewhere(
         string repository,
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         ClusterOrigin? origin = null
     )
     {
@@ -66,7 +66,7 @@ internal sealed class ClusterSupervisor(
                 managedCluster.Start(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
             }
 
-            var hasChanged = managedCluster.Control.SetDesired(manifest, source);
+            var hasChanged = managedCluster.Control.SetDesired(manifest, manifestRevision);
             if (hasChanged)
             {
                 reports.MarkReportPending(manifest.Key);
@@ -147,8 +147,8 @@ internal sealed class ClusterSupervisor(
     /// Keeps a cluster at its last accepted spec because the cluster's manifest in Git cannot be used. The call has no effect for a
     /// monitor, rule or other selected resource. Errors in those resources are reported on the clusters that select them.
     /// </summary>
-    /// <param name="source">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
-    public void KeepAcceptedManifest(ClusterKey cluster, string repository, ManifestRevision source)
+    /// <param name="manifestRevision">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
+    public void KeepAcceptedManifest(ClusterKey cluster, string repository, ManifestRevision manifestRevision)
     {
         lock (_lock)
         {
@@ -159,7 +159,7 @@ internal sealed class ClusterSupervisor(
                 return;
             }
 
-            managedCluster.HasDesiredState = managedCluster.Control.TryKeepAcceptedManifest(source);
+            managedCluster.HasDesiredState = managedCluster.Control.TryKeepAcceptedManifest(manifestRevision);
             if (managedCluster.HasDesiredState && !managedCluster.Control.IsCurrent)
             {
                 // The cluster's current report does not mention the unusable manifest yet.
@@ -177,12 +177,12 @@ internal sealed class ClusterSupervisor(
     /// The clusters that were suspended or orphaned. If this set is unknown (null), the operator does not reconcile any of the repository's
     /// clusters.
     /// </param>
-    /// <param name="source">The repository's URL and settings, which apply to all of its clusters.</param>
+    /// <param name="manifestRevision">The repository's URL and settings, which apply to all of its clusters.</param>
     public void KeepAcceptedWhileUnreadable(
         string repository,
         string error,
         IReadOnlySet<ClusterKey>? inactiveClusters,
-        ManifestRevision source
+        ManifestRevision manifestRevision
     )
     {
         var reason = $"the operator has not been able to read repository '{repository}' since startup: {error}";
@@ -201,7 +201,7 @@ internal sealed class ClusterSupervisor(
             var isKnownToBeActive = inactiveClusters is not null && !inactiveClusters.Contains(cluster);
             if (isKnownToBeActive)
             {
-                KeepAcceptedManifest(cluster, repository, source with { HoldReason = acceptedBlocker });
+                KeepAcceptedManifest(cluster, repository, manifestRevision with { HoldReason = acceptedBlocker });
             }
             else
             {
@@ -373,7 +373,7 @@ internal sealed class ClusterSupervisor(
         var control = _domains[key.Domain].CreateControl(key, () => StoreReportIfManaged(key, managedCluster));
         managedCluster = new(key, repository, control, scopes.FindServiceAccount(repository), new());
         _clusters[key] = managedCluster;
-        reports.MarkManaged(repository, key);
+        reports.MarkManagedAndRemoveOldReports(repository, key);
         managedCluster.Start(control.RunAsync);
         return managedCluster;
     }

@@ -3,8 +3,8 @@ using GitOpsOperator.Reconcile.Modules;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>A cluster's manifest at a specific revision.</summary>
-/// <param name="Source">The manifest's repository and commit, and the cluster's status as recorded on the status branch.</param>
-internal sealed record SourcedManifest(ClusterManifest Manifest, ManifestRevision Source)
+/// <param name="ManifestRevision">The manifest's repository and commit, and the cluster's status as recorded on the status branch.</param>
+internal sealed record SourcedManifest(ClusterManifest Manifest, ManifestRevision ManifestRevision)
 {
     public ClusterKey Cluster => Manifest.Key;
 }

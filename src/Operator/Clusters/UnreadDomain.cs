@@ -22,7 +22,7 @@ internal sealed class UnreadDomain(string domain, string reason) : IClusterDomai
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
         throw CreateException(manifest.Key);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => throw CreateException(cluster);

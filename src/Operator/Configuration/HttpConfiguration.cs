@@ -83,7 +83,7 @@ public sealed class HttpConfiguration
 
     /// <param name="boundUrl">The address that the server is bound to, with the actual port.</param>
     /// <returns>The URL of the web UI for other replicas, or null if this replica has no specific IP address to advertise.</returns>
-    internal Uri? GetPageUrl(Uri boundUrl)
+    internal Uri? FindAdvertisedPageUrl(Uri boundUrl)
     {
         var host = Address.Length > 0 ? Address : boundUrl.Host.Trim('[', ']');
         var isSpecificAddress =

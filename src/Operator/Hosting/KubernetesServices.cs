@@ -70,7 +70,7 @@ internal static class KubernetesServices
         {
             return services
                 .AddSingleton(provider => LeadershipState.CreateAlwaysActive(provider.GetRequiredService<TimeProvider>()))
-                .AddSingleton(new LeaseElections(Shared: null, Own: null));
+                .AddSingleton(new LeaseElections(SharedElection: null, OwnElection: null));
         }
 
         // All shards also hold one shared Lease, whose holder identity contains the shard count. After the count changes, the new shards
@@ -92,14 +92,14 @@ internal static class KubernetesServices
     private static LeadershipState CreateLeadershipState(LeaseOptions ownLease, LeaseOptions? sharedLease, TimeProvider time) =>
         new(ownLease.Identity, ownLease.RenewDeadline, time)
         {
-            SecondLease = sharedLease is null ? null : new(sharedLease.Identity, sharedLease.RenewDeadline, time),
+            SharedLeaseState = sharedLease is null ? null : new(sharedLease.Identity, sharedLease.RenewDeadline, time),
         };
 
     private static LeaseElections CreateElections(IServiceProvider provider, LeaseOptions ownLease, LeaseOptions? sharedLease)
     {
         var sharedElection = sharedLease is null
             ? null
-            : provider.Create<LeaseElection>(sharedLease, provider.GetRequiredService<LeadershipState>().SecondLease!);
+            : provider.Create<LeaseElection>(sharedLease, provider.GetRequiredService<LeadershipState>().SharedLeaseState!);
         var ownElection = provider.Create<LeaseElection>(ownLease);
         return new(sharedElection, ownElection);
     }

@@ -58,7 +58,7 @@ internal sealed partial class LeaderService(
         await backgroundWork.WaitSyncedAsync(cancellationToken);
 
         // The address is available because the host starts the HTTP endpoints before this service.
-        elections.Own?.PageUrl = http.PageAddress;
+        elections.OwnElection?.PageUrl = http.PageAddress;
         _leadership = await LeadershipSession.AcquireAsync(elections.All, cancellationToken);
         await budgets.InitializeBudgetsAsync(cancellationToken);
         _scheduler = await schedulers.GetScheduler(cancellationToken);

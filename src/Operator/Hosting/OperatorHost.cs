@@ -45,7 +45,7 @@ internal static class OperatorHost
             .AddOperator(configuration)
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)
-            .AddWebhooks(configuration, monotonicClock, clock)
+            .AddWebhooksAndPollTriggers(configuration, monotonicClock, clock)
             .AddQuartz(SchedulerName, quartz => ScheduleJobs(quartz, configuration, monotonicClock))
             .AddSingleton(provider => provider.GetRequiredKeyedService<ISchedulerFactory>(SchedulerName));
 

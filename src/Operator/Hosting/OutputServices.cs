@@ -165,7 +165,7 @@ internal static class OutputServices
                     configuration.Http.Endpoint,
                     configuration.Http.HealthEndpoint,
                     configuration.Http.Page,
-                    configuration.Http.GetPageUrl,
+                    configuration.Http.FindAdvertisedPageUrl,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
                     (isVisible, namespaces) => PlanSettings.RenderVisibleSettings(configuration, isVisible, namespaces),
                     [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
@@ -184,7 +184,7 @@ internal static class OutputServices
     /// <param name="wallClock">
     /// The wall clock for checking signature timestamps. It is passed explicitly because the scheduler registers its own time provider.
     /// </param>
-    public static IServiceCollection AddWebhooks(
+    public static IServiceCollection AddWebhooksAndPollTriggers(
         this IServiceCollection services,
         OperatorConfiguration configuration,
         TimeProvider monotonicClock,

@@ -2,7 +2,7 @@ namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>Runs the watches and outputs. Every replica runs them from startup, so that a standby is ready to take over.</summary>
 internal sealed class ReplicaService(
-    StartReport report,
+    StartReport startReport,
     BackgroundWork work,
     IHostApplicationLifetime lifetime,
     ILogger<ReplicaService> logger
@@ -10,7 +10,7 @@ internal sealed class ReplicaService(
 {
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
-        await report.LogAndConnectAsync(cancellationToken);
+        await startReport.LogAndConnectAsync(cancellationToken);
         await Task.WhenAll(work.Watches.Concat(work.Outputs).Select(task => RunOrShutDownAsync(task, cancellationToken)));
     }
 }

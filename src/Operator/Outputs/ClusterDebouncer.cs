@@ -18,7 +18,7 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
 
     public void Notify(ClusterKey cluster)
     {
-        Defer([cluster]);
+        AddToNextBatch([cluster]);
         Notify();
     }
 
@@ -38,7 +38,7 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     /// <summary>
     /// Adds clusters to the next batch without waking the consumer. Use this method for clusters that could not be processed.
     /// </summary>
-    public void Defer(IEnumerable<ClusterKey> clusters)
+    public void AddToNextBatch(IEnumerable<ClusterKey> clusters)
     {
         lock (_lock)
         {

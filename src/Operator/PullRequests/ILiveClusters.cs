@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal interface ILiveClusters
 {
-    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
+    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve

@@ -37,8 +37,8 @@ internal sealed class LiveClusters(
             : null;
     }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, source, cancellationToken));
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+        Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, manifestRevision, cancellationToken));
 
     public ClusterReport? FindReport(ClusterKey cluster) =>
         state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);

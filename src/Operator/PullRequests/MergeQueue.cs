@@ -81,7 +81,7 @@ internal sealed class MergeQueue(
         // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
         var review = await reviewer.ReviewAsync(proposal, offlineReason: null, cancellationToken);
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, proposal, review, reviewedPlans.Find);
-        reviewedPlans.Set(merge.Pull.Number, plans, isQueued: true);
+        reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);
 
         // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
         // although enough memory may become available later.

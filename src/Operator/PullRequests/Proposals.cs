@@ -72,7 +72,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         {
             using var meter = memory?.CreateHeadMeter();
             Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
-            var mergedFiles = mirror.ReadTree(mergedTree, "the merge result", trackMemory);
+            var mergedFiles = mirror.ReadPullRequestFiles(mergedTree, "the merge result", trackMemory);
             return CompareMergedFiles(target, head, mergedTree, mergedFiles, meter);
         }
         catch (OverBudgetException exception)

@@ -104,7 +104,7 @@ internal sealed partial class ReviewPublisher(
     }
 
     private void StoreReviewedPlans(PullRequest pull, Proposal proposal, Review review) =>
-        reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
+        reviewedPlans.SetPlans(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
 
     private CommitStatus CreateStatus(Review review, PullRequestCache cache)
     {

@@ -16,7 +16,7 @@ internal sealed partial class Reviewer(
     DriftMode mode,
     MaintenanceWindows windows,
     BulkChangeLimit limit,
-    WaveReviewer waves,
+    WaveReviewer waveReviewer,
     ILiveClusters clusters,
     ILogger<Reviewer> logger
 )
@@ -34,7 +34,7 @@ internal sealed partial class Reviewer(
         }
 
         var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
-        var rolloutForecast = await waves.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
+        var rolloutForecast = await waveReviewer.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
         return new()
         {
             Head = proposal.Head,
@@ -102,7 +102,7 @@ internal sealed partial class Reviewer(
             ),
             ChangesExistingCluster = manifest => existingClusterChanges.ContainsKey(manifest.Key),
             Limit = limit,
-            UsesWaves = waves.HasWaves,
+            UsesWaves = waveReviewer.HasWaves,
         };
     }
 
@@ -153,18 +153,18 @@ internal sealed partial class Reviewer(
         CancellationToken cancellationToken
     )
     {
-        var source = new ManifestRevision(repositoryUrl, proposal.Head, mode)
+        var manifestRevision = new ManifestRevision(repositoryUrl, proposal.Head, mode)
         {
             Approvals = proposal.Approvals,
             IsProposal = true,
             Note = windows.FindDenial(change.Cluster)?.Reason,
         };
-        var (plan, drifts) = await clusters.PlanAsync(manifest, source, cancellationToken);
-        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, plan, source, cancellationToken);
+        var (plan, drifts) = await clusters.PlanAsync(manifest, manifestRevision, cancellationToken);
+        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, plan, manifestRevision, cancellationToken);
         PlanForecast? planAfterApproval = null;
         if (plan.Stop?.Approval is { } approval)
         {
-            (planAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken);
+            (planAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), manifestRevision, cancellationToken);
         }
 
         // The differences that the pull request itself introduces are not drift.
@@ -181,7 +181,7 @@ internal sealed partial class Reviewer(
         ClusterReview review,
         ProposedChange change,
         PlanForecast plan,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         CancellationToken cancellationToken
     )
     {
@@ -190,7 +190,7 @@ internal sealed partial class Reviewer(
             return review with { Skipped = plan.Skipped };
         }
 
-        var (baselinePlan, _) = await clusters.PlanAsync(change.PreviousManifest, source, cancellationToken);
+        var (baselinePlan, _) = await clusters.PlanAsync(change.PreviousManifest, manifestRevision, cancellationToken);
         if (baselinePlan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             return review with { Error = failure.Reason };

@@ -14,11 +14,11 @@ internal sealed record LiveRollout(
 
 /// <summary>Describes the waves of a pull request by running the rollout planner on the result of the merge.</summary>
 /// <param name="readManifests">Returns the valid manifests of a revision. The result is empty if the revision is missing.</param>
-/// <param name="live">The state of the rollout, or null if it cannot be read.</param>
+/// <param name="currentRollout">The state of the rollout, or null if it cannot be read.</param>
 internal sealed class WaveReviewer(
     Waves waves,
     Func<string, IReadOnlyDictionary<ClusterKey, ClusterManifest>> readManifests,
-    LiveRollout? live
+    LiveRollout? currentRollout
 )
 {
     /// <summary>The name of the merge commit, which does not exist yet.</summary>
@@ -50,7 +50,7 @@ internal sealed class WaveReviewer(
             _manifestsByRevision.Clear();
         }
 
-        var liveRollout = usesLiveState ? live : null;
+        var liveRollout = usesLiveState ? currentRollout : null;
         var mergeTarget = CreateTarget(proposal, liveRollout);
         var liveInput = liveRollout is null ? null : await liveRollout.CreateInputAsync(mergeTarget, cancellationToken);
         if (liveInput is { Rollout.Base: not null })

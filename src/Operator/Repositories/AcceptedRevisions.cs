@@ -9,13 +9,13 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed class AcceptedRevisions(RepositoryRecords records)
 {
     /// <param name="repository">The repository's name in the configuration.</param>
-    /// <param name="source">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
+    /// <param name="urlAndRef">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
     /// <returns>The revision, or null if the record is missing or unreadable.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken)
+    public async Task<string?> ReadAsync(string repository, string urlAndRef, CancellationToken cancellationToken)
     {
         var record = await records.ReadAsync(repository, cancellationToken);
-        if (record?.Split(' ', 2) is [var revision, var storedSource] && storedSource == source)
+        if (record?.Split(' ', 2) is [var revision, var storedSource] && storedSource == urlAndRef)
         {
             return revision;
         }
@@ -24,6 +24,6 @@ internal sealed class AcceptedRevisions(RepositoryRecords records)
     }
 
     /// <inheritdoc cref="ReadAsync"/>
-    public Task WriteAsync(string repository, string source, string revision, CancellationToken cancellationToken) =>
-        records.WriteOptionalAsync(repository, $"{revision} {source}", cancellationToken);
+    public Task WriteAsync(string repository, string urlAndRef, string revision, CancellationToken cancellationToken) =>
+        records.WriteOptionalAsync(repository, $"{revision} {urlAndRef}", cancellationToken);
 }

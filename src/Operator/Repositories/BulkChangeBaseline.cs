@@ -25,7 +25,7 @@ internal sealed class BulkChangeBaseline(string repository, RepositoryRecords re
     /// Returns the manifests that last passed the bulk change limit, keyed by cluster. Clusters whose manifests are unknown are omitted.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<IReadOnlyDictionary<ClusterKey, ClusterManifest>> ReadAsync(
+    public async Task<IReadOnlyDictionary<ClusterKey, ClusterManifest>> RetryWriteAndReadAsync(
         RevisionManifestReader readManifests,
         CancellationToken cancellationToken
     )

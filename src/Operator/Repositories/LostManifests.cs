@@ -24,7 +24,7 @@ internal static class LostManifests
     public static IEnumerable<Finding> FindLostManifestErrors(
         IReadOnlyDictionary<ClusterKey, string> previousPaths,
         RepositoryScope scope,
-        RevisionPaths files,
+        RevisionPaths revisionPaths,
         ImmutableArray<ClusterManifest> manifests,
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
@@ -42,9 +42,9 @@ internal static class LostManifests
         foreach (var cluster in undefinedClusters.Order())
         {
             var file = previousPaths[cluster];
-            var sources = files.FindSources(file, searchesIncluded: !isReleased(cluster));
+            var sources = revisionPaths.FindSources(file, searchesIncluded: !isReleased(cluster));
             var origin = findOrigin(cluster);
-            if (files.IsFullyRead(file) && !manifestPaths.Contains(file))
+            if (revisionPaths.IsFullyRead(file) && !manifestPaths.Contains(file))
             {
                 yield return CreateEmptyFileError(cluster, file);
             }

@@ -95,7 +95,7 @@ internal sealed partial class RepositoryFollower(
             IsReadPlain = mirror.Mode == RenderMode.Plain,
             IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
         };
-        snapshots.Set(
+        snapshots.PublishPollResult(
             snapshot with
             {
                 Report = report,
@@ -220,7 +220,7 @@ internal sealed partial class RepositoryFollower(
 
         if (await acceptedRevisions.ReadAsync(Name, source, cancellationToken) is { } lastRevision)
         {
-            mirror.SetAcceptedRevision(lastRevision);
+            mirror.SetAcceptedRevisionIfValid(lastRevision);
         }
 
         _isRevisionLoaded = true;

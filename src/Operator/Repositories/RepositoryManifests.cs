@@ -87,13 +87,13 @@ internal sealed class RepositoryManifests(
         {
             var commit = commitsByFiles.GetValueOrDefault(manifest.Files, revision);
             var resourcePaths = manifest.ResourceFiles.Distinct().Where(commitsByResourcePath.ContainsKey);
-            var source = CreateSource(manifest.Key, commit, desiredState.Approvals) with
+            var manifestRevision = CreateManifestRevision(manifest.Key, commit, desiredState.Approvals) with
             {
                 ReviewedPlan = reviewedPlans.Find(manifest),
                 Note = windows.FindDenial(manifest.Key)?.Reason,
                 ResourceCommits = resourcePaths.ToImmutableDictionary(path => path, path => commitsByResourcePath[path]),
             };
-            manifests.Add(new(manifest, source));
+            manifests.Add(new(manifest, manifestRevision));
         }
 
         return new([.. manifests], files.Findings.AddRange(desiredState.Findings));
@@ -101,7 +101,7 @@ internal sealed class RepositoryManifests(
 
     /// <param name="commit">The last commit that changed the manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
-    public ManifestRevision CreateSource(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
+    public ManifestRevision CreateManifestRevision(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
     {
         var statuses = _statuses;
         return new(mirror.Options.Url, commit, mode)

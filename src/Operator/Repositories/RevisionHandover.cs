@@ -70,7 +70,7 @@ internal sealed class RevisionHandover(
                 ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
                 : manifestReader.ReadManifests(commit, previousMode);
 
-        var baseline = await _baseline.ReadAsync(ReadBaselineManifests, cancellationToken);
+        var baseline = await _baseline.RetryWriteAndReadAsync(ReadBaselineManifests, cancellationToken);
         var owners = clusters.Owners;
         var conflicts = FindConflicts(owners, manifests);
         var input = CreateInput(revision, files, manifests, manifestReader) with
@@ -139,7 +139,7 @@ internal sealed class RevisionHandover(
         // The status branch shows whether a cluster already received its manifest before the restart. Such a manifest is not a new
         // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
         var assignedKeys = manifests
-            .Manifests.Where(manifest => manifest.Source.RecordedStatus?.Revision == manifest.Source.Commit)
+            .Manifests.Where(manifest => manifest.ManifestRevision.RecordedStatus?.Revision == manifest.ManifestRevision.Commit)
             .Select(manifest => manifest.Cluster)
             .ToHashSet();
         return manifests.CreateInput(clusters.ListRunningClusters(scope.Name)) with
@@ -274,7 +274,7 @@ internal sealed class RevisionHandover(
         {
             // Keeping a cluster makes this repository its owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
-            var source = manifestReader.CreateSource(cluster, revision, approvals) with
+            var manifestRevision = manifestReader.CreateManifestRevision(cluster, revision, approvals) with
             {
                 HoldReason = blocker,
             };
@@ -284,7 +284,7 @@ internal sealed class RevisionHandover(
                 || assignments.ManagedPaths.ContainsKey(cluster)
             )
             {
-                clusters.KeepAcceptedManifest(cluster, scope.Name, source);
+                clusters.KeepAcceptedManifest(cluster, scope.Name, manifestRevision);
             }
         }
     }
@@ -316,14 +316,14 @@ internal sealed class RevisionHandover(
             return null;
         }
 
-        var (heldManifest, source) = hold.Manifest;
+        var (heldManifest, manifestRevision) = hold.Manifest;
         return new(
             heldManifest,
-            manifest.Source with
+            manifest.ManifestRevision with
             {
-                Commit = source.Commit,
-                ResourceCommits = source.ResourceCommits,
-                ReviewedPlan = source.ReviewedPlan,
+                Commit = manifestRevision.Commit,
+                ResourceCommits = manifestRevision.ResourceCommits,
+                ReviewedPlan = manifestRevision.ReviewedPlan,
                 HoldReason = hold.Reason,
             }
         );
@@ -331,11 +331,11 @@ internal sealed class RevisionHandover(
 
     private bool TryAssignManifest(SourcedManifest manifest, ClusterOwners owners)
     {
-        var (clusterManifest, source) = manifest;
-        var origin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, source.Repository)
-            ? new ClusterOrigin(source.Repository, clusterManifest.Entry.Path)
+        var (clusterManifest, manifestRevision) = manifest;
+        var origin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, manifestRevision.Repository)
+            ? new ClusterOrigin(manifestRevision.Repository, clusterManifest.Entry.Path)
             : null;
-        return clusters.AssignManifestUnlessOwnedElsewhere(scope.Name, clusterManifest, source, origin);
+        return clusters.AssignManifestUnlessOwnedElsewhere(scope.Name, clusterManifest, manifestRevision, origin);
     }
 
     /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyRevisionAsync"/> refine.</summary>

@@ -49,7 +49,7 @@ internal sealed partial class ReconcileRequests(
             var knownClusterNames = state.Clusters.All.Select(report => report.Cluster.ToString()).ToList();
             var error = cluster is null
                 ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", repositoryNames)}"
-                : $"no repository defines {cluster}. {ClusterNameHint.Describe(cluster.Value, knownClusterNames)}";
+                : $"no repository defines {cluster}. {ClusterNameHint.SuggestKnownClusters(cluster.Value, knownClusterNames)}";
             return new(request.Value, Repositories: [], error);
         }
 

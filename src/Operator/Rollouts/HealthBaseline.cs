@@ -39,17 +39,17 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
 
         var maxWorkingCount = Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount));
         List<string> keyDigests = [];
-        foreach (var result in report.Health)
+        foreach (var healthResult in report.Health)
         {
-            var keys = ListKeysToStore(result, desired, maxWorkingCount);
-            keyDigests.AddRange(keys.Select(key => ComputeDigest(result.Check, key)));
+            var keys = ListKeysToStore(healthResult, desired, maxWorkingCount);
+            keyDigests.AddRange(keys.Select(key => ComputeDigest(healthResult.Check, key)));
         }
         return [.. keyDigests, CoversSamplesMarker];
     }
 
     public bool WasObserved(HealthCheck check) => HasKey(check, ObservedKey);
 
-    public bool HadMoreWork(HealthResult result) => HasKey(result.Check, $"{KindPrefix}{result.KindsOfWork + 1}");
+    public bool HadMoreWork(HealthResult healthResult) => HasKey(healthResult.Check, $"{KindPrefix}{healthResult.KindsOfWork + 1}");
 
     public bool ListsAllWork(HealthCheck check) => HasKey(check, AllWorkKey);
 
@@ -78,44 +78,46 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
 
     private bool HasKey(HealthCheck check, string key) => digests.Contains(ComputeDigest(check, key));
 
-    private static List<string> ListKeysToStore(HealthResult result, ManifestDigest desired, int maxWorkingCount)
+    private static List<string> ListKeysToStore(HealthResult healthResult, ManifestDigest desired, int maxWorkingCount)
     {
-        if (!result.IsObserved)
+        if (!healthResult.IsObserved)
         {
             return [AnyProblemKey];
         }
 
-        var problemKeys = ListProblemKeys(result, desired);
+        var problemKeys = ListProblemKeys(healthResult, desired);
         var keys = problemKeys.Count <= MaxProblems ? problemKeys : [AnyProblemKey];
-        if (result.HasVerdict)
+        if (healthResult.HasVerdict)
         {
             keys.Add(ObservedKey);
         }
 
-        if (result.Working.IsEmpty)
+        if (healthResult.Working.IsEmpty)
         {
             return keys;
         }
 
-        if (result.Working.Count <= maxWorkingCount)
+        if (healthResult.Working.Count <= maxWorkingCount)
         {
             keys.Add(AllWorkKey);
         }
 
-        keys.AddRange(Enumerable.Range(1, result.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
-        var workingSample = result.Working.OrderBy(key => ComputeDigest(result.Check, key), StringComparer.Ordinal).Take(maxWorkingCount);
+        keys.AddRange(Enumerable.Range(1, healthResult.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
+        var workingSample = healthResult
+            .Working.OrderBy(key => ComputeDigest(healthResult.Check, key), StringComparer.Ordinal)
+            .Take(maxWorkingCount);
         keys.AddRange(workingSample.Select(key => WorkingPrefix + key));
         return keys;
     }
 
-    private static List<string> ListProblemKeys(HealthResult result, ManifestDigest desired)
+    private static List<string> ListProblemKeys(HealthResult healthResult, ManifestDigest desired)
     {
         List<string> keys = [];
-        foreach (var problem in result.Problems.Where(problem => problem.State != ProblemState.Dormant))
+        foreach (var problem in healthResult.Problems.Where(problem => problem.State != ProblemState.Dormant))
         {
             // A resource outside Git counts only if it has worked, so its other problems need no excuse.
             var isDefinedInGit = problem.Resource is null || desired.HasResource(problem.Resource);
-            if (isDefinedInGit || problem.HasWorked(result.Working.Contains))
+            if (isDefinedInGit || problem.HasWorked(healthResult.Working.Contains))
             {
                 keys.Add(problem.State == ProblemState.Unresolved ? UnresolvedPrefix + problem.Key : problem.Key);
             }

@@ -38,7 +38,7 @@ internal sealed class HealthRegressions
         _scope = new ChangeScope(member, baseManifest, desired);
         _baseDigest = baseManifest is null ? null : ManifestDigest.FromManifest(baseManifest);
         _hasServerChanged = _baseDigest is not null && !_baseDigest.HasSameOwnFields(member.Desired!);
-        _comparableResults = [.. report.Health.Where(result => !baseline.WasUnknown(result.Check))];
+        _comparableResults = [.. report.Health.Where(healthResult => !baseline.WasUnknown(healthResult.Check))];
     }
 
     /// <summary>Corrects the outcome of a member that has converged with a new problem, or whose health results are pending.</summary>
@@ -85,10 +85,10 @@ internal sealed class HealthRegressions
     private List<CheckProblem> ListNewProblems()
     {
         List<CheckProblem> newProblems = [];
-        foreach (var result in _comparableResults)
+        foreach (var healthResult in _comparableResults)
         {
-            var check = result.Check;
-            var unexcusedProblems = result.Problems.Where(problem => !_baseline.MayHaveFailed(check, problem));
+            var check = healthResult.Check;
+            var unexcusedProblems = healthResult.Problems.Where(problem => !_baseline.MayHaveFailed(check, problem));
             var causedProblems = unexcusedProblems.Where(problem =>
                 CountsAgainstChange(check, problem) && _scope.CanCauseProblem(check, problem)
             );
@@ -110,7 +110,7 @@ internal sealed class HealthRegressions
 
     private CheckFailure? FindUnprovenRecovery()
     {
-        if (_comparableResults.Find(result => !result.IsObserved) is { Check: var unobservedCheck })
+        if (_comparableResults.Find(healthResult => !healthResult.IsObserved) is { Check: var unobservedCheck })
         {
             return new(unobservedCheck, $"the operator cannot query all replicas to check {unobservedCheck.Type}");
         }
@@ -126,9 +126,10 @@ internal sealed class HealthRegressions
     /// <summary>A failure also lasts until its check has a result, for example after a restart of the operator.</summary>
     private bool IsVerdictPending(List<CheckProblem> newProblems)
     {
-        var isSettling = _report.Health.Any(result => result.IsSettling);
+        var isSettling = _report.Health.Any(healthResult => healthResult.IsSettling);
         var hasSuspectedProblem = newProblems.Exists(newProblem => newProblem.Problem.State == ProblemState.Suspected);
-        var isAwaitingRecovery = _entry.HasFailed && _report.Health.Any(result => result is { IsObserved: true, HasVerdict: false });
+        var isAwaitingRecovery =
+            _entry.HasFailed && _report.Health.Any(healthResult => healthResult is { IsObserved: true, HasVerdict: false });
         return isSettling || hasSuspectedProblem || isAwaitingRecovery;
     }
 
@@ -137,7 +138,7 @@ internal sealed class HealthRegressions
         foreach (var check in HealthCheck.All.Where(_baseline.WasObserved))
         {
             // A check has no result if the change has deleted its section of the manifest.
-            var checkResult = _scope.CanAlterServerWorkload ? _comparableResults.Find(result => result.Check == check) : null;
+            var checkResult = _scope.CanAlterServerWorkload ? _comparableResults.Find(healthResult => healthResult.Check == check) : null;
             var lossMessage = checkResult?.FindUnreportedLoss(_hasServerChanged && _baseline.HadMoreWork(checkResult));
             if (lossMessage is not null)
             {
@@ -160,9 +161,11 @@ internal sealed class HealthRegressions
     }
 
     /// <summary>After a restart of both the operator and the server, only the stored condition remains.</summary>
-    private bool HasForgottenFailure(HealthResult result) =>
-        result.Problems.IsEmpty
-        && _report.Conditions.Any(condition => condition.Type == result.Check.Type && condition.Reason == HealthCheck.AwaitingSuccess);
+    private bool HasForgottenFailure(HealthResult healthResult) =>
+        healthResult.Problems.IsEmpty
+        && _report.Conditions.Any(condition =>
+            condition.Type == healthResult.Check.Type && condition.Reason == HealthCheck.AwaitingSuccess
+        );
 
     private bool IsFailure(HealthCheck check, HealthProblem problem)
     {

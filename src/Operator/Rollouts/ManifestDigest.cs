@@ -71,19 +71,19 @@ internal sealed class ManifestDigest
     }
 
     /// <summary>Returns whether a field is a list or a selected resource, and has another value than in another manifest.</summary>
-    public bool HasDifferentList(string name, ManifestDigest? other)
+    public bool HasDifferentList(string fieldDigest, ManifestDigest? other)
     {
-        if (!ListFieldDigests.Contains(name))
+        if (!ListFieldDigests.Contains(fieldDigest))
         {
             return false;
         }
 
-        return other is null || !other.HasEdit(new FieldEdit(name, ValueDigestsByField[name]));
+        return other is null || !other.HasEdit(new FieldEdit(fieldDigest, ValueDigestsByField[fieldDigest]));
     }
 
     /// <summary>Returns the value of a field if <see cref="HasDifferentList"/> is true for it. Otherwise, returns null.</summary>
-    public string? FindDifferentList(string name, ManifestDigest? other) =>
-        HasDifferentList(name, other) ? ValueDigestsByField[name] : null;
+    public string? FindDifferentList(string fieldDigest, ManifestDigest? other) =>
+        HasDifferentList(fieldDigest, other) ? ValueDigestsByField[fieldDigest] : null;
 
     /// <summary>Returns whether Git defines a resource, named <c>KIND NAMESPACE/NAME</c>, that the manifest may select.</summary>
     public bool HasResource(string name) => ValueDigestsByField.ContainsKey(ContentDigest.Compute([name]));

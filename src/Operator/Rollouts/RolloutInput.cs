@@ -302,7 +302,9 @@ internal sealed class RolloutInput(
     }
 
     private static IEnumerable<string> ListSourceCommits(SourcedManifest? manifest) =>
-        manifest is null ? [] : manifest.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(manifest.Source.Commit);
+        manifest is null
+            ? []
+            : manifest.ManifestRevision.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(manifest.ManifestRevision.Commit);
 
     /// <summary>Returns the cluster's manifest in the base revision. For a renamed cluster, this manifest has the old name.</summary>
     private ClusterManifest? FindBaseManifest(ClusterManifest manifest)

@@ -40,7 +40,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         Dictionary<string, ReviewedPlan> plansByDigest = [];
         foreach (var manifest in manifests)
         {
-            if (RestorePlan(manifest).Source.ReviewedPlan is { } plan)
+            if (RestorePlan(manifest).ManifestRevision.ReviewedPlan is { } plan)
             {
                 plansByDigest.TryAdd(ComputeDigest(manifest.Manifest), plan);
             }
@@ -56,13 +56,13 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
     public SourcedManifest RestorePlan(SourcedManifest manifest)
     {
-        if (manifest.Source.ReviewedPlan is not null || _plansByManifestDigest.Count == 0)
+        if (manifest.ManifestRevision.ReviewedPlan is not null || _plansByManifestDigest.Count == 0)
         {
             return manifest;
         }
 
         var storedPlan = _plansByManifestDigest.GetValueOrDefault(ComputeDigest(manifest.Manifest));
-        return storedPlan is null ? manifest : new(manifest.Manifest, manifest.Source with { ReviewedPlan = storedPlan });
+        return storedPlan is null ? manifest : new(manifest.Manifest, manifest.ManifestRevision with { ReviewedPlan = storedPlan });
     }
 
     /// <summary>The digest covers all fields, because any later edit of the manifest overrides the review.</summary>

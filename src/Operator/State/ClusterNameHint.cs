@@ -5,7 +5,7 @@ internal static class ClusterNameHint
 {
     private const int MaxNames = 5;
 
-    public static string Describe(ClusterKey unknownCluster, IReadOnlyCollection<string?> knownNames)
+    public static string SuggestKnownClusters(ClusterKey unknownCluster, IReadOnlyCollection<string?> knownNames)
     {
         bool HasSameDomainAndName(string? knownName) =>
             ClusterKey.TryParse(knownName, out var knownCluster)

@@ -145,7 +145,7 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Marks a cluster as managed by a repository. If the cluster was orphaned, its old report is removed.</summary>
-    public void MarkManaged(string repository, ClusterKey cluster)
+    public void MarkManagedAndRemoveOldReports(string repository, ClusterKey cluster)
     {
         List<string> previousRepositories;
         lock (_lock)

@@ -23,13 +23,13 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// The state of a second Lease that this replica must also hold, such as the Lease that all shards share. Null if only one Lease is
     /// required.
     /// </summary>
-    public LeadershipState? SecondLease { get; init; }
+    public LeadershipState? SharedLeaseState { get; init; }
 
     /// <summary>
     /// True if this replica is active. The renew deadline is measured from when the last successful renewal was sent, so network latency
     /// cannot extend the leadership.
     /// </summary>
-    public bool IsLeader => HoldsOwnLease && SecondLease is null or { IsLeader: true };
+    public bool IsLeader => HoldsOwnLease && SharedLeaseState is null or { IsLeader: true };
 
     private bool HoldsOwnLease
     {
@@ -53,7 +53,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     public string? Holder => IsLeader ? identity : _otherHolder;
 
     /// <summary>True if this replica has ever been active or has ever detected another active replica.</summary>
-    public bool HasSeenLeader => HasSeenOwnLeaseHolder && SecondLease is null or { HasSeenLeader: true };
+    public bool HasSeenLeader => HasSeenOwnLeaseHolder && SharedLeaseState is null or { HasSeenLeader: true };
 
     /// <summary>
     /// The address of the active replica's web UI and webhooks. Null if this replica is active or the address is unknown.

@@ -44,7 +44,7 @@ internal sealed class RepositorySnapshots
     }
 
     /// <summary>Stores the result of a poll and notifies subscribers.</summary>
-    public void Set(RepositorySnapshot repository)
+    public void PublishPollResult(RepositorySnapshot repository)
     {
         lock (_lock)
         {

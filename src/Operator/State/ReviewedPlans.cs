@@ -14,7 +14,7 @@ internal sealed class ReviewedPlans
     private readonly Lock _lock = new();
 
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
-    public void Set(int pullNumber, ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> plans, bool isQueued = false)
+    public void SetPlans(int pullNumber, ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> plans, bool isQueued = false)
     {
         lock (_lock)
         {

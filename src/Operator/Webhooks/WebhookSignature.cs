@@ -37,7 +37,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     {
         if (Prefix is null)
         {
-            return await VerifyGitLabRequestAsync(request, secrets, now, cancellationToken);
+            return await VerifySignatureOrTokenAsync(request, secrets, now, cancellationToken);
         }
 
         if (request.Headers[Header] is not [{ Length: > 0 } signature])
@@ -54,7 +54,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     /// Verifies a GitLab request. GitLab sends a secret token as plain text. GitLab 19.0 and later also sign requests if a signing token is
     /// configured. If both GitLab and the operator have a signing token, only the signature is checked.
     /// </summary>
-    private async Task<bool> VerifyGitLabRequestAsync(
+    private async Task<bool> VerifySignatureOrTokenAsync(
         HttpRequest request,
         ImmutableArray<string> secrets,
         DateTimeOffset now,

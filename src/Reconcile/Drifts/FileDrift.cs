@@ -19,7 +19,9 @@ internal static class FileDrift
             return facts;
         }
 
-        var editor = new FieldOwners(RestoredObject.ListManagers(written, live)).FindOtherManager(FieldPath.Root.WithField("data"));
+        var editor = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(written, live)).FindOtherManager(
+            FieldPath.Root.WithField("data")
+        );
         var target = $"{written.Kind}/{written.Name()}";
         var expectedDigest = ContentDigest.Compute(ListNamesAndContents(written));
         var actualDigest = ContentDigest.Compute(ListNamesAndContents(live));

@@ -13,7 +13,7 @@ public interface IChangeControl
     ChangeSignal Changes { get; }
 
     /// <returns>The reason why the step must wait, or null if it may run.</returns>
-    Denied? FindDenial(StepRequest step);
+    Denied? ReserveSlotOrDeny(StepRequest step);
 
     /// <summary>
     /// Renews the cluster's disruption slot after a completed step. A cluster needs one of a limited number of slots to make a disruptive
@@ -53,7 +53,7 @@ public sealed class UnrestrictedChangeControl : IChangeControl
 
     public ChangeSignal Changes { get; } = new();
 
-    public Denied? FindDenial(StepRequest step) => null;
+    public Denied? ReserveSlotOrDeny(StepRequest step) => null;
 
     public void RenewSlot(ClusterKey cluster) { }
 

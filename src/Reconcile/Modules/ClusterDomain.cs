@@ -83,7 +83,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     public abstract string Domain { get; }
 
-    public virtual ViewAge? StaleView => View.Stale;
+    public virtual ViewAge? StaleView => View.AgeIfStale;
 
     public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
@@ -99,7 +99,11 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <param name="previousDesired">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
     /// </param>
-    protected internal abstract TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? previousDesired);
+    protected internal abstract TDesired BuildDesired(
+        ClusterManifest manifest,
+        ManifestRevision manifestRevision,
+        TDesired? previousDesired
+    );
 
     /// <summary>Adds the spec to a desired state whose manifest takes it from Kubernetes. Runs before each observation.</summary>
     /// <exception cref="MissingSpecException">No usable spec is known.</exception>
@@ -123,8 +127,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// the operator has not found a usable manifest in Git after starting. A cluster that was suspended in Git remains suspended. Returns
     /// null if no manifest is stored.
     /// </summary>
-    /// <param name="source">The information about the cluster that is available without the manifest.</param>
-    protected internal virtual TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision source) => null;
+    /// <param name="manifestRevision">The information about the cluster that is available without the manifest.</param>
+    protected internal virtual TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision) => null;
 
     /// <summary>
     /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAcceptedDesired"/>. Returns the
@@ -315,18 +319,18 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return loop;
     }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        Queries.PlanAsync(manifest, source, cancellationToken);
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+        Queries.PlanAsync(manifest, manifestRevision, cancellationToken);
 
     public Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         CancellationToken cancellationToken
-    ) => Queries.PlanAfterLossAsync(loss, manifest, source, cancellationToken);
+    ) => Queries.PlanAfterLossAsync(loss, manifest, manifestRevision, cancellationToken);
 
-    public Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        Queries.ExplainAsync(manifest, source, cancellationToken);
+    public Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+        Queries.ExplainAsync(manifest, manifestRevision, cancellationToken);
 
     public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => FindLoop(cluster)?.Explain(omitsWarning);
 

@@ -82,7 +82,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         while (true)
         {
             var signalCount = services.ChangeControl.Changes.Count;
-            var denial = services.ChangeControl.FindDenial(new StepRequest(cluster, Disruptive: false, Urgent: false));
+            var denial = services.ChangeControl.ReserveSlotOrDeny(new StepRequest(cluster, Disruptive: false, Urgent: false));
             if (denial is null)
             {
                 return;

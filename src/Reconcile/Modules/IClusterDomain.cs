@@ -56,7 +56,7 @@ public interface IClusterDomain
     bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
     /// <summary>Observes the cluster once, without changing it, and returns its drift and the plan for applying a manifest.</summary>
-    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
+    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
@@ -65,12 +65,12 @@ public interface IClusterDomain
     Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision manifestRevision,
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
-    async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        PlanText.Write((await PlanAsync(manifest, source, cancellationToken)).Plan);
+    async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+        PlanText.Write((await PlanAsync(manifest, manifestRevision, cancellationToken)).Plan);
 
     /// <summary>
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
@@ -105,14 +105,14 @@ public interface IClusterControl
     /// wins.
     /// </summary>
     /// <returns>False if a reconcile pass has already processed the same manifest. In that case, no new pass is requested.</returns>
-    bool SetDesired(ClusterManifest manifest, ManifestRevision source);
+    bool SetDesired(ClusterManifest manifest, ManifestRevision manifestRevision);
 
     /// <summary>Continues to reconcile the cluster with its last valid manifest, because the current manifest is unusable.</summary>
-    /// <param name="source">
+    /// <param name="manifestRevision">
     /// The revision that contains the unusable manifest. <see cref="ManifestRevision.HoldReason"/> contains the reason.
     /// </param>
     /// <returns>False if no valid manifest is known, in which case the cluster cannot be reconciled.</returns>
-    bool TryKeepAcceptedManifest(ManifestRevision source);
+    bool TryKeepAcceptedManifest(ManifestRevision manifestRevision);
 
     /// <summary>
     /// Runs reconcile passes until canceled. On cancellation, a running step normally finishes first. However, a step that defines its own

@@ -25,5 +25,5 @@ public interface IChartOutput
     ImmutableArray<SourceLocation> Unreadable { get; }
 
     /// <summary>Adds the rendered spec to a manifest that awaits one. Other manifests are returned unchanged.</summary>
-    DesiredState AddRenderedSpec(ClusterManifest manifest);
+    DesiredState ReadStateWithRenderedSpec(ClusterManifest manifest);
 }

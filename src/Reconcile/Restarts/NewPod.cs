@@ -7,14 +7,14 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <param name="IsGenerated">Returns true for the name of a Secret or ConfigMap that an earlier step of the change creates.</param>
 public sealed record NewPod(V1StatefulSet Set, Predicate<string> IsGenerated)
 {
-    internal static V1Pod Render(V1StatefulSet set)
+    internal static V1Pod Render(V1StatefulSet statefulSet)
     {
-        var templateJson = KubernetesJson.Serialize(set.Spec.Template);
+        var templateJson = KubernetesJson.Serialize(statefulSet.Spec.Template);
         var pod = KubernetesJson.Deserialize<V1Pod>(templateJson).Initialize();
-        pod.Metadata.Name = $"{set.Name()}-dry-run";
-        pod.Metadata.NamespaceProperty = set.Namespace();
+        pod.Metadata.Name = $"{statefulSet.Name()}-dry-run";
+        pod.Metadata.NamespaceProperty = statefulSet.Namespace();
 
-        var claimTemplateNames = (set.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Name()).ToArray();
+        var claimTemplateNames = (statefulSet.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Name()).ToArray();
         var volumes = (pod.Spec.Volumes ?? []).Where(volume => !claimTemplateNames.Contains(volume.Name)).ToList();
         foreach (var templateName in claimTemplateNames)
         {
@@ -22,7 +22,7 @@ public sealed record NewPod(V1StatefulSet Set, Predicate<string> IsGenerated)
                 new V1Volume
                 {
                     Name = templateName,
-                    PersistentVolumeClaim = new() { ClaimName = $"{templateName}-{set.Name()}-0" },
+                    PersistentVolumeClaim = new() { ClaimName = $"{templateName}-{statefulSet.Name()}-0" },
                 }
             );
         }

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Reconcile.Steps;
 /// </summary>
 public interface IStep<in TLive>
 {
-    /// <param name="before">The live state from which the planner chose the step.</param>
-    StepDescription Describe(TLive before);
+    /// <param name="liveBefore">The live state from which the planner chose the step.</param>
+    StepDescription Describe(TLive liveBefore);
 
     /// <summary>
     /// The timeout for a step that waits for a server to finish an operation. If the cluster's reconcile loop stops, such a step is

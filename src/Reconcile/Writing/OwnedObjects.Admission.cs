@@ -16,7 +16,7 @@ public sealed partial class OwnedObjects
     /// <param name="stored">The API server's response to the write.</param>
     /// <param name="patchedPaths">The paths that a patch wrote, or null if the whole object was written.</param>
     /// <returns>The annotated object, or null if the annotation was already correct or the object has been deleted.</returns>
-    private async Task<T?> RecordAdmissionAsync<T>(
+    private async Task<T?> AnnotateAdmissionChangesIfNeededAsync<T>(
         WritableKind<T> kind,
         T written,
         T stored,

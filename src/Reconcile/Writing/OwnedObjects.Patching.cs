@@ -32,7 +32,7 @@ public sealed partial class OwnedObjects
             return;
         }
 
-        if (PruneProtection.FindMissingAnnotations(pod.Metadata.Annotations) is { Count: > 0 } missingAnnotations)
+        if (PruneProtection.BuildAnnotationUpdates(pod.Metadata.Annotations) is { Count: > 0 } missingAnnotations)
         {
             await PatchAsync(Kinds.Pods, key, owner, new { metadata = new { annotations = missingAnnotations } }, cancellationToken);
         }

@@ -42,7 +42,7 @@ public sealed partial class OwnedObjects
             live = await StartFieldTrackingAsync(kind, desired, live.ResourceVersion(), cancellationToken);
         }
 
-        var managersPatch = new { metadata = new { managedFields = RestoredObject.ListManagers(desired, live) } };
+        var managersPatch = new { metadata = new { managedFields = RestoredObject.ListManagersAsBeforeBackup(desired, live) } };
         var conditionalPatch = new V1Patch(WithResourceVersion(live, managersPatch), V1Patch.PatchType.MergePatch);
         return await SendPatchAsync(kind, key, conditionalPatch, cancellationToken);
     }

@@ -67,7 +67,7 @@ public sealed partial class OwnedObjects
 
         var isFromOlderRelease = differences.Any(fact => fact.IsOlderRendering);
         var objectToApply = live is not null && isFromOlderRelease ? LastApplied.BuildRevertedObject(desired, live) : desired;
-        if (live is not null && ApplyPreparation.BuildPatch(objectToApply, live) is { } preparationPatch)
+        if (live is not null && ApplyPreparation.BuildPortAndServicePatch(objectToApply, live) is { } preparationPatch)
         {
             await SendPatchAsync(kind, key, new V1Patch(preparationPatch.ToJsonString(), V1Patch.PatchType.JsonPatch), cancellationToken);
         }
@@ -95,7 +95,7 @@ public sealed partial class OwnedObjects
         var patchedObject = await PatchOwnedAsync(kind, key, owner.Label, patch, V1Patch.PatchType.MergePatch, cancellationToken);
         if (patchedObject is not null)
         {
-            await RecordAdmissionAsync(kind, desired, patchedObject, patchedPaths, cancellationToken);
+            await AnnotateAdmissionChangesIfNeededAsync(kind, desired, patchedObject, patchedPaths, cancellationToken);
         }
     }
 

@@ -33,7 +33,13 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     {
         var key = ObjectKey.From(desired);
         var appliedObject = await RetryOnConflictAsync(() => ReadAndApplyAsync(kind, desired, cancellationToken));
-        var annotatedObject = await RecordAdmissionAsync(kind, desired, appliedObject, patchedPaths: null, cancellationToken);
+        var annotatedObject = await AnnotateAdmissionChangesIfNeededAsync(
+            kind,
+            desired,
+            appliedObject,
+            patchedPaths: null,
+            cancellationToken
+        );
         var hasAdmissionChangedAgain =
             annotatedObject is not null
             && AdmissionChanges.FindInWriteResponse(desired, annotatedObject).Annotation
@@ -81,7 +87,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             {
                 // The object is already deleted, but the planner used a watch cache that still contains the object. Wait for the cache to
                 // catch up.
-                await _watches.WaitForDeletionAsync(kind.Cache, key, uid, cancellationToken, waitsUntilDeleted: true);
+                await _watches.WaitForDeletionAsync(kind.Cache, key, uid, cancellationToken, waitsWhileTerminating: true);
             }
 
             return;
@@ -94,7 +100,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             GracePeriodSeconds = force ? 0 : null,
         };
         await SendDeletionAsync($"delete {kind.Kind}/{key}", () => kind.DeleteAsync(key, options, cancellationToken));
-        await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, waitsUntilDeleted: force);
+        await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, waitsWhileTerminating: force);
     }
 
     private static string GetPropagationPolicy<T>(bool orphanDependents)

@@ -29,7 +29,7 @@ public sealed class WatchCatchUp(TimeProvider time)
         );
 
     /// <summary>Waits until the cache shows that an object is deleted, replaced or terminating.</summary>
-    /// <param name="waitsUntilDeleted">
+    /// <param name="waitsWhileTerminating">
     /// Whether to keep waiting while the object is terminating. Use this option if the object was already terminating before the write.
     /// </param>
     public Task WaitForDeletionAsync<T>(
@@ -37,7 +37,7 @@ public sealed class WatchCatchUp(TimeProvider time)
         ObjectKey key,
         string uid,
         CancellationToken cancellationToken,
-        bool waitsUntilDeleted = false
+        bool waitsWhileTerminating = false
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
@@ -49,7 +49,7 @@ public sealed class WatchCatchUp(TimeProvider time)
             }
 
             var isTerminating = cachedObject.Metadata.DeletionTimestamp is not null;
-            return isTerminating && !waitsUntilDeleted;
+            return isTerminating && !waitsWhileTerminating;
         }
 
         return WaitAsync(cache, key, ShowsDeletion, cancellationToken);

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class SchedulingValidator
 {
     /// <returns>The validation errors, or null if this class does not handle the type.</returns>
-    public static IEnumerable<StructureError>? Validate(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureError>? ValidateIfSchedulingType(string type, YamlMapping structure, string path) =>
         type switch
         {
             "MatchExpression" => ValidateRequirement(structure, path),

@@ -126,7 +126,7 @@ public sealed partial class SpecReader(
                 WriteMap(json, mapping, map, path);
                 break;
             case (FieldType.ListType list, YamlSequence sequence):
-                WriteList(json, sequence, list, path);
+                WriteListAndReportDuplicates(json, sequence, list, path);
                 break;
             case (FieldType.Simple { Type: SimpleType.Any }, _):
                 UntypedValue.Write(json, node);
@@ -168,7 +168,7 @@ public sealed partial class SpecReader(
         ReportInvalidNodeLabels(mapping, path);
     }
 
-    private void WriteList(Utf8JsonWriter json, YamlSequence sequence, FieldType.ListType list, string path)
+    private void WriteListAndReportDuplicates(Utf8JsonWriter json, YamlSequence sequence, FieldType.ListType list, string path)
     {
         json.WriteStartArray();
         foreach (var (index, item) in sequence.Items.Index())

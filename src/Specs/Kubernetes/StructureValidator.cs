@@ -27,7 +27,7 @@ internal static class StructureValidator
                     "dnsPolicy: None requires at least one DNS server in dnsConfig.nameservers"
                 ),
             ],
-            _ => SchedulingValidator.Validate(type, structure, path) ?? VolumeValidator.Validate(type, structure, path),
+            _ => SchedulingValidator.ValidateIfSchedulingType(type, structure, path) ?? VolumeValidator.Validate(type, structure, path),
         };
 
     /// <summary>Returns null for a non-scalar, and for a YAML null, because <c>SpecReader</c> drops null values.</summary>

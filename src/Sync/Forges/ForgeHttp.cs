@@ -64,7 +64,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaderPref
             throw ForgeBackoffRules.ToException(backoff);
         }
 
-        var cachedResponse = _cache.MakeConditional(request);
+        var cachedResponse = _cache.FindResponseAndAddETag(request);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(options.Timeout);
         try

@@ -18,7 +18,7 @@ public sealed class OpenPulls
 
     /// <summary>Adds the pull requests from one page. Returns true if the caller should request the next page.</summary>
     /// <param name="rows">The rows of the page. A row with a null pull request is skipped but does not stop the pagination.</param>
-    internal bool AddPage(IEnumerable<(int Number, PullRequest? Pull)> rows)
+    internal bool AddPageAndCheckForMore(IEnumerable<(int Number, PullRequest? Pull)> rows)
     {
         var countBefore = _seenPullNumbers.Count;
         foreach (var (number, pull) in rows)

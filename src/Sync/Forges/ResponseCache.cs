@@ -25,7 +25,7 @@ internal sealed class ResponseCache
     /// The cached response, or null on a cache miss. The caller must keep this value, because a concurrent request may replace the cache
     /// entry.
     /// </returns>
-    public CachedResponse? MakeConditional(HttpRequestMessage request)
+    public CachedResponse? FindResponseAndAddETag(HttpRequestMessage request)
     {
         lock (_lock)
         {
@@ -39,7 +39,7 @@ internal sealed class ResponseCache
         }
     }
 
-    /// <param name="cachedResponse">The value that <see cref="MakeConditional"/> returned for this request.</param>
+    /// <param name="cachedResponse">The value that <see cref="FindResponseAndAddETag"/> returned for this request.</param>
     public HttpResponseMessage RestoreOrStoreResponse(
         HttpRequestMessage request,
         HttpResponseMessage response,

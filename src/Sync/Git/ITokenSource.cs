@@ -18,7 +18,7 @@ public interface ITokenSource
     /// Waits briefly if the current token is so new that the server might not accept it yet. Call this method after a rejection.
     /// </summary>
     /// <returns>True if the caller should retry with the same token.</returns>
-    Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken);
+    Task<bool> TryWaitForTokenReplicationAsync(CancellationToken cancellationToken);
 
     /// <summary>Discards the cached token, so that the next token includes any newly granted permissions.</summary>
     void DiscardToken();

@@ -82,7 +82,7 @@ internal sealed class FolderRenderer(
         var includedEntryPoints = entryPoints.Where(entryPoint => _includedFiles.Contains(entryPoint.Path));
         var previousClaimCount = _claims.Count;
         var walk = new SourceWalk(tree, sourceRenderer, identity, _claims, previousWalk, IsSkipped);
-        walk.Run(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
+        walk.FollowAllSources(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
 
         var hasNewVariableSources = sourceRenderer.AddVariableSources(walk.Catalog.VariableSourceNames);
         var hasChangedIncludedFiles = UpdateIncludedFiles(walk, entryPoints.Select(entryPoint => entryPoint.Path));

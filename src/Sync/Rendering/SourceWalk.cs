@@ -81,7 +81,10 @@ internal sealed class SourceWalk
     /// folders is used only if it applies a folder that contains the manifest itself. An example is the Kustomization that Flux uses to
     /// manage its own installation.
     /// </param>
-    public void Run(IReadOnlyList<ReachedSource> directSources, IEnumerable<(ReachedSource Entry, string Path)> includedSources)
+    public void FollowAllSources(
+        IReadOnlyList<ReachedSource> directSources,
+        IEnumerable<(ReachedSource Entry, string Path)> includedSources
+    )
     {
         var sourcesAtDepth = directSources.ToList();
         sourcesAtDepth.ForEach(RecordFailureAndManifests);
@@ -178,7 +181,7 @@ internal sealed class SourceWalk
         return (manifest.GetGroup(), delivery.Kind) switch
         {
             (DeliveryManifests.FluxKustomizeGroup, "Kustomization") when _flux.ResolveSourceOrSkip(delivery) is { } source => [source],
-            (DeliveryManifests.ArgoGroup, "Application") => _argo.ResolveSources(delivery),
+            (DeliveryManifests.ArgoGroup, "Application") => _argo.ResolveOrSkipSources(delivery),
             _ => [],
         };
     }

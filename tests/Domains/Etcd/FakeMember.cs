@@ -31,7 +31,7 @@ internal abstract class FakeMember : IEtcdEndpoint, IEtcdUsers
 
     public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task EnableDowngradeAsync(EtcdVersion targetVersion, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public Task CancelDowngradeAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -110,7 +110,7 @@ public sealed class BackupRuleTests
             container => Assert.True(container.SecurityContext is { AllowPrivilegeEscalation: false, Capabilities.Drop: ["ALL"] })
         );
 
-        T Render<T>(ObjectType type) => (T)new ValkeyRendering(desired, live.Record!).Render(new(type), routed: 0, existing: null);
+        T Render<T>(ObjectType type) => (T)new ValkeyRendering(desired, live.Record!).Render(new(type), routedIndex: 0, existing: null);
 
         bool Selects(IDictionary<string, string> selector) => selector.All(label => pod.GetLabel(label.Key) == label.Value);
     }

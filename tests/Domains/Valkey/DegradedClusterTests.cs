@@ -123,7 +123,10 @@ public sealed class DegradedClusterTests
     public void Approval_of_a_failover_counts_while_a_wave_holds_its_manifest()
     {
         var live = Crash(LosePrimary(Healthy), 1);
-        var held = Desired with { Source = Desired.Source with { Approvals = [Desired.Decide(live).Blocker!.Approval!] } };
+        var held = Desired with
+        {
+            ManifestRevision = Desired.ManifestRevision with { Approvals = [Desired.Decide(live).Blocker!.Approval!] },
+        };
 
         Assert.Contains(new FailOver(2), Simulate(held, live).Actions);
     }

@@ -107,7 +107,7 @@ public sealed class ManifestTests
     {
         var desired = ValkeyTestStates.Desire("podTemplate: {spec: {dnsConfig: {options: [{name: timeout, value: '3'}]}}}");
 
-        var pod = ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []);
+        var pod = ValkeyPod.Render(desired, desired.CreateRecord(), memberIndex: 0, selector: []);
 
         Assert.Equal(["timeout:3", "attempts:1"], pod.DnsConfig.Options.Select(option => $"{option.Name}:{option.Value}"));
     }

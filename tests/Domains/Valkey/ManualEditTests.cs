@@ -188,7 +188,7 @@ public sealed class ManualEditTests
                 + $"db0:keys=9,expires={expiring},avg_ttl=0"
         );
 
-        Assert.Equal(isFull, info.ToState(Healthy.Names, index: 0, import: null).IsFull);
+        Assert.Equal(isFull, info.ToState(Healthy.Names, memberIndex: 0, import: null).IsFull);
     }
 
     [Fact]

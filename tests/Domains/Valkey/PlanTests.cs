@@ -264,7 +264,7 @@ public sealed class PlanTests
     public void Lost_cluster_is_not_restored_from_an_old_backup_without_an_approval()
     {
         var desired = ValkeyTestStates.Desire("restore: {claim: backups, file: a.rdb}");
-        desired = desired with { Source = desired.Source with { RecordedStatus = new("earlier", null) } };
+        desired = desired with { ManifestRevision = desired.ManifestRevision with { RecordedStatus = new("earlier", null) } };
 
         Assert.NotNull(desired.Decide(new(desired.Cluster)).Blocker?.Approval);
     }
@@ -272,7 +272,7 @@ public sealed class PlanTests
     [Fact]
     public void Cluster_is_not_created_while_its_past_is_unknown()
     {
-        var desired = Desired with { Source = Desired.Source with { StatusReadError = "timeout" } };
+        var desired = Desired with { ManifestRevision = Desired.ManifestRevision with { StatusReadError = "timeout" } };
 
         Assert.Empty(ValkeyForecast.Simulate(desired, new(desired.Cluster)).Actions);
     }

@@ -190,7 +190,7 @@ public sealed class RecoveryTests
         var live = RunUntil<RestartMember>(upgrade, Converge(Desire("size: 1")));
         var effect = new DataEffect("restart unchecked", $"{live.Primary.Pod!.Uid} {live.Record!.ComputeTemplateHash()}", "");
         var digest = ApprovalDigest.Compute(live.Cluster, [live.Record.Uid], [effect], usedApprovalCount: 0);
-        var approved = upgrade with { Source = upgrade.Source with { Approvals = [digest] } };
+        var approved = upgrade with { ManifestRevision = upgrade.ManifestRevision with { Approvals = [digest] } };
 
         Assert.False(ValkeyReplacements.Find(upgrade, live, new RestartMember(0))!.IsApproved);
         Assert.True(ValkeyReplacements.Find(approved, live, new RestartMember(0))!.IsApproved);

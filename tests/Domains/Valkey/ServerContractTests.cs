@@ -265,7 +265,7 @@ public sealed partial class ServerContractTests : IAsyncDisposable
     {
         while (true)
         {
-            var state = (await server.ReadInfoAsync(Token)).ToState(new(new("valkey", "default", "carts")), index: 0, import: null);
+            var state = (await server.ReadInfoAsync(Token)).ToState(new(new("valkey", "default", "carts")), memberIndex: 0, import: null);
             if (condition(state))
             {
                 return state;

@@ -49,7 +49,7 @@ public sealed class TlsTests
     public void Expired_certificate_is_an_outage()
     {
         var info = new ServerInfo("run_id:a\r\nrole:master\r\ntls_server_cert_serial:4F\r\ntls_server_cert_expires_in_seconds:0");
-        var isExpired = info.ToState(new(Required.Cluster), index: 0, import: null).HasExpiredCertificate;
+        var isExpired = info.ToState(new(Required.Cluster), memberIndex: 0, import: null).HasExpiredCertificate;
         var live = Converge(Required).WithServer(0, server => server with { HasExpiredCertificate = isExpired });
 
         Assert.Equal("CertificateExpired", ValkeyReport.Create(Required, live, Required.Decide(live), note: null).Outage?.Reason);

@@ -18,9 +18,9 @@ public sealed class SharedPartsTests
                 Template = new() { Metadata = template.Metadata, Spec = template.Spec },
             },
         };
-        var cachedTemplate = Pruning.PruneStatusManagedFields(set).Spec.Template;
+        var cachedTemplate = Pruning.PruneAndInternFullObject(set).Spec.Template;
 
-        var pod = Pruning.PruneStatusManagedFields(ReadPod("--name=a"));
+        var pod = Pruning.PruneAndInternFullObject(ReadPod("--name=a"));
 
         Assert.Same(cachedTemplate.Spec.Containers[0].Args, pod.Spec.Containers[0].Args);
         Assert.Same(cachedTemplate.Spec.Volumes[0], pod.Spec.Volumes[0]);
@@ -29,8 +29,8 @@ public sealed class SharedPartsTests
     [Fact]
     public void Sharing_changes_the_content_of_neither_object()
     {
-        var first = Pruning.PruneStatusManagedFields(ReadPod("--name=a"));
-        var second = Pruning.PruneStatusManagedFields(ReadPod("--name=b"));
+        var first = Pruning.PruneAndInternFullObject(ReadPod("--name=a"));
+        var second = Pruning.PruneAndInternFullObject(ReadPod("--name=b"));
 
         Assert.Equal(KubernetesJson.Serialize(ReadPod("--name=a")), KubernetesJson.Serialize(first));
         Assert.Equal(KubernetesJson.Serialize(ReadPod("--name=b")), KubernetesJson.Serialize(second));
@@ -39,7 +39,7 @@ public sealed class SharedPartsTests
     [Fact]
     public void Shared_labels_cannot_be_modified()
     {
-        var labels = Pruning.PruneStatusManagedFields(ReadPod("--name=a")).Metadata.Labels;
+        var labels = Pruning.PruneAndInternFullObject(ReadPod("--name=a")).Metadata.Labels;
 
         Assert.Throws<NotSupportedException>(() => labels["app"] = "other");
     }

@@ -35,11 +35,11 @@ public sealed class UnresponsiveServerTests
         await view.WaitSyncedAsync(Token);
 
         way.StopResponding();
-        await Eventually.TrueAsync(() => view.Stale is not null, "stale", Token);
+        await Eventually.TrueAsync(() => view.AgeIfStale is not null, "stale", Token);
         Assert.Throws<StaleViewException>(view.EnsureFresh);
 
         way.Speak();
-        await Eventually.TrueAsync(() => view.Stale is null, () => $"fresh again: {view.Stale}", Token);
+        await Eventually.TrueAsync(() => view.AgeIfStale is null, () => $"fresh again: {view.AgeIfStale}", Token);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
@@ -66,7 +66,7 @@ public sealed class UnresponsiveServerTests
 
         mute.StopResponding();
         var noticed = TimeSpan.Zero;
-        for (; view.Stale is null; noticed += Step)
+        for (; view.AgeIfStale is null; noticed += Step)
         {
             await PassAsync();
         }
@@ -81,7 +81,7 @@ public sealed class UnresponsiveServerTests
                 await PassAsync();
                 view.EnsureFresh();
             },
-            () => $"fresh again: {view.Stale}",
+            () => $"fresh again: {view.AgeIfStale}",
             Token
         );
         await stop.CancelAsync();

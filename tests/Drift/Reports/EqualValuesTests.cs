@@ -195,7 +195,7 @@ public sealed class EqualValuesTests
         var differences = ObjectComparison.Compare(
             new JsonObject { ["spec"] = JsonNode.Parse(git) },
             new JsonObject { ["spec"] = JsonNode.Parse(live) },
-            isForeignAtomic: field => field.Field != "spec"
+            isOwnedAsWholeByOthers: field => field.Field != "spec"
         );
 
         Assert.Equal(path, differences.SingleOrDefault()?.Path.ToString());

@@ -16,8 +16,8 @@ public sealed class OperatorChangeControlTests
     [Fact]
     public void Restarted_operator_finishes_a_started_change_after_the_window_closes()
     {
-        Assert.Equal("maintenance-window", Started().FindDenial(Restart)?.Rule.Id);
-        Assert.Null(Started().FindDenial(Restart with { HasStarted = true }));
+        Assert.Equal("maintenance-window", Started().ReserveSlotOrDeny(Restart)?.Rule.Id);
+        Assert.Null(Started().ReserveSlotOrDeny(Restart with { HasStarted = true }));
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed class OperatorChangeControlTests
     {
         var denied = new Denied(ChangeControlBlockers.OperatorStopped, "storage is being moved", "Resume");
 
-        Assert.Equal(denied, Started(denied).FindDenial(Restart with { HasStarted = true }));
+        Assert.Equal(denied, Started(denied).ReserveSlotOrDeny(Restart with { HasStarted = true }));
     }
 
     [Fact]
@@ -35,13 +35,13 @@ public sealed class OperatorChangeControlTests
         var held = new Denied(ChangeControlBlockers.WaveNotStarted, "the canary is not done", "Wait");
         var restart = Restart with { SupersededDenial = held };
 
-        Assert.Equal(held, Started().FindDenial(restart));
-        Assert.Null(Started().FindDenial(restart with { HasStarted = true }));
-        Assert.Null(Started().FindDenial(restart with { Urgent = true }));
-        Assert.Null(Started().FindDenial(restart with { Disruptive = false }));
+        Assert.Equal(held, Started().ReserveSlotOrDeny(restart));
+        Assert.Null(Started().ReserveSlotOrDeny(restart with { HasStarted = true }));
+        Assert.Null(Started().ReserveSlotOrDeny(restart with { Urgent = true }));
+        Assert.Null(Started().ReserveSlotOrDeny(restart with { Disruptive = false }));
         var changing = Started();
-        Assert.Null(changing.FindDenial(Restart));
-        Assert.Null(changing.FindDenial(restart));
+        Assert.Null(changing.ReserveSlotOrDeny(Restart));
+        Assert.Null(changing.ReserveSlotOrDeny(restart));
     }
 
     private OperatorChangeControl Started(Denied? stopped = null)

@@ -74,7 +74,7 @@ public sealed class OrphanRenewalTests
         Assert.Equal(ClusterPhase.Orphaned, known.Find("fleet", Broken)?.Phase);
 
         // After the manifest is restored, a late renewal result must not overwrite the cluster's report.
-        known.MarkManaged("fleet", Orders);
+        known.MarkManagedAndRemoveOldReports("fleet", Orders);
         known.UpdateOrphanCertificates(new("fleet", Orders), []);
         Assert.Null(known.Find("fleet", Orders));
         await stop.CancelAsync();

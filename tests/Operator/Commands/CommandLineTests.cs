@@ -129,7 +129,7 @@ public sealed class CommandLineTests : IDisposable
             string.Join(
                 '|',
                 LogsCommand
-                    .ParseTargets(named, @namespace)
+                    .ParseCandidateTargets(named, @namespace)
                     .Select(target => $"{target.Cluster}{(target.Member is null ? "" : $":{target.Member}")}")
             )
         );

@@ -38,7 +38,7 @@ public sealed class CommandResultTests
         {
             var plan = CreatePlan(verdict, stop);
             CommandResult[] results = [new(), new(), new()];
-            results[0].Add(Orders, CommandResponse.FromPlan(plan));
+            results[0].Add(Orders, CommandResponse.FromForecast(plan));
             results[1].Add(plan);
             results[2].Add(CreateReview(new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan)));
 
@@ -73,7 +73,7 @@ public sealed class CommandResultTests
     [InlineData(PlanVerdict.Unknown, "unknown")]
     public void Stopped_plan_has_a_verdict_that_released_CLIs_and_scripts_know(PlanVerdict verdict, string? detail)
     {
-        var response = CommandResponse.FromPlan(CreatePlan(verdict, null));
+        var response = CommandResponse.FromForecast(CreatePlan(verdict, null));
 
         var json = JsonNode.Parse(response.Json)!;
         Assert.Equal(PlanVerdict.Waits, response.Verdict);

@@ -57,7 +57,7 @@ public sealed class OperatorConfirmationTests
     [Fact]
     public async Task Repository_not_read_since_startup_is_reported_as_an_error()
     {
-        _sample.State.Repositories.Set(new("teams", "/srv/git/teams.git"));
+        _sample.State.Repositories.PublishPollResult(new("teams", "/srv/git/teams.git"));
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "repository teams: the operator has not read the repository yet");
     }
 
@@ -66,7 +66,7 @@ public sealed class OperatorConfirmationTests
     {
         var next = new ClusterKey("etcd", "default", "next");
         _withoutPlan.Add(next);
-        _sample.State.Clusters.MarkManaged("platform", next);
+        _sample.State.Clusters.MarkManagedAndRemoveOldReports("platform", next);
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/next: the operator has not reconciled the cluster yet");
     }
 
@@ -243,7 +243,7 @@ public sealed class OperatorConfirmationTests
 
     private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
     {
-        await OperatorQueries.AddResultsAsync(running, result, TestContext.Current.CancellationToken);
+        await OperatorQueries.PollGitAndAddResultsAsync(running, result, TestContext.Current.CancellationToken);
         return result;
     }
 
@@ -259,7 +259,7 @@ public sealed class OperatorConfirmationTests
     }
 
     private void SetRepository(string name, RepositoryReport report) =>
-        _sample.State.Repositories.Set(
+        _sample.State.Repositories.PublishPollResult(
             _sample.State.Repositories[name] with
             {
                 IsPolled = true,

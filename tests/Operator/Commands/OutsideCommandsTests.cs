@@ -233,7 +233,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
         var folder = FolderManifests.ReadFromFolder(new(world.Repository, configuration.Modules), configuration, []);
 
-        Assert.Equal(DriftMode.Report, Assert.Single(folder.Manifests).Source.Mode);
+        Assert.Equal(DriftMode.Report, Assert.Single(folder.Manifests).ManifestRevision.Mode);
     }
 
     private static bool HasLooked(IHost host) =>

@@ -150,7 +150,7 @@ public sealed class StatusTextTests
     public void Explain_omits_findings_that_the_status_already_shows() =>
         Assert.Equal(
             "- PrometheusRule a/b\n  ! another warning\n",
-            ExplainCommand.WithoutFindings(
+            ExplainCommand.RemoveFindingLines(
                 $"- PrometheusRule a/b\n! {SkipMessage}\n  ! {SkipMessage}\n  ! another warning\n",
                 [SkipMessage]
             )

@@ -66,7 +66,7 @@ public sealed partial class PodSecurityTests
         var document = (ValkeyManifest)Assert.Single(new ManifestReader(Modules.AllKinds).Read([file]).Manifests);
         var desired = new ValkeyDesired(document, new("url", "commit"), new("default")) { AssignsUserIds = hasIds };
 
-        AssertRestricted(ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []), hasIds);
+        AssertRestricted(ValkeyPod.Render(desired, desired.CreateRecord(), memberIndex: 0, selector: []), hasIds);
     }
 
     /// <summary>The value is null after <c>helm upgrade --reuse-values</c> from a chart that did not have it.</summary>

@@ -41,7 +41,7 @@ internal sealed class Contender : IAsyncDisposable
         _client = new Kubernetes(api.ClientConfiguration(), Line, _calls, _idle);
         const string Name = "gitops-operator-default";
         var together = new LeadershipState($"{shard.Of} shards", RenewDeadline, Clock);
-        Leadership = new(name, RenewDeadline, Clock) { SecondLease = shard.IsUnsharded ? null : together };
+        Leadership = new(name, RenewDeadline, Clock) { SharedLeaseState = shard.IsUnsharded ? null : together };
         Election = Contend(shard.IsUnsharded ? Name : $"{Name}-shard-{shard.Index}", name, Leadership, isShared: false);
         _acquiring = InFlightRequestTracker.Run(() =>
             LeadershipSession.AcquireAsync(

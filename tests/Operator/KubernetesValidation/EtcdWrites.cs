@@ -40,7 +40,7 @@ internal static class EtcdWrites
                 [new(7, "", names.GetPeerUrl(index), IsLearner: true)],
                 Incarnation
             );
-            yield return EtcdRendering.RenderStatefulSet(desired, index, voter: true);
+            yield return EtcdRendering.RenderStatefulSet(desired, index, isVoter: true);
         }
 
         foreach (var item in Certificates(desired, names).Concat(Snapshots(desired)).Concat(Restore(desired)))
@@ -95,7 +95,7 @@ internal static class EtcdWrites
             Authority,
             Authority.Certificate,
             previousCa: Authority,
-            rotation: "today"
+            rotationToken: "today"
         );
         string[] holders =
         [

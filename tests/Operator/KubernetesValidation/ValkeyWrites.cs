@@ -17,7 +17,7 @@ internal static class ValkeyWrites
         var rendering = new ValkeyRendering(desired, record);
         var objects = ObjectId
             .ListRequired(record)
-            .Select(id => rendering.Render(id, routed: 0, existing: null))
+            .Select(id => rendering.Render(id, routedIndex: 0, existing: null))
             .Append(rendering.RenderRecord());
         if (document.Spec.Backup is null)
         {

@@ -50,7 +50,7 @@ public sealed class ClusterDebouncerTests
     {
         _debouncer.Notify(Of("a"));
         await PassAsync();
-        _debouncer.Defer(_debouncer.TakeBatch().Clusters);
+        _debouncer.AddToNextBatch(_debouncer.TakeBatch().Clusters);
         var waiting = _debouncer.WaitAsync(Token);
         _time.Advance(Window);
         Assert.False(waiting.IsCompleted);

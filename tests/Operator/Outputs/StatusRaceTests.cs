@@ -29,7 +29,7 @@ public sealed class StatusRaceTests
             {
                 if (round == 0)
                 {
-                    store.MarkManaged("platform", cluster);
+                    store.MarkManagedAndRemoveOldReports("platform", cluster);
                 }
 
                 store.MarkReportPending(cluster);

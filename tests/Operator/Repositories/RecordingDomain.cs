@@ -83,7 +83,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
         Task.FromResult(
             new PlanAndDrift(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"), [])
         );
@@ -104,11 +104,11 @@ internal sealed class RecordingDomain : IClusterDomain
 
         public Task ReconcileNowAsync() => Task.CompletedTask;
 
-        public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
+        public bool SetDesired(ClusterManifest manifest, ManifestRevision manifestRevision)
         {
             domain.Followed[cluster] = manifest;
-            domain.Sources[cluster] = source;
-            if (source.HoldReason is { } reason)
+            domain.Sources[cluster] = manifestRevision;
+            if (manifestRevision.HoldReason is { } reason)
             {
                 domain.Held[cluster] = reason;
             }
@@ -117,9 +117,9 @@ internal sealed class RecordingDomain : IClusterDomain
             return true;
         }
 
-        public bool TryKeepAcceptedManifest(ManifestRevision source)
+        public bool TryKeepAcceptedManifest(ManifestRevision manifestRevision)
         {
-            domain.Kept[cluster] = source;
+            domain.Kept[cluster] = manifestRevision;
             domain.Note($"{cluster} kept");
             return true;
         }

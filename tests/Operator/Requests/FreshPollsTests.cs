@@ -30,6 +30,6 @@ public sealed class FreshPollsTests
         EndPoll(began: time.GetTimestamp());
         await first;
 
-        void EndPoll(long began) => repositories.Set(repositories["platform"] with { PollStartedAt = began });
+        void EndPoll(long began) => repositories.PublishPollResult(repositories["platform"] with { PollStartedAt = began });
     }
 }

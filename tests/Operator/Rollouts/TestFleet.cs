@@ -98,7 +98,7 @@ internal sealed class TestFleet
             };
             document = IsWording is null ? document : new WordedManifest(document, IsWording) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
-            var sourced = new SourcedManifest(document, before?.Manifest.Fields == fields ? before.Source : new("test", _head));
+            var sourced = new SourcedManifest(document, before?.Manifest.Fields == fields ? before.ManifestRevision : new("test", _head));
             if (Invalid.Contains(number))
             {
                 _rejected.Add((_head, sourced));

@@ -13,7 +13,7 @@ public sealed class ClusterReportStoreTests
 
     public ClusterReportStoreTests()
     {
-        _known.MarkManaged("main", Cluster);
+        _known.MarkManagedAndRemoveOldReports("main", Cluster);
         _known.Changed += _notices.Add;
     }
 

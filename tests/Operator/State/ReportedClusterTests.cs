@@ -15,7 +15,12 @@ public sealed class ReportedClusterTests
             new([new("platform", "https://git.example/a.git")])
         );
         Finding[] errors = [Error(new("etcd", "default", "orders")), Error(new("prometheusrule", "default", "alerts"))];
-        state.Repositories.Set(state.Repositories["platform"] with { Report = new("platform", "c0ffee05", null, [.. errors]) });
+        state.Repositories.PublishPollResult(
+            state.Repositories["platform"] with
+            {
+                Report = new("platform", "c0ffee05", null, [.. errors]),
+            }
+        );
 
         var report = Assert.Single(ReportedCluster.ListAll(state)).Report;
 
@@ -31,10 +36,10 @@ public sealed class ReportedClusterTests
             LeadershipState.CreateAlwaysActive(TimeProvider.System),
             new([new("shop", "https://git.example/a.git"), new("platform", "https://git.example/b.git")])
         );
-        state.Repositories.Set(state.Repositories["shop"] with { Report = new("shop", "c0ffee05", null, [Error(main)]) });
+        state.Repositories.PublishPollResult(state.Repositories["shop"] with { Report = new("shop", "c0ffee05", null, [Error(main)]) });
 
         // The cluster has not been observed yet, as is the case after a restart.
-        state.Clusters.MarkManaged("platform", main);
+        state.Clusters.MarkManagedAndRemoveOldReports("platform", main);
 
         Assert.Equal("platform", Assert.Single(ReportedCluster.ListAll(state)).Repository);
     }

@@ -62,11 +62,11 @@ public sealed record ToyLive(ClusterKey Cluster, int Nodes, ImmutableArray<Drift
 /// <summary>A step of the toy domain. Adding a node is harmless, and removing a node destroys data.</summary>
 public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, string? Undo, int Change) : IStep<ToyLive>
 {
-    public StepDescription Describe(ToyLive before) =>
+    public StepDescription Describe(ToyLive liveBefore) =>
         new()
         {
             Symbol = Symbol,
-            Subject = before.Cluster.Name,
+            Subject = liveBefore.Cluster.Name,
             Sentence = $"{Verb} a node",
             ClientImpact = "none",
             Risk = Risk,
@@ -92,8 +92,8 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
     public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         system.TryGetValue(manifest.Key, out var nodes) && nodes != ((ToyManifest)manifest).Nodes;
 
-    protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ToyDesired? previousDesired) =>
-        new((ToyManifest)manifest, source.Commit);
+    protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, ToyDesired? previousDesired) =>
+        new((ToyManifest)manifest, manifestRevision.Commit);
 
     protected override Task<ToyLive> ObserveAsync(ToyDesired desired, CancellationToken cancellationToken)
     {

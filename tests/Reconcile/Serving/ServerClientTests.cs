@@ -110,7 +110,7 @@ public sealed class ServerClientTests
         ServerClient client,
         StubHttpServer server,
         Func<ServerSession, CancellationToken, Task<object?>> query
-    ) => client.QueryAsync(new(server.Root, null), TestWaitLimit.Left, query, Token);
+    ) => client.TryQueryAsync(new(server.Root, null), TestWaitLimit.Left, query, Token);
 
     /// <summary>A stream that returns a limited number of bytes for each read.</summary>
     private sealed class SlowStream(byte[] content, int size) : MemoryStream(content)

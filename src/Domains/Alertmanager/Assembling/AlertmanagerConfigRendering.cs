@@ -46,7 +46,7 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
     {
         var secretName = manifest.Spec["configSecret"].NonEmptyText;
         var secret = new ReferencedObject(IsSecret: true, manifest.Key.Namespace, manifest.BaseSecretName);
-        var secrets = await contents.RequireAsync([secret], cancellationToken);
+        var secrets = await contents.ReadOrThrowAsync([secret], cancellationToken);
         return BaseConfiguration.FromSecret(secrets[secret], $"{secret.Namespace}/{secret.Name}", isRequired: secretName is not null);
     }
 
@@ -61,7 +61,7 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
         }
 
         var requestedEntries = DiscoverRequestedEntries(config, baseSpec);
-        var referencedObjects = await contents.RequireAsync(requestedEntries.References, cancellationToken);
+        var referencedObjects = await contents.ReadOrThrowAsync(requestedEntries.References, cancellationToken);
         var entries = new ReferencedEntries(referencedObjects, manifest.Key.Namespace, contents.Files);
         var rendered = await RenderUnexpandedAsync(config, cancellationToken);
         if (contents.FindReadError(rendered.References) is { } readError)

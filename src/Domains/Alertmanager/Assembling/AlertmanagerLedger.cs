@@ -49,10 +49,10 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
         {
             var config = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
             _currentRenderingsByName[resource.Name] = config;
-            RecordReferences(resource.Name, FindMissingReference(config, contents));
+            TrackReferencesAndRejectIfMissing(resource.Name, FindMissingReference(config, contents));
             if (config is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
             {
-                Reject(resource.Name, error);
+                TryReject(resource.Name, error);
             }
         }
     }

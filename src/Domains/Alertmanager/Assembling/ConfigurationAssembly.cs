@@ -171,7 +171,7 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        var error = await ServingFileValidator.FindErrorAsync(manifest, objects => contents.RequireAsync(objects, cancellationToken));
+        var error = await ServingFileValidator.FindErrorAsync(manifest, objects => contents.ReadOrThrowAsync(objects, cancellationToken));
         if (error is not null)
         {
             throw new InvalidDataException(error);
@@ -185,13 +185,13 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        var result = await amtool.ValidateAsync(version, text, cancellationToken);
-        if (result is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
+        var toolResult = await amtool.ValidateAsync(version, text, cancellationToken);
+        if (toolResult is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
         {
             return new ToolResult.NotChecked($"amtool is older than Alertmanager, and also rejects the running configuration: {error}");
         }
 
-        return result;
+        return toolResult;
     }
 
     /// <summary>A newer Alertmanager can accept more values than amtool, and not only more fields.</summary>

@@ -43,7 +43,7 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
 
     /// <summary>Reads objects on which the entire configuration depends.</summary>
     /// <exception cref="InvalidDataException">The API server refused to return one of the objects.</exception>
-    public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> RequireAsync(
+    public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> ReadOrThrowAsync(
         IEnumerable<ReferencedObject> objects,
         CancellationToken cancellationToken
     )

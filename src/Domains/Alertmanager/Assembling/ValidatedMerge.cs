@@ -87,7 +87,7 @@ internal sealed class ValidatedMerge(
 
         foreach (var invalidConfig in invalidConfigs)
         {
-            ledger.Reject(AlertmanagerLedger.GetName(invalidConfig.Config), $"amtool validation failed: {invalidConfig.Error}");
+            ledger.TryReject(AlertmanagerLedger.GetName(invalidConfig.Config), $"amtool validation failed: {invalidConfig.Error}");
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class ValidatedMerge(
                 throw CreateBaseError(config, error);
             }
 
-            ledger.Reject(AlertmanagerLedger.GetName(config), error);
+            ledger.TryReject(AlertmanagerLedger.GetName(config), error);
         }
     }
 
@@ -146,7 +146,7 @@ internal sealed class ValidatedMerge(
             var name = config.Config.Name;
             if (digests.TryGetValue(name, out var digest) && live.GetPostponementReason(name, digest) is { } reason)
             {
-                isAnyRejected |= ledger.Reject(AlertmanagerLedger.GetName(config), reason);
+                isAnyRejected |= ledger.TryReject(AlertmanagerLedger.GetName(config), reason);
             }
         }
 

@@ -62,7 +62,7 @@ public sealed class AmtoolCheck : IDisposable
             return cachedResult;
         }
 
-        if (CheckableText.Create(text) is not { } checkableText)
+        if (CheckableText.RemoveTemplates(text) is not { } checkableText)
         {
             return new ToolResult.NotChecked("the operator cannot parse it to remove the template files");
         }
@@ -80,15 +80,15 @@ public sealed class AmtoolCheck : IDisposable
             );
             var error = output?.Replace("amtool: error: failed to validate 1 file(s)", "", StringComparison.Ordinal).Trim();
             var versionOrder = (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
-            var result = ToolResult
+            var toolResult = ToolResult
                 .Interpret($"amtool {toolVersion}", versionOrder, isDone, error)
                 .MaskSecrets(message => SensitiveConfigValues.MaskInMessage(message, text));
             if (isDone)
             {
-                CacheResult(key, result);
+                CacheResult(key, toolResult);
             }
 
-            return result;
+            return toolResult;
         }
         finally
         {
@@ -96,13 +96,13 @@ public sealed class AmtoolCheck : IDisposable
         }
     }
 
-    private void CacheResult((AlertmanagerVersion, string) key, ToolResult result)
+    private void CacheResult((AlertmanagerVersion, string) key, ToolResult toolResult)
     {
         if (_cache.Count >= MaxCachedResults)
         {
             _cache.Clear();
         }
 
-        _cache[key] = result;
+        _cache[key] = toolResult;
     }
 }

@@ -18,7 +18,7 @@ internal static class CheckableText
     private const int TopLevel = 3;
 
     /// <returns>The configuration without templates, or null if the text cannot be parsed.</returns>
-    public static string? Create(string text)
+    public static string? RemoveTemplates(string text)
     {
         if (ParseOrNull(text) is not { } root)
         {

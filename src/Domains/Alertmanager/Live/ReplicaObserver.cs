@@ -50,6 +50,6 @@ internal sealed class ReplicaObserver(
     public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
         await endpoints.GetStatusAsync(server, cancellationToken);
 
-    public override Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
+    public override Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken) =>
         endpoints.ReloadAsync(server, cancellationToken);
 }

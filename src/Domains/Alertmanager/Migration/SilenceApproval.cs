@@ -43,7 +43,7 @@ public sealed class SilenceApproval : ISilenceApproval
                 manifest.Key.Namespace,
                 cancellationToken: cancellationToken
             );
-            return ComputeDigest((AlertmanagerManifest)manifest, statefulSet);
+            return ComputeApprovalDigest((AlertmanagerManifest)manifest, statefulSet);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -55,7 +55,7 @@ public sealed class SilenceApproval : ISilenceApproval
         }
     }
 
-    internal static string? ComputeDigest(AlertmanagerManifest manifest, V1StatefulSet statefulSet)
+    internal static string? ComputeApprovalDigest(AlertmanagerManifest manifest, V1StatefulSet statefulSet)
     {
         var liveGossip = GossipGroup.FromArguments(statefulSet.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
         if (!liveGossip.IsAlone || statefulSet.Spec.VolumeClaimTemplates is { Count: > 0 })

@@ -28,7 +28,7 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 
     public async Task<RouteChange> ReadAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken)
     {
-        new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).Report();
+        new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).RecordInCheckoutComparison();
         var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
         var comparison = new RoutingComparison(checkout);
         await comparison.ReportAsync(new RoutingValidation(checkout, amtoolPath), cancellationToken);

@@ -9,14 +9,14 @@ using GitOpsOperator.Preview;
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Validates a changed routing configuration of a checkout.</summary>
-/// <param name="amtool">The path of the program, or null if it is not installed.</param>
-internal sealed partial class RoutingValidation(CheckoutComparison checkout, string? amtool)
+/// <param name="amtoolPath">The path of the program, or null if it is not installed.</param>
+internal sealed partial class RoutingValidation(CheckoutComparison checkout, string? amtoolPath)
 {
     public const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
     public async Task ValidateAsync(RoutingSource source, RoutingSource? baseSource, CancellationToken cancellationToken)
     {
-        if (amtool is null)
+        if (amtoolPath is null)
         {
             checkout.MissingTools.Add($"the routing configuration was not validated, because amtool is not installed. {InstallAdvice}");
             return;
@@ -61,8 +61,8 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
     private Task<(bool IsDone, string? Error)> RunCheckConfigAsync(string yaml, CancellationToken cancellationToken)
     {
         var yamlWithSampleValues = PlaceholderRegex().Replace(yaml, SubstituteSampleValue);
-        var checkableYaml = CheckableText.Create(yamlWithSampleValues) ?? yamlWithSampleValues;
-        return ConfigurationTool.ValidateAsync(amtool!, [checkableYaml], ["check-config"], AmtoolCheck.Limits, cancellationToken);
+        var checkableYaml = CheckableText.RemoveTemplates(yamlWithSampleValues) ?? yamlWithSampleValues;
+        return ConfigurationTool.ValidateAsync(amtoolPath!, [checkableYaml], ["check-config"], AmtoolCheck.Limits, cancellationToken);
     }
 
     private static string SubstituteSampleValue(Match placeholder)

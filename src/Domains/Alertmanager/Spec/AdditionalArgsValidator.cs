@@ -22,7 +22,10 @@ internal static class AdditionalArgsValidator
         ["web.route-prefix"] = ManagedFlag.SetAlways("routePrefix"),
         ["cluster.advertise-address"] = ManagedFlag.SetIfPresent("clusterAdvertiseAddress"),
         ["cluster.gossip-interval"] = ManagedFlag.SetIfPresent("clusterGossipInterval"),
-        ["cluster.label"] = new("clusterLabel", spec => FindVersion(spec) is not { } version || version >= FirstVersionWithClusterLabel),
+        ["cluster.label"] = new(
+            "clusterLabel",
+            spec => FindVersionIfKnown(spec) is not { } version || version >= FirstVersionWithClusterLabel
+        ),
         ["cluster.peer-timeout"] = ManagedFlag.SetIfPresent("clusterPeerTimeout"),
         ["cluster.pushpull-interval"] = ManagedFlag.SetIfPresent("clusterPushpullInterval"),
         ["cluster.tls-config"] = new("clusterTLS", spec => !spec["clusterTLS"].IsBlank),
@@ -48,12 +51,12 @@ internal static class AdditionalArgsValidator
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        (int Major, int Minor)? release = FindVersion(parsedSpec) is { } version ? (version.Major, version.Minor) : null;
+        (int Major, int Minor)? release = FindVersionIfKnown(parsedSpec) is { } version ? (version.Major, version.Minor) : null;
         ArgumentValidator.Check(spec.Findings, spec.Mapping["additionalArgs"], "spec.additionalArgs", parsedSpec, release);
     }
 
     /// <summary>Returns the version to validate against, or null if the manifest specifies an image but no version.</summary>
-    public static AlertmanagerVersion? FindVersion(SpecNode spec)
+    public static AlertmanagerVersion? FindVersionIfKnown(SpecNode spec)
     {
         if (AlertmanagerVersion.TryParse(spec["version"].Text, out var version))
         {

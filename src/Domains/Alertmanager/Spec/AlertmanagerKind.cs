@@ -86,13 +86,13 @@ public sealed class AlertmanagerKind : ManifestKind
         ClusterManifest manifest,
         IReadOnlyCollection<ClusterManifest> manifests,
         IReadOnlySet<ClusterKey> invalidKeys,
-        UnreadFiles unread
+        UnreadFiles unreadFiles
     ) =>
         (AlertmanagerManifest)manifest with
         {
             Configs = [.. manifests.OfType<AlertmanagerConfigManifest>().OrderBy(config => config.Key)],
             BrokenConfigs = [.. invalidKeys.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
-            Unread = unread,
+            Unread = unreadFiles,
         };
 
     public override IEnumerable<Finding> ValidateAcrossManifests(

@@ -36,7 +36,7 @@ internal static class FeatureFlagValidator
         // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
         // and newer releases may have features that the table does not list.
         if (
-            AdditionalArgsValidator.FindVersion(parsedSpec)
+            AdditionalArgsValidator.FindVersionIfKnown(parsedSpec)
             is not { Major: 0, Minor: >= FirstMinorWithFeatures and <= NewestKnownMinor } version
         )
         {

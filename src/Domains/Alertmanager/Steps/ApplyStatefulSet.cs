@@ -9,9 +9,9 @@ public static partial class AlertmanagerStep
     {
         protected override string WorkloadNoun => "the Alertmanager";
 
-        protected override ClientImpact DescribeImpact(ServersLive before)
+        protected override ClientImpact DescribeImpact(ServersLive liveBefore)
         {
-            if (!HasPods(before))
+            if (!HasPods(liveBefore))
             {
                 return "";
             }
@@ -21,7 +21,7 @@ public static partial class AlertmanagerStep
                 return "no notifications are sent, because no replica remains";
             }
 
-            return IsNew ? DescribeKeptPods(before, Shard) : "";
+            return IsNew ? DescribeKeptPods(liveBefore, Shard) : "";
         }
     }
 }

@@ -13,15 +13,17 @@ public static partial class AlertmanagerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var saveFailure = SavesSilences ? await RestoreSilences.SaveSilencesAsync(execution, Ordinal, cancellationToken) : null;
+            var saveFailure = SavesSilences
+                ? await RestoreSilences.SaveSilencesOrReturnFailureAsync(execution, Ordinal, cancellationToken)
+                : null;
             return saveFailure ?? await base.ExecuteAsync(execution, cancellationToken);
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
             base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
 
-        protected override string DescribeImpact(ServersLive before) =>
-            GetPeerAvailability(before) switch
+        protected override string DescribeImpact(ServersLive liveBefore) =>
+            GetPeerAvailability(liveBefore) switch
             {
                 Availability.Down => "no notifications are sent until a replica is ready, because the other replicas are down",
                 Availability.Unresponsive => "notifications may not be sent, because no other replica responds",
@@ -29,21 +31,22 @@ public static partial class AlertmanagerStep
                     "the other replicas keep notifying. The restarted replica has no alerts until Prometheus sends them again",
                 _ when SavesSilences => "no notifications are sent while the only replica restarts. Its silences are saved first, "
                     + "and firing alerts are sent again",
-                _ when LosesSilences(before) => "no notifications are sent while the only replica restarts. The replica has no persistent "
-                    + "volume, so silences are lost and firing alerts are sent again",
+                _ when LosesSilences(liveBefore) =>
+                    "no notifications are sent while the only replica restarts. The replica has no persistent "
+                        + "volume, so silences are lost and firing alerts are sent again",
                 _ => "no notifications are sent while the only replica restarts",
             };
 
-        protected override RiskClass GetRisk(ServersLive before)
+        protected override RiskClass GetRisk(ServersLive liveBefore)
         {
-            if (LosesSilences(before))
+            if (LosesSilences(liveBefore))
             {
                 return RiskClass.Data;
             }
 
-            return HasPeers(before) ? RiskClass.Availability : RiskClass.Outage;
+            return HasPeers(liveBefore) ? RiskClass.Availability : RiskClass.Outage;
         }
 
-        private bool LosesSilences(ServersLive before) => !SavesSilences && !HasPeers(before) && DeletesData(before);
+        private bool LosesSilences(ServersLive liveBefore) => !SavesSilences && !HasPeers(liveBefore) && DeletesData(liveBefore);
     }
 }

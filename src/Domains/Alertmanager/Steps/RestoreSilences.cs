@@ -12,8 +12,8 @@ public static partial class AlertmanagerStep
     /// <summary>Creates the saved silences in a new replica, and then empties their Secret.</summary>
     public sealed record RestoreSilences(int Ordinal) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            DescribeMinorStep(before, $"restore the silences in {before.GetPodName(0, Ordinal)}") with
+        public override StepDescription Describe(ServersLive liveBefore) =>
+            DescribeMinorStep(liveBefore, $"restore the silences in {liveBefore.GetPodName(0, Ordinal)}") with
             {
                 IsMinor = false,
                 Undo = "expire the silences",
@@ -56,7 +56,7 @@ public static partial class AlertmanagerStep
             };
 
         /// <returns>Null on success, or otherwise the reason to wait.</returns>
-        internal static async Task<StepOutcome?> SaveSilencesAsync(
+        internal static async Task<StepOutcome?> SaveSilencesOrReturnFailureAsync(
             ServerExecution execution,
             int ordinal,
             CancellationToken cancellationToken

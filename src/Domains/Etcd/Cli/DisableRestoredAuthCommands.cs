@@ -72,13 +72,13 @@ internal static class DisableRestoredAuthCommands
     /// <exception cref="CommandException">etcd did not respond in time. The message includes the last error.</exception>
     internal static async Task<TestRestoreResult> DisableAuthAsync(
         string url,
-        string folder,
+        string keysFolder,
         TimeSpan timeout,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var (keyPair, trustBundle) = await LoopbackKeys.ReadAsync(folder, cancellationToken);
+        var (keyPair, trustBundle) = await LoopbackKeys.ReadAsync(keysFolder, cancellationToken);
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time, identity: new(keyPair, trustBundle));
         return await VerifySnapshotCommand.PollUntilServingAsync(
             async () =>

@@ -47,17 +47,17 @@ internal sealed class FaultChecks(TimeProvider time)
     /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
     /// exhausted.
     /// </summary>
-    public PlanForecast AddFaultAnalysis(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
+    public PlanForecast AddFaultAnalysis(EtcdDesired desired, EtcdLive live, PlanForecast forecast, EtcdHashes hashes)
     {
-        if (!plan.MajorSteps.Any() || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
+        if (!forecast.MajorSteps.Any() || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
         {
-            return plan;
+            return forecast;
         }
 
         lock (_gate)
         {
-            var findings = GetOrComputeFindings(desired, live, plan, hashes);
-            return findings is null ? plan : plan with { Faults = FaultMessages.Summarize(findings) };
+            var findings = GetOrComputeFindings(desired, live, forecast, hashes);
+            return findings is null ? forecast : forecast with { Faults = FaultMessages.Summarize(findings) };
         }
     }
 

@@ -7,12 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 internal static class InterruptedStep
 {
     /// <param name="after">The state after the complete step.</param>
-    public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive before, EtcdStep step, EtcdLive after)
+    public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive liveBefore, EtcdStep step, EtcdLive after)
     {
-        EtcdLive ApplyPartially(int index, Func<MemberLive, MemberLive, MemberLive> merge)
+        EtcdLive ApplyPartially(int memberIndex, Func<MemberLive, MemberLive, MemberLive> merge)
         {
-            var memberAfterStep = after.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
-            return EtcdModel.ChangeMember(before, index, memberBeforeStep => merge(memberBeforeStep, memberAfterStep));
+            var memberAfterStep = after.Members.FirstOrDefault(member => member.Index == memberIndex) ?? new MemberLive(memberIndex);
+            return EtcdModel.ChangeMember(liveBefore, memberIndex, memberBeforeStep => merge(memberBeforeStep, memberAfterStep));
         }
 
         return step switch

@@ -11,7 +11,7 @@ internal static class MemberFaults
         {
             yield return ("is killed", WithKilledProcess);
             yield return ("is evicted but briefly keeps responding", WithTerminatingPod);
-            yield return ("loses its pod", target => MakeUnresponsive(target) with { Pod = null });
+            yield return ("loses its pod", targetMember => MakeUnresponsive(targetMember) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
 
@@ -27,17 +27,17 @@ internal static class MemberFaults
 
         if (member.StatefulSet is not null)
         {
-            yield return ("loses its StatefulSet", target => MakeUnresponsive(target) with { StatefulSet = null, Pod = null });
+            yield return ("loses its StatefulSet", targetMember => MakeUnresponsive(targetMember) with { StatefulSet = null, Pod = null });
             yield return (
                 "loses its StatefulSet and its volume",
-                target => MakeUnresponsive(target) with { StatefulSet = null, Pod = null, Claim = null }
+                targetMember => MakeUnresponsive(targetMember) with { StatefulSet = null, Pod = null, Claim = null }
             );
-            yield return ("loses its StatefulSet but keeps its pod", target => target with { StatefulSet = null });
+            yield return ("loses its StatefulSet but keeps its pod", targetMember => targetMember with { StatefulSet = null });
         }
 
         if (member.Boot is not null)
         {
-            yield return ("loses its boot ConfigMap", target => target with { Boot = null });
+            yield return ("loses its boot ConfigMap", targetMember => targetMember with { Boot = null });
         }
     }
 

@@ -61,12 +61,12 @@ internal static class CommonDecisions
         ApprovalAdvice.Describe(approval, context.Desired.Approvals, $"the manifest in {context.Desired.Source.Path}");
 
     /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
-    public static Decision<EtcdStep>? DecideClaimDeletion(EtcdPlanningContext context, int index, ClaimLive? claim) =>
+    public static Decision<EtcdStep>? DecideClaimDeletion(EtcdPlanningContext context, int memberIndex, ClaimLive? claim) =>
         claim switch
         {
             null => null,
-            { Terminating: true } => new Progress(WaitKind.Deletion, $"PVC {context.Names.GetClaimName(index)} to be deleted"),
-            _ => new Act(new EtcdStep.DeleteClaim(index, claim.Uid)),
+            { Terminating: true } => new Progress(WaitKind.Deletion, $"PVC {context.Names.GetClaimName(memberIndex)} to be deleted"),
+            _ => new Act(new EtcdStep.DeleteClaim(memberIndex, claim.Uid)),
         };
 
     /// <param name="description">A sentence that describes the approved action. The text has no trailing period.</param>
@@ -104,7 +104,7 @@ internal static class CommonDecisions
 
         if (context.Live.Membership is not null)
         {
-            record = record with { Encrypted = EtcdTransport.ListEncryptedMembers(context.Live) };
+            record = record with { Encrypted = EtcdTransport.FindEncryptedIndexes(context.Live) };
         }
 
         if (record.HasStarted && context.Live.Membership is not null && !context.HasPendingDisruption)

@@ -54,8 +54,8 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
 
     public string HashLostClusterReset(string uid) => ComputeDigest([uid], ("found a new cluster", "lost"));
 
-    public string HashLostClusterRestore(string uid, EtcdRestore source) =>
-        ComputeDigest([uid], ($"found a new cluster from {source.GetStableKey(Names.SnapshotClaim)}", "lost"));
+    public string HashLostClusterRestore(string uid, EtcdRestore restore) =>
+        ComputeDigest([uid], ($"found a new cluster from {restore.GetStableKey(Names.SnapshotClaim)}", "lost"));
 
     public string HashStartWithoutRecord(MemberLive[] members) =>
         ComputeDigest(
@@ -95,12 +95,12 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
     /// The cluster record's entry for the snapshot, if the snapshot is on the cluster's PVC. Snapshot rotation reuses file names, so the
     /// digest includes the snapshot's purpose and time.
     /// </param>
-    public string HashRestore(string incarnation, EtcdRestore source, KeptSnapshot? snapshot)
+    public string HashRestore(string incarnation, EtcdRestore restore, KeptSnapshot? snapshot)
     {
         var identity = snapshot is { TakenAt: { } takenAt } ? Invariant($" {snapshot.Purpose} {takenAt.ToUnixTimeSeconds()}") : "";
         return ComputeDigest(
             [incarnation],
-            ($"restore {source.GetStableKey(Names.SnapshotClaim)}{identity}", "all that the cluster has stored")
+            ($"restore {restore.GetStableKey(Names.SnapshotClaim)}{identity}", "all that the cluster has stored")
         );
     }
 

@@ -119,7 +119,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// <inheritdoc cref="VoterBudget.ComputeMinAvailable"/>
     public int? MinAvailable => VoterBudget.ComputeMinAvailable(Accepted, Live, Hashes);
 
-    public string GetName(int index) => Names.GetMemberName(index);
+    public string GetName(int memberIndex) => Names.GetMemberName(memberIndex);
 
     public BlockerFix SuggestPodDeletion(string podName, bool isForced = false) =>
         new BlockerFix.DeletePod(Live.Cluster.Namespace, podName, isForced);
@@ -130,7 +130,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
 
     public string JoinNames(IEnumerable<MemberLive> members) => string.Join(", ", members.Select(member => GetName(member.Index)));
 
-    public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
+    public MemberLive? FindMember(int memberIndex) => Live.Members.FirstOrDefault(member => member.Index == memberIndex);
 
     public bool IsLeaving(MemberLive member) => Intent is EtcdIntent.Remove && Intent.Index == member.Index;
 
@@ -206,9 +206,9 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
             _ => false,
         };
 
-    private bool HasBegunJoining(int index)
+    private bool HasBegunJoining(int memberIndex)
     {
-        if (FindMember(index) is not { } member)
+        if (FindMember(memberIndex) is not { } member)
         {
             return false;
         }

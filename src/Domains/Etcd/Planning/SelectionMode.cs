@@ -63,7 +63,7 @@ internal sealed record SelectionMode(
             var step = (decision as Decision<EtcdStep>.Act)?.Step;
             if (step is null || mode.Allows(rule, step))
             {
-                return new(AddedSettingRules.DecideStartBlocker(context, decision) ?? decision, rule, withheldStep);
+                return new(AddedSettingRules.DecideDestructiveRestartBlocker(context, decision) ?? decision, rule, withheldStep);
             }
 
             withheldStep ??= step;

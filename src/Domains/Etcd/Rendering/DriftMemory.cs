@@ -28,9 +28,9 @@ internal sealed class DriftMemory
     public bool IsRecreating { get; private set; }
 
     /// <summary>The operator labels the template before the pod, and can be interrupted or restarted in between.</summary>
-    public bool IsAwaitingVoterLabel(int index) => _indexesAwaitingVoterLabel?.Contains(index) ?? true;
+    public bool IsAwaitingVoterLabel(int memberIndex) => _indexesAwaitingVoterLabel?.Contains(memberIndex) ?? true;
 
-    public void Observe(EtcdLive live)
+    public void UpdateFromObservation(EtcdLive live)
     {
         var hasMemberList = live.Membership is not null;
         var hasAllPods = hasMemberList && live.Members.All(member => member.Entry is null || member.Pod is not null);

@@ -20,7 +20,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
     public async Task<ImmutableArray<DriftFact>> DetectAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         var memory = live.Record is null ? new DriftMemory() : _memoryByCluster.GetOrAdd(live.Cluster, _ => new DriftMemory());
-        memory.Observe(live);
+        memory.UpdateFromObservation(live);
         if (!CanCompare(live))
         {
             return ExplainSkippedComparison(live);

@@ -46,13 +46,13 @@ public sealed record EtcdHashes(
         };
     }
 
-    private string GetCachedStatefulSetHash(ResultCache cache, EtcdTarget target, int index) =>
-        cache.GetOrCompute(MemberInputs.Create(target, index), inputs: null, () => StatefulSet(target, index));
+    private string GetCachedStatefulSetHash(ResultCache cache, EtcdTarget target, int memberIndex) =>
+        cache.GetOrCompute(MemberInputs.Create(target, memberIndex), inputs: null, () => StatefulSet(target, memberIndex));
 
-    private string GetCachedSettingsHash(ResultCache cache, EtcdTarget target, int index)
+    private string GetCachedSettingsHash(ResultCache cache, EtcdTarget target, int memberIndex)
     {
-        var keyForAllMembers = MemberInputs.Create(target, index) with { Index = null };
-        return cache.GetOrCompute(keyForAllMembers, inputs: null, () => Desired(target, index));
+        var keyForAllMembers = MemberInputs.Create(target, memberIndex) with { Index = null };
+        return cache.GetOrCompute(keyForAllMembers, inputs: null, () => Desired(target, memberIndex));
     }
 
     private SharedObjectsLive GetCachedSharedHashes(ResultCache cache, EtcdTarget target, int? minAvailable)
@@ -83,7 +83,7 @@ public sealed record EtcdHashes(
         int? Index
     )
     {
-        public static MemberInputs Create(EtcdTarget desired, int index) =>
+        public static MemberInputs Create(EtcdTarget desired, int memberIndex) =>
             new(
                 desired.Cluster,
                 desired.Owner,
@@ -92,8 +92,8 @@ public sealed record EtcdHashes(
                 desired.Transport.TrustBundle,
                 desired.Transport.Clients,
                 desired.Transport.HasPeerCertificates,
-                desired.Transport.IsEncrypted(index),
-                index
+                desired.Transport.IsEncrypted(memberIndex),
+                memberIndex
             );
 
         /// <summary>

@@ -6,14 +6,19 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    public static V1ConfigMap RenderNewClusterBoot(EtcdTarget desired, int index, string incarnation) =>
-        RenderBootConfigMap(desired, index, "new", FormatSingleMemberList(desired, index), incarnation);
+    public static V1ConfigMap RenderNewClusterBoot(EtcdTarget desired, int memberIndex, string incarnation) =>
+        RenderBootConfigMap(desired, memberIndex, "new", FormatSingleMemberList(desired, memberIndex), incarnation);
 
     /// <summary>
     /// Renders the boot ConfigMap for a learner's first start. <c>ETCD_INITIAL_CLUSTER</c> must exactly match the member list that
     /// MemberAdd returned, including the new member. Otherwise, etcd exits with "member count is unequal".
     /// </summary>
-    public static V1ConfigMap RenderJoiningBoot(EtcdTarget desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
+    public static V1ConfigMap RenderJoiningBoot(
+        EtcdTarget desired,
+        int memberIndex,
+        ImmutableArray<MemberEntry> members,
+        string incarnation
+    )
     {
         var names = new EtcdNames(desired.Cluster);
         var sortedMembers = members
@@ -26,7 +31,7 @@ public static partial class EtcdRendering
             peers.AddRange(member.PeerUrl.Split(',').Select(url => $"{memberName}={url}"));
         }
 
-        return RenderBootConfigMap(desired, index, "existing", initialCluster: string.Join(',', peers), incarnation);
+        return RenderBootConfigMap(desired, memberIndex, "existing", initialCluster: string.Join(',', peers), incarnation);
     }
 
     /// <summary>A member that has not started has no name in etcd's member list, so its name is derived from its peer URL.</summary>
@@ -55,12 +60,12 @@ public static partial class EtcdRendering
     /// lost its data would rejoin under its old ID with no memory of its Raft votes. Likewise, a first member that lost its data would
     /// create a new, empty cluster and acknowledge writes.
     /// </summary>
-    public static V1ConfigMap RenderSealedBoot(EtcdTarget desired, int index, string incarnation) =>
-        RenderBootConfigMap(desired, index, "existing", FormatSingleMemberList(desired, index), incarnation);
+    public static V1ConfigMap RenderSealedBoot(EtcdTarget desired, int memberIndex, string incarnation) =>
+        RenderBootConfigMap(desired, memberIndex, "existing", FormatSingleMemberList(desired, memberIndex), incarnation);
 
     private static V1ConfigMap RenderBootConfigMap(
         EtcdTarget desired,
-        int index,
+        int memberIndex,
         string initialClusterState,
         string initialCluster,
         string incarnation
@@ -70,7 +75,11 @@ public static partial class EtcdRendering
             {
                 ApiVersion = "v1",
                 Kind = "ConfigMap",
-                Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).GetBootName(index), GetMemberLabels(desired, index)),
+                Metadata = RenderMetadata(
+                    desired,
+                    new EtcdNames(desired.Cluster).GetBootName(memberIndex),
+                    GetMemberLabels(desired, memberIndex)
+                ),
                 Data = new Dictionary<string, string>
                 {
                     [EtcdBoot.InitialClusterKey] = initialCluster,
@@ -80,6 +89,6 @@ public static partial class EtcdRendering
             }
         );
 
-    private static string FormatSingleMemberList(EtcdTarget desired, int index) =>
-        EtcdBoot.FormatSingleMember(new EtcdNames(desired.Cluster), index, desired.Transport.IsEncrypted(index));
+    private static string FormatSingleMemberList(EtcdTarget desired, int memberIndex) =>
+        EtcdBoot.FormatSingleMember(new EtcdNames(desired.Cluster), memberIndex, desired.Transport.IsEncrypted(memberIndex));
 }

@@ -19,7 +19,7 @@ public static partial class EtcdRendering
     /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
     /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
-    internal static LeafRequest CreateMemberCertificateRequest(EtcdTarget desired, int index)
+    internal static LeafRequest CreateMemberCertificateRequest(EtcdTarget desired, int memberIndex)
     {
         var names = new EtcdNames(desired.Cluster);
         var tls = desired.Spec.Tls ?? new EtcdTls();
@@ -30,7 +30,7 @@ public static partial class EtcdRendering
             // presents this certificate to its own member, and etcd would apply a name to requests that have no Accept header.
             CommonName: "",
             [
-                .. ListHostNames(desired, index),
+                .. ListHostNames(desired, memberIndex),
                 names.ClientService,
                 clientServiceHost,
                 .. QualifyHostName(desired, $"{clientServiceHost}.svc"),
@@ -43,8 +43,8 @@ public static partial class EtcdRendering
         {
             OptionalNames =
             [
-                $"{names.GetPodName(index)}.{names.PeerService}",
-                $"{names.GetPodName(index)}.{peerServiceHost}",
+                $"{names.GetPodName(memberIndex)}.{names.PeerService}",
+                $"{names.GetPodName(memberIndex)}.{peerServiceHost}",
                 names.PeerService,
                 peerServiceHost,
                 $"{peerServiceHost}.svc",
@@ -56,13 +56,13 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Returns the host names that every member certificate must cover, including externally issued certificates.</summary>
-    internal static ImmutableArray<string> ListHostNames(EtcdTarget desired, int index)
+    internal static ImmutableArray<string> ListHostNames(EtcdTarget desired, int memberIndex)
     {
         var names = new EtcdNames(desired.Cluster);
         return
         [
-            names.GetPodHost(index),
-            .. QualifyHostName(desired, names.GetPodHost(index)),
+            names.GetPodHost(memberIndex),
+            .. QualifyHostName(desired, names.GetPodHost(memberIndex)),
             $"{names.ClientService}.{desired.Cluster.Namespace}.svc",
         ];
     }
@@ -107,20 +107,20 @@ public static partial class EtcdRendering
     /// <param name="previousCa">
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
-    /// <param name="rotation">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
+    /// <param name="rotationToken">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
     internal static V1Secret RenderAuthoritySecret(
         EtcdTarget desired,
         KeyPair keyPair,
         string trustBundle,
         KeyPair? previousCa,
-        string? rotation
+        string? rotationToken
     )
     {
         var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, GetClusterLabels(desired));
         secret.Data = CertificateSecret.CreateData(keyPair, trustBundle, previousCa);
-        if (rotation is not null)
+        if (rotationToken is not null)
         {
-            secret.Metadata.Annotations[EtcdNames.RotationAnnotation] = rotation;
+            secret.Metadata.Annotations[EtcdNames.RotationAnnotation] = rotationToken;
         }
 
         return secret;

@@ -58,5 +58,7 @@ public static partial class EtcdRendering
     /// Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="GetSchedulableLabels"/>).
     /// </summary>
     private static V1NetworkPolicyPeer[] ListSnapshotPeers(EtcdTarget desired) =>
-        MayOmitClusterLabel(desired) ? [SelectPods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
+        AntiAffinityRemovesClusterLabel(desired)
+            ? [SelectPods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })]
+            : [];
 }

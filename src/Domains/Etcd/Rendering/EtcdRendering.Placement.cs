@@ -55,13 +55,13 @@ public static partial class EtcdRendering
     private static Dictionary<string, string> GetSchedulableLabels(EtcdTarget desired, string podName, ToolPodContext context)
     {
         var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListAntiAffinitySelectors(pod.Spec, desired.Cluster.Namespace));
-        var needsClusterLabel = desired.Spec.Clients is not null && !MayOmitClusterLabel(desired);
+        var needsClusterLabel = desired.Spec.Clients is not null && !AntiAffinityRemovesClusterLabel(desired);
         var requiredKey = needsClusterLabel ? ObjectLabels.Cluster : null;
         return EtcdLabels.OmitLabelsToAvoidSelectors(GetToolPodLabels(desired, podName), selectors, requiredKey);
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
-    private static bool MayOmitClusterLabel(EtcdTarget desired)
+    private static bool AntiAffinityRemovesClusterLabel(EtcdTarget desired)
     {
         var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
         var partialPods = desired.Spec.Pods.ListPartialPods();

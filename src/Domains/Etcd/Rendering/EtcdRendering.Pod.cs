@@ -18,9 +18,9 @@ public static partial class EtcdRendering
 
     private const string DataMount = "/var/lib/etcd";
 
-    private static V1PodSpec RenderPodSpec(EtcdTarget desired, EtcdNames names, int index)
+    private static V1PodSpec RenderPodSpec(EtcdTarget desired, EtcdNames names, int memberIndex)
     {
-        var pod = RenderRequestedPodSpec(desired, names, index);
+        var pod = RenderRequestedPodSpec(desired, names, memberIndex);
         if (desired.Defaults.HasZonePlacement)
         {
             ExcludeToolPodsFromPlacementRules(desired, pod);
@@ -31,10 +31,10 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Renders the pod with the manifest's pod settings and pod template.</summary>
-    private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int index) =>
-        desired.Spec.Pods.ApplyTo(RenderDefaultPodSpec(desired, names, index));
+    private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int memberIndex) =>
+        desired.Spec.Pods.ApplyTo(RenderDefaultPodSpec(desired, names, memberIndex));
 
-    private static V1PodSpec RenderDefaultPodSpec(EtcdTarget desired, EtcdNames names, int index) =>
+    private static V1PodSpec RenderDefaultPodSpec(EtcdTarget desired, EtcdNames names, int memberIndex) =>
         new()
         {
             AutomountServiceAccountToken = false,
@@ -49,14 +49,14 @@ public static partial class EtcdRendering
                 SeccompProfile = new V1SeccompProfile { Type = "RuntimeDefault" },
             },
             Affinity = PodPlacement.RenderAntiAffinity(GetClusterSelector(desired)),
-            Containers = [RenderContainer(desired, names, index)],
-            Volumes = RenderVolumesIfAny(desired, names, index),
+            Containers = [RenderContainer(desired, names, memberIndex)],
+            Volumes = RenderVolumesIfAny(desired, names, memberIndex),
         };
 
     /// <summary>Returns null if the platform assigns the IDs. OpenShift rejects any ID outside the range of the namespace.</summary>
     private static long? GetUserId(EtcdTarget desired) => desired.Defaults.AssignsUserIds ? NonRootId : null;
 
-    private static List<V1Volume>? RenderVolumesIfAny(EtcdTarget desired, EtcdNames names, int index)
+    private static List<V1Volume>? RenderVolumesIfAny(EtcdTarget desired, EtcdNames names, int memberIndex)
     {
         var volumes = new List<V1Volume>();
         if (desired.Spec.Storage is MemberStorage.Ephemeral)
@@ -66,7 +66,7 @@ public static partial class EtcdRendering
 
         if (HasCertificates(desired))
         {
-            volumes.Add(RenderCertificateVolume(names.GetMemberSecretName(index)));
+            volumes.Add(RenderCertificateVolume(names.GetMemberSecretName(memberIndex)));
         }
 
         return volumes.Count > 0 ? volumes : null;
@@ -74,15 +74,15 @@ public static partial class EtcdRendering
 
     private static string GetBinaryFolder(EtcdTarget desired) => (desired.Spec.ImageDetails ?? EtcdImage.Official).BinaryDirectory;
 
-    private static V1Container RenderContainer(EtcdTarget desired, EtcdNames names, int index) =>
+    private static V1Container RenderContainer(EtcdTarget desired, EtcdNames names, int memberIndex) =>
         new()
         {
             Name = EtcdContainer,
             Image = desired.Spec.Image,
             Command = [$"{GetBinaryFolder(desired)}/etcd"],
-            Args = ListArguments(desired, names, index),
+            Args = ListArguments(desired, names, memberIndex),
             Env = desired.Transport.Clients == TlsMode.Disabled ? null : EtcdctlTlsVariables,
-            EnvFrom = [new V1EnvFromSource { ConfigMapRef = new V1ConfigMapEnvSource { Name = names.GetBootName(index) } }],
+            EnvFrom = [new V1EnvFromSource { ConfigMapRef = new V1ConfigMapEnvSource { Name = names.GetBootName(memberIndex) } }],
             Ports =
             [
                 RenderContainerPort("client", EtcdNames.ClientPort),
@@ -109,7 +109,7 @@ public static partial class EtcdRendering
     /// <c>--snapshot-count</c> is always set, because its default differs between etcd versions. The data directory is a subdirectory of
     /// the volume, because etcd requires mode 0700 and the volume's root may contain lost+found.
     /// </summary>
-    private static string[] ListArguments(EtcdTarget desired, EtcdNames names, int index)
+    private static string[] ListArguments(EtcdTarget desired, EtcdNames names, int memberIndex)
     {
         var spec = desired.Spec;
         var transport = desired.Transport;
@@ -119,13 +119,13 @@ public static partial class EtcdRendering
             : [];
         return
         [
-            $"--name={names.GetMemberName(index)}",
+            $"--name={names.GetMemberName(memberIndex)}",
             $"--data-dir={DataMount}/data",
-            $"--listen-peer-urls={GetListenUrl(EtcdNames.PeerPort, transport.IsEncrypted(index))}",
+            $"--listen-peer-urls={GetListenUrl(EtcdNames.PeerPort, transport.IsEncrypted(memberIndex))}",
             $"{EtcdPod.ListenClients}={GetClientListenUrls(transport.Clients)}",
             $"--listen-metrics-urls={GetListenUrl(EtcdNames.MetricsPort)}",
-            $"--initial-advertise-peer-urls={names.GetPeerUrl(index, transport.IsEncrypted(index))}",
-            $"--advertise-client-urls={names.GetClientUrl(index, transport.Clients == TlsMode.Required)}",
+            $"--initial-advertise-peer-urls={names.GetPeerUrl(memberIndex, transport.IsEncrypted(memberIndex))}",
+            $"--advertise-client-urls={names.GetClientUrl(memberIndex, transport.Clients == TlsMode.Required)}",
             string.Create(CultureInfo.InvariantCulture, $"--snapshot-count={snapshotCount}"),
             "--logger=zap",
             .. quotaFlags,
@@ -142,13 +142,13 @@ public static partial class EtcdRendering
         mode switch
         {
             TlsMode.Disabled => GetListenUrl(EtcdNames.ClientPort),
-            TlsMode.Required => GetListenUrl(EtcdNames.ClientPort, encrypted: true),
-            _ => $"{GetListenUrl(EtcdNames.ClientPort)},{GetListenUrl(EtcdNames.ClientPort, encrypted: true)}",
+            TlsMode.Required => GetListenUrl(EtcdNames.ClientPort, usesTls: true),
+            _ => $"{GetListenUrl(EtcdNames.ClientPort)},{GetListenUrl(EtcdNames.ClientPort, usesTls: true)}",
         };
 
-    private static string GetListenUrl(int port, bool encrypted = false)
+    private static string GetListenUrl(int port, bool usesTls = false)
     {
-        var scheme = encrypted ? "https" : "http";
+        var scheme = usesTls ? "https" : "http";
         return string.Create(CultureInfo.InvariantCulture, $"{scheme}://0.0.0.0:{port}");
     }
 

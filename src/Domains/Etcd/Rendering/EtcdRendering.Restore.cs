@@ -35,13 +35,17 @@ public static partial class EtcdRendering
     /// Renders the PVC for the first member of a restored cluster. The PVC is identical to the one that the member's StatefulSet would
     /// create.
     /// </summary>
-    public static V1PersistentVolumeClaim RenderRestoredClaim(EtcdTarget desired, int index)
+    public static V1PersistentVolumeClaim RenderRestoredClaim(EtcdTarget desired, int memberIndex)
     {
         var storage =
             desired.Spec.Storage as MemberStorage.Persistent
             ?? throw new InvalidOperationException($"{desired.Cluster}: cannot restore a snapshot without persistent storage");
-        var claim = RenderClaimTemplate(desired, index, storage);
-        claim.Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).GetClaimName(index), GetMemberLabels(desired, index));
+        var claim = RenderClaimTemplate(desired, memberIndex, storage);
+        claim.Metadata = RenderMetadata(
+            desired,
+            new EtcdNames(desired.Cluster).GetClaimName(memberIndex),
+            GetMemberLabels(desired, memberIndex)
+        );
         return claim;
     }
 
@@ -57,23 +61,23 @@ public static partial class EtcdRendering
     /// </param>
     public static V1Pod RenderRestorePod(
         EtcdTarget desired,
-        int index,
+        int memberIndex,
         string incarnation,
-        EtcdRestore source,
+        EtcdRestore restore,
         string? operatorImage = null,
         ToolPodContext? context = null
     )
     {
         context ??= ToolPodContext.Empty;
         var names = new EtcdNames(desired.Cluster);
-        var downloadsFromStore = operatorImage is not null && source.Store is not null;
-        var isSnapshotOnClaim = !downloadsFromStore && source.Etcd is null;
-        var snapshotFileName = isSnapshotOnClaim ? source.File : "fetched.db";
+        var downloadsFromStore = operatorImage is not null && restore.Store is not null;
+        var isSnapshotOnClaim = !downloadsFromStore && restore.Etcd is null;
+        var snapshotFileName = isSnapshotOnClaim ? restore.File : "fetched.db";
         var snapshotPath = $"{SnapshotsMount}/{snapshotFileName}";
 
-        var volumes = RenderRestoreVolumes(names, index, source, isSnapshotOnClaim);
-        var sequentialContainers = RenderFetchContainers(desired, source, snapshotPath, operatorImage);
-        sequentialContainers.AddRange(RenderRestoreContainers(desired, index, incarnation, snapshotPath, operatorImage));
+        var volumes = RenderRestoreVolumes(names, memberIndex, restore, isSnapshotOnClaim);
+        var sequentialContainers = RenderFetchContainers(desired, restore, snapshotPath, operatorImage);
+        sequentialContainers.AddRange(RenderRestoreContainers(desired, memberIndex, incarnation, snapshotPath, operatorImage));
 
         V1Container[] finalContainers = [];
         var requiresClientCertificates = desired.Spec.Tls is { Clients: TlsMode.Required };
@@ -81,10 +85,10 @@ public static partial class EtcdRendering
         {
             volumes.Add(RenderLoopbackKeysVolume());
             sequentialContainers.Add(RenderLoopbackKeysContainer(operatorImage));
-            finalContainers = [RenderRestoredServer(desired, index), RenderDisableAuthContainer(operatorImage)];
+            finalContainers = [RenderRestoredServer(desired, memberIndex), RenderDisableAuthContainer(operatorImage)];
         }
 
-        var pod = RenderToolPod(desired, names.RestorePod, index, [.. sequentialContainers], finalContainers, volumes, context);
+        var pod = RenderToolPod(desired, names.RestorePod, memberIndex, [.. sequentialContainers], finalContainers, volumes, context);
 
         // A request in the manifest takes precedence, because the user may know the size of the snapshot.
         var hasStorageRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) ?? false;
@@ -94,19 +98,19 @@ public static partial class EtcdRendering
             pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
         }
 
-        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = GetRestoreKey(desired.Cluster, index, source);
+        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = GetRestoreKey(desired.Cluster, memberIndex, restore);
         pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = desired.Spec.Image;
         pod.Metadata.Annotations[SnapshotLive.CommitAnnotation] = desired.Source.Commit;
         return pod;
     }
 
-    private static List<V1Volume> RenderRestoreVolumes(EtcdNames names, int index, EtcdRestore source, bool isSnapshotOnClaim)
+    private static List<V1Volume> RenderRestoreVolumes(EtcdNames names, int memberIndex, EtcdRestore restore, bool isSnapshotOnClaim)
     {
         var snapshotVolume = isSnapshotOnClaim
-            ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
+            ? RenderClaimVolume("snapshots", restore.Claim ?? names.SnapshotClaim)
             : new V1Volume { Name = "snapshots", EmptyDir = new() };
-        List<V1Volume> volumes = [snapshotVolume, RenderClaimVolume(DataVolume, names.GetClaimName(index))];
-        if (source.Etcd is { Secret: { } secretName })
+        List<V1Volume> volumes = [snapshotVolume, RenderClaimVolume(DataVolume, names.GetClaimName(memberIndex))];
+        if (restore.Etcd is { Secret: { } secretName })
         {
             volumes.Add(RenderSecretVolume(secretName));
         }
@@ -116,19 +120,19 @@ public static partial class EtcdRendering
 
     private static List<V1Container> RenderFetchContainers(
         EtcdTarget desired,
-        EtcdRestore source,
+        EtcdRestore restore,
         string snapshotPath,
         string? operatorImage
     )
     {
         List<V1Container> containers = [];
-        if (operatorImage is not null && source.Store is { } store)
+        if (operatorImage is not null && restore.Store is { } store)
         {
-            string[] fetchArguments = ["fetch-snapshot", source.File, snapshotPath];
+            string[] fetchArguments = ["fetch-snapshot", restore.File, snapshotPath];
             containers.Add(ToolPods.RenderOperatorTool("fetch", operatorImage, store, fetchArguments, MountSnapshots()));
         }
 
-        if (source.Etcd is { } externalEtcd)
+        if (restore.Etcd is { } externalEtcd)
         {
             containers.Add(RenderCopyContainer(desired, externalEtcd, snapshotPath));
         }
@@ -148,7 +152,7 @@ public static partial class EtcdRendering
 
     private static V1Container[] RenderRestoreContainers(
         EtcdTarget desired,
-        int index,
+        int memberIndex,
         string incarnation,
         string snapshotPath,
         string? operatorImage
@@ -170,10 +174,10 @@ public static partial class EtcdRendering
             "restore",
             snapshotPath,
             $"--data-dir={DataMount}/data",
-            $"--name={names.GetMemberName(index)}",
-            $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
+            $"--name={names.GetMemberName(memberIndex)}",
+            $"--initial-cluster={EtcdBoot.FormatSingleMember(names, memberIndex, IsSeedEncrypted(desired))}",
             $"--initial-cluster-token={incarnation}",
-            $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
+            $"--initial-advertise-peer-urls={names.GetPeerUrl(memberIndex, IsSeedEncrypted(desired))}",
             .. revisionFlags,
         ];
         var statusContainer = RenderToolContainer("status", image, [snapshotToolPath, "snapshot", "status", snapshotPath], snapshotMount);
@@ -184,13 +188,13 @@ public static partial class EtcdRendering
 
     private static V1VolumeMount MountKeys() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
-    private static V1Container RenderRestoredServer(EtcdTarget desired, int index) =>
+    private static V1Container RenderRestoredServer(EtcdTarget desired, int memberIndex) =>
         RenderToolContainer(
             SnapshotLive.ServingContainer,
             desired.Spec.Image,
             [
                 $"{GetBinaryFolder(desired)}/etcd",
-                $"--name={new EtcdNames(desired.Cluster).GetMemberName(index)}",
+                $"--name={new EtcdNames(desired.Cluster).GetMemberName(memberIndex)}",
                 $"--data-dir={DataMount}/data",
                 $"--listen-client-urls={LoopbackUrl}",
                 $"--advertise-client-urls={LoopbackUrl}",
@@ -222,9 +226,9 @@ public static partial class EtcdRendering
         return RenderToolContainer("copy", desired.Spec.Image, saveCommand, mounts);
     }
 
-    public static string GetRestoreKey(ClusterKey cluster, int index, EtcdRestore source)
+    public static string GetRestoreKey(ClusterKey cluster, int memberIndex, EtcdRestore restore)
     {
         var names = new EtcdNames(cluster);
-        return $"{source.GetStableKey(names.SnapshotClaim)} to {names.GetClaimName(index)}";
+        return $"{restore.GetStableKey(names.SnapshotClaim)} to {names.GetClaimName(memberIndex)}";
     }
 }

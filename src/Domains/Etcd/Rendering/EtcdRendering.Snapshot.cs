@@ -25,7 +25,7 @@ public static partial class EtcdRendering
         }
 
         var names = new EtcdNames(desired.Cluster);
-        var claim = RenderClaimTemplate(desired, index: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
+        var claim = RenderClaimTemplate(desired, memberIndex: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
         claim.Metadata = RenderMetadata(desired, names.SnapshotClaim, GetToolLabels(desired, names.SnapshotPod));
         return claim;
     }
@@ -44,9 +44,9 @@ public static partial class EtcdRendering
     /// </summary>
     /// <param name="logicalName">The logical name of the snapshot, which describes why the snapshot is taken.</param>
     /// <param name="storedFile">The name of the snapshot file on the PVC.</param>
-    /// <param name="index">The index of the member to take the snapshot from.</param>
+    /// <param name="memberIndex">The index of the member to take the snapshot from.</param>
     /// <param name="version">The etcd version of the member to take the snapshot from.</param>
-    /// <param name="encrypted">True if the pod connects to the member over TLS with the operator's certificate.</param>
+    /// <param name="usesTls">True if the pod connects to the member over TLS with the operator's certificate.</param>
     /// <param name="verifier">
     /// The verification settings, or null if the operator's image is unknown. If null, the pod restores the snapshot but does not start a
     /// temporary etcd server.
@@ -55,10 +55,10 @@ public static partial class EtcdRendering
         EtcdTarget desired,
         string logicalName,
         string storedFile,
-        int index,
+        int memberIndex,
         EtcdVersion version,
         string image,
-        bool encrypted = false,
+        bool usesTls = false,
         SnapshotVerifierSettings? verifier = null,
         ToolPodContext? context = null
     )
@@ -72,8 +72,8 @@ public static partial class EtcdRendering
         var snapshotToolPath = GetSnapshotToolPath(desired, toolImage, version);
         var scratchMount = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
         V1VolumeMount[] mounts = [MountSnapshots(), scratchMount];
-        V1VolumeMount[] saveMounts = encrypted ? [.. mounts, MountCertificates()] : mounts;
-        var saveCommand = RenderSaveCommand(desired, names.GetClientUrl(index, encrypted), usesTls: encrypted, snapshotPath);
+        V1VolumeMount[] saveMounts = usesTls ? [.. mounts, MountCertificates()] : mounts;
+        var saveCommand = RenderSaveCommand(desired, names.GetClientUrl(memberIndex, usesTls), usesTls: usesTls, snapshotPath);
         string[] restoreCommand = [snapshotToolPath, "snapshot", "restore", snapshotPath, $"--data-dir={RestoredFolder}"];
         V1Container[] sequentialContainers =
         [
@@ -89,11 +89,11 @@ public static partial class EtcdRendering
             RenderClaimVolume("snapshots", names.SnapshotClaim),
             new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
         ];
-        if (encrypted)
+        if (usesTls)
         {
             volumes.Add(RenderOperatorTlsVolume(names));
         }
-        var pod = RenderToolPod(desired, names.SnapshotPod, index, sequentialContainers, finalContainers, volumes, context);
+        var pod = RenderToolPod(desired, names.SnapshotPod, memberIndex, sequentialContainers, finalContainers, volumes, context);
         if (context.DatabaseBytes is { } databaseBytes)
         {
             // The database can grow until the pod starts.

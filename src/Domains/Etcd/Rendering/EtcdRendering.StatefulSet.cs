@@ -16,12 +16,12 @@ public static partial class EtcdRendering
     /// its own spec. Kubernetes still recreates pods while the operator is down. The OnDelete update strategy ensures that a template
     /// change does not restart the pod until the operator decides to.
     /// </summary>
-    public static V1StatefulSet RenderStatefulSet(EtcdTarget desired, int index, bool voter)
+    public static V1StatefulSet RenderStatefulSet(EtcdTarget desired, int memberIndex, bool isVoter)
     {
-        var statefulSet = RenderUnhashedStatefulSet(desired, index);
+        var statefulSet = RenderUnhashedStatefulSet(desired, memberIndex);
         var specHash = HashStatefulSet(desired, statefulSet);
-        var settingsHash = HashMemberSettings(desired, index);
-        if (voter)
+        var settingsHash = HashMemberSettings(desired, memberIndex);
+        if (isVoter)
         {
             statefulSet.Spec.Template.Metadata.Labels[ObjectLabels.Role] = EtcdNames.VoterRole;
         }
@@ -29,7 +29,9 @@ public static partial class EtcdRendering
         statefulSet.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = specHash;
         statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = settingsHash;
         var manifestAnnotations = ParseMap(desired.Spec.Pods.Annotations);
-        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(PruneProtection.AddTo(manifestAnnotations))
+        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(
+            PruneProtection.WithProtectionAnnotations(manifestAnnotations)
+        )
         {
             [ObjectLabels.SpecHashAnnotation] = specHash,
             [ObjectLabels.DesiredHashAnnotation] = settingsHash,
@@ -43,14 +45,14 @@ public static partial class EtcdRendering
         return statefulSet;
     }
 
-    private static V1StatefulSet RenderUnhashedStatefulSet(EtcdTarget desired, int index)
+    private static V1StatefulSet RenderUnhashedStatefulSet(EtcdTarget desired, int memberIndex)
     {
         var names = new EtcdNames(desired.Cluster);
         return new()
         {
             ApiVersion = "apps/v1",
             Kind = "StatefulSet",
-            Metadata = RenderMetadata(desired, names.GetMemberName(index), GetMemberLabels(desired, index)),
+            Metadata = RenderMetadata(desired, names.GetMemberName(memberIndex), GetMemberLabels(desired, memberIndex)),
             Spec = new V1StatefulSetSpec
             {
                 Replicas = 1,
@@ -62,16 +64,16 @@ public static partial class EtcdRendering
                 {
                     MatchLabels = new Dictionary<string, string>(GetClusterSelector(desired))
                     {
-                        [ObjectLabels.Member] = names.GetMemberName(index),
+                        [ObjectLabels.Member] = names.GetMemberName(memberIndex),
                     },
                 },
                 Template = new V1PodTemplateSpec
                 {
-                    Metadata = new V1ObjectMeta { Labels = EtcdLabels.WithPodLabels(desired.Spec, GetMemberLabels(desired, index)) },
-                    Spec = RenderPodSpec(desired, names, index),
+                    Metadata = new V1ObjectMeta { Labels = EtcdLabels.WithPodLabels(desired.Spec, GetMemberLabels(desired, memberIndex)) },
+                    Spec = RenderPodSpec(desired, names, memberIndex),
                 },
                 VolumeClaimTemplates = desired.Spec.Storage is MemberStorage.Persistent persistent
-                    ? [RenderClaimTemplate(desired, index, persistent)]
+                    ? [RenderClaimTemplate(desired, memberIndex, persistent)]
                     : null,
             },
         };
@@ -79,12 +81,12 @@ public static partial class EtcdRendering
 
     private static Dictionary<string, string> ParseMap(string json) => KubernetesJson.Deserialize<Dictionary<string, string>>(json);
 
-    private static V1PersistentVolumeClaim RenderClaimTemplate(EtcdTarget desired, int index, MemberStorage.Persistent storage) =>
+    private static V1PersistentVolumeClaim RenderClaimTemplate(EtcdTarget desired, int memberIndex, MemberStorage.Persistent storage) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "PersistentVolumeClaim",
-            Metadata = new V1ObjectMeta { Name = DataVolume, Labels = GetMemberLabels(desired, index) },
+            Metadata = new V1ObjectMeta { Name = DataVolume, Labels = GetMemberLabels(desired, memberIndex) },
             Spec = new V1PersistentVolumeClaimSpec
             {
                 AccessModes = ["ReadWriteOnce"],

@@ -86,7 +86,7 @@ public static partial class EtcdRendering
     /// Renders a pod that runs the given containers in sequence. etcd images have no shell, so each command needs a separate container. The
     /// pod's final status shows whether all commands succeeded.
     /// </summary>
-    /// <param name="index">
+    /// <param name="memberIndex">
     /// The index of the member whose scheduling settings the pod inherits. Pod affinity and anti-affinity are not inherited.
     /// </param>
     /// <param name="finalContainers">
@@ -96,7 +96,7 @@ public static partial class EtcdRendering
     private static V1Pod RenderToolPod(
         EtcdTarget desired,
         string name,
-        int index,
+        int memberIndex,
         V1Container[] containers,
         V1Container[] finalContainers,
         List<V1Volume> volumes,
@@ -104,7 +104,7 @@ public static partial class EtcdRendering
     )
     {
         var metadata = RenderMetadata(desired, name, GetSchedulableLabels(desired, name, context), desired.Spec.Pods.Annotations);
-        var memberPod = RenderPodSpec(desired, new EtcdNames(desired.Cluster), index);
+        var memberPod = RenderPodSpec(desired, new EtcdNames(desired.Cluster), memberIndex);
         var etcdContainer = memberPod.Containers.First(container => container.Name == EtcdContainer);
         foreach (var toolContainer in containers.Concat(finalContainers))
         {

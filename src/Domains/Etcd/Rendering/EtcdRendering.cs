@@ -40,8 +40,8 @@ public static partial class EtcdRendering
     /// <remarks>
     /// <c>ComputeHash</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.
     /// </remarks>
-    public static string HashStatefulSet(EtcdTarget desired, int index) =>
-        HashStatefulSet(desired, RenderUnhashedStatefulSet(desired, index));
+    public static string HashStatefulSet(EtcdTarget desired, int memberIndex) =>
+        HashStatefulSet(desired, RenderUnhashedStatefulSet(desired, memberIndex));
 
     private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)
     {
@@ -62,7 +62,7 @@ public static partial class EtcdRendering
     /// During a migration to or from TLS, members can have different hashes for the same manifest. The hash includes the trust bundle. The
     /// hash excludes certificate lifetimes and subject alternative names, because changing them does not require a restart.
     /// </remarks>
-    public static string HashMemberSettings(EtcdTarget desired, int index)
+    public static string HashMemberSettings(EtcdTarget desired, int memberIndex)
     {
         var fields = JsonNode.Parse(EtcdSpecFields.Write(desired.Spec))!.AsObject();
         foreach (var name in ClusterWideFields)
@@ -73,7 +73,7 @@ public static partial class EtcdRendering
         fields.Remove("tls");
         if (desired.Transport is { TrustBundle: { } trust } transport)
         {
-            fields["tls"] = $"{transport.Clients} {transport.HasPeerCertificates} {transport.IsEncrypted(index)} {trust}";
+            fields["tls"] = $"{transport.Clients} {transport.HasPeerCertificates} {transport.IsEncrypted(memberIndex)} {trust}";
         }
 
         return Hash(CanonicalJson.Serialize(JsonSerializer.SerializeToElement(fields)));
@@ -91,8 +91,8 @@ public static partial class EtcdRendering
     private static Dictionary<string, string> GetClusterLabels(EtcdTarget desired) =>
         EtcdLabels.CreateClusterLabels(desired.Cluster.Name, desired.Owner.Label);
 
-    private static Dictionary<string, string> GetMemberLabels(EtcdTarget desired, int index) =>
-        new(GetClusterLabels(desired)) { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).GetMemberName(index) };
+    private static Dictionary<string, string> GetMemberLabels(EtcdTarget desired, int memberIndex) =>
+        new(GetClusterLabels(desired)) { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).GetMemberName(memberIndex) };
 
     /// <summary>
     /// Returns the selector for a cluster's pods. It contains only identifying labels, because a StatefulSet's selector is immutable.
@@ -119,7 +119,7 @@ public static partial class EtcdRendering
             Name = name,
             NamespaceProperty = desired.Cluster.Namespace,
             Labels = labels,
-            Annotations = PruneProtection.AddTo(allAnnotations),
+            Annotations = PruneProtection.WithProtectionAnnotations(allAnnotations),
         };
     }
 }

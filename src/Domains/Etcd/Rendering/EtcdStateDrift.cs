@@ -77,8 +77,8 @@ internal static class EtcdStateDrift
             yield return CreateMemberFact(names.GetMemberName(member.Index), git: "listed", etcd: null, Repair);
         }
 
-        var listedVoterCount = membership.Entries.Count(entry => !entry.IsLearner);
-        var unmanagedVoterCount = live.UnknownEntries.Count(entry => !entry.IsLearner) + live.ForeignVoters.Length;
+        var listedVoterCount = membership.Entries.Count(memberEntry => !memberEntry.IsLearner);
+        var unmanagedVoterCount = live.UnknownEntries.Count(memberEntry => !memberEntry.IsLearner) + live.ForeignVoters.Length;
         var managedVoterCount = listedVoterCount - unmanagedVoterCount;
         var isIdleOrScaling = record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove;
         if (managedVoterCount != effectiveTarget.Spec.Size && isIdleOrScaling)

@@ -64,7 +64,7 @@ internal static class PendingRepairs
     }
 
     /// <summary>Returns whether a NOSPACE alarm is active and the accepted quota is larger than that of a waiting member.</summary>
-    public static bool CanClearAlarm(EtcdLive live, EtcdTarget accepted)
+    public static bool CanRaisedQuotaClearNoSpaceAlarm(EtcdLive live, EtcdTarget accepted)
     {
         var waitingMembers = live.Record?.Waiting;
         if (!IsOutOfSpace(live) || waitingMembers is null)

@@ -19,15 +19,15 @@ internal static class PlacementHint
     private const int TermsPerTopology = 4;
 
     /// <summary>Adds the hint for each topology across which the pod's own rules spread it.</summary>
-    public static V1StatefulSet Add(V1StatefulSet set, IList<string> stayingMembers)
+    public static V1StatefulSet AddPreferredAntiAffinity(V1StatefulSet statefulSet, IList<string> stayingMembers)
     {
-        var pod = set.Spec.Template.Spec;
+        var pod = statefulSet.Spec.Template.Spec;
         var antiAffinityKeys = PodPlacement.ListAntiAffinityTerms(pod).Select(term => term.TopologyKey);
         var spreadKeys = (pod.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey);
         var topologyKeys = antiAffinityKeys.Union(spreadKeys).ToArray();
         if (stayingMembers.Count == 0 || topologyKeys.Length == 0)
         {
-            return set;
+            return statefulSet;
         }
 
         var selector = new V1LabelSelector
@@ -51,10 +51,10 @@ internal static class PlacementHint
         pod.Affinity.PodAntiAffinity ??= new();
         pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution =
         [
-            .. ListPreferredAntiAffinityTerms(set),
+            .. ListPreferredAntiAffinityTerms(statefulSet),
             .. terms.SelectMany(term => Enumerable.Repeat(term, TermsPerTopology)),
         ];
-        return set;
+        return statefulSet;
     }
 
     /// <summary>Adds the hint of the live StatefulSet, so that the hint does not count as drift.</summary>
@@ -65,12 +65,12 @@ internal static class PlacementHint
         var expressions = firstExtraLiveTerm?.PodAffinityTerm.LabelSelector?.MatchExpressions;
         if (expressions is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }])
         {
-            return Add(renderedSet, stayingMembers);
+            return AddPreferredAntiAffinity(renderedSet, stayingMembers);
         }
 
         return renderedSet;
     }
 
-    private static IList<V1WeightedPodAffinityTerm> ListPreferredAntiAffinityTerms(V1StatefulSet? set) =>
-        set?.Spec?.Template.Spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [];
+    private static IList<V1WeightedPodAffinityTerm> ListPreferredAntiAffinityTerms(V1StatefulSet? statefulSet) =>
+        statefulSet?.Spec?.Template.Spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [];
 }

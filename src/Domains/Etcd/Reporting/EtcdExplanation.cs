@@ -15,10 +15,11 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 /// </summary>
 public static class EtcdExplanation
 {
-    /// <param name="note">An optional caveat about the observed state.</param>
-    public static string Write(EtcdDesired desired, EtcdLive live, string? note = null) => Write(desired, live, EtcdHashes.Rendered, note);
+    /// <param name="observationCaveat">An optional caveat about the observed state.</param>
+    public static string Write(EtcdDesired desired, EtcdLive live, string? observationCaveat = null) =>
+        Write(desired, live, EtcdHashes.Rendered, observationCaveat);
 
-    internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? note = null)
+    internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? observationCaveat = null)
     {
         // Run the real planner. Capture the first step that the planner submits to the quorum safety check, and the result of that check.
         (EtcdStep Step, GateResult Result)? firstCheck = null;
@@ -37,9 +38,9 @@ public static class EtcdExplanation
         );
         text.Append("\nObserved state\n");
         AppendObservedState(text, EtcdReport.Create(desired, live, decision, note: null), live);
-        if (note is not null)
+        if (observationCaveat is not null)
         {
-            text.Append(CultureInfo.InvariantCulture, $"  {note}\n");
+            text.Append(CultureInfo.InvariantCulture, $"  {observationCaveat}\n");
         }
 
         if (firstCheck is var (checkedStep, gateResult))

@@ -5,8 +5,8 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 
 internal static class EtcdFigures
 {
-    /// <param name="leader">The leader's status. Null if the cluster has no leader or the leader does not respond.</param>
-    public static ImmutableArray<Figure> FromStatus(EndpointStatus status, EndpointStatus? leader, long quota)
+    /// <param name="leaderStatus">The leader's status. Null if the cluster has no leader or the leader does not respond.</param>
+    public static ImmutableArray<Figure> FromStatus(EndpointStatus status, EndpointStatus? leaderStatus, long quota)
     {
         var dataFigure = new Figure(
             "data",
@@ -15,12 +15,12 @@ internal static class EtcdFigures
             $"{ByteSize.Format(status.DbSizeBytes)} of {ByteSize.Format(quota)}"
         );
         var termFigure = new Figure("term", status.RaftTerm, null, status.RaftTerm.ToString(CultureInfo.InvariantCulture));
-        if (leader is null)
+        if (leaderStatus is null)
         {
             return [dataFigure, termFigure];
         }
 
-        var entriesBehindLeader = Math.Max(0, (double)leader.RaftIndex - status.AppliedIndex);
+        var entriesBehindLeader = Math.Max(0, (double)leaderStatus.RaftIndex - status.AppliedIndex);
         var lagFigure = new Figure("behind", entriesBehindLeader, null, entriesBehindLeader.ToString("0", CultureInfo.InvariantCulture));
         return [dataFigure, termFigure, lagFigure];
     }

@@ -196,7 +196,7 @@ public static class EtcdReport
             null when context.Live.Membership is null => "unknown",
             null => "none",
             { IsLearner: true } => "learner",
-            { } entry when context.Leader?.Entry?.Id == entry.Id => "leader",
+            { } memberEntry when context.Leader?.Entry?.Id == memberEntry.Id => "leader",
             _ => "voter",
         };
         var leaderStatus = status is not null && context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null;

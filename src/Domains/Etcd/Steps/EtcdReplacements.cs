@@ -42,38 +42,38 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
             return null;
         }
 
-        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, index: 0, voter: true);
-        return new(CreateNewPod(nextTarget, index: 0), currentSet);
+        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, memberIndex: 0, isVoter: true);
+        return new(CreateNewPod(nextTarget, memberIndex: 0), currentSet);
     }
 
-    private static NewPod CreateNewPod(EtcdTarget target, int index)
+    private static NewPod CreateNewPod(EtcdTarget target, int memberIndex)
     {
         var names = new EtcdNames(target.Cluster);
         return new(
-            EtcdRendering.RenderStatefulSet(target, index, voter: true),
-            IsGenerated: name => name == names.GetBootName(index) || name == names.GetMemberSecretName(index)
+            EtcdRendering.RenderStatefulSet(target, memberIndex, isVoter: true),
+            IsGenerated: name => name == names.GetBootName(memberIndex) || name == names.GetMemberSecretName(memberIndex)
         );
     }
 
-    private PodReplacement CreateRestartReplacement(int index, bool isRepair)
+    private PodReplacement CreateRestartReplacement(int memberIndex, bool isRepair)
     {
-        var member = live.Members.FirstOrDefault(candidate => candidate.Index == index);
+        var member = live.Members.FirstOrDefault(candidate => candidate.Index == memberIndex);
         var isReadyOrReachable = member is { Pod.Ready: true } or { Endpoint: EndpointLive.Reachable };
         var isWorking = member is { Pod.Terminating: false } && isReadyOrReachable;
-        var memberTarget = new MemberTarget(desired.GetEffectiveTarget(live), live, index, RenderCache.For(desired).Hashes);
+        var memberTarget = new MemberTarget(desired.GetEffectiveTarget(live), live, memberIndex, RenderCache.For(desired).Hashes);
         var restartTarget = isRepair ? memberTarget.Repaired : memberTarget.Accepted;
 
         // Two voters both belong to the quorum.
         var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
-        var replacement = CreatePodReplacement(restartTarget, index, isLastServing: voterCount <= 2);
+        var replacement = CreatePodReplacement(restartTarget, memberIndex, isLastServing: voterCount <= 2);
         return replacement with { IsRepair = !isWorking };
     }
 
-    private PodReplacement CreatePodReplacement(EtcdTarget target, int index, bool isLastServing) =>
+    private PodReplacement CreatePodReplacement(EtcdTarget target, int memberIndex, bool isLastServing) =>
         new(
             live.Cluster,
-            new EtcdNames(live.Cluster).GetPodName(index),
-            CreateNewPod(target, index),
+            new EtcdNames(live.Cluster).GetPodName(memberIndex),
+            CreateNewPod(target, memberIndex),
             RenderCache.For(desired).Hashes.Desired(target, 0),
             desired.Approvals
         )

@@ -19,7 +19,7 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 
     private EtcdStep() { }
 
-    public abstract StepDescription Describe(EtcdLive before);
+    public abstract StepDescription Describe(EtcdLive liveBefore);
 
     internal abstract Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken);
 

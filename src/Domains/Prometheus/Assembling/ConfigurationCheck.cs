@@ -32,25 +32,25 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var isBatched = jobs.Length > BatchSize;
         var unbatchedSections = isBatched ? configuration.Without("scrape_configs") : configuration;
         var configText = ShardConfiguration.RenderText(unbatchedSections, 0, input.Spec);
-        var result = await RunPromtoolAsync([configText], () => configText, cancellationToken);
+        var toolResult = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
-        if (result is ToolResult.Valid && !isBatched)
+        if (toolResult is ToolResult.Valid && !isBatched)
         {
-            return (result, monitorErrors);
+            return (toolResult, monitorErrors);
         }
 
         // Every batch includes the global section, so an error in that section would make every monitor appear invalid.
-        var isGlobalValid = result is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
+        var isGlobalValid = toolResult is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
         if (!isGlobalValid)
         {
-            return (result, monitorErrors);
+            return (toolResult, monitorErrors);
         }
 
         foreach (var batch in ListUnvalidatedJobGroups(global, jobs).Chunk(BatchSize))
         {
             var batchJobs = batch.SelectMany(group => group.Jobs).ToList();
             var batchResult = await RunPromtoolAsync(global, batchJobs, cancellationToken);
-            result = result.ChooseWorseResult(batchResult);
+            toolResult = toolResult.ChooseWorseResult(batchResult);
             if (batchResult is ToolResult.Valid)
             {
                 promtool.RecordValidParts(input.Version, batch.Select(group => group.Digest));
@@ -61,7 +61,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             }
         }
 
-        return (result, monitorErrors);
+        return (toolResult, monitorErrors);
     }
 
     /// <summary>
@@ -71,7 +71,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     private List<JobGroup> ListUnvalidatedJobGroups(ConfigNode global, ConfigNode[] jobs)
     {
         var globalText = ShardConfiguration.RenderText(new() { { "global", global } }, 0, input.Spec);
-        var settingsDigest = Digests.Combine([globalText, .. PromtoolCheck.BuildConfigurationCheckArguments(input.IsAgent)]);
+        var settingsDigest = Digests.HashParts([globalText, .. PromtoolCheck.BuildConfigurationCheckArguments(input.IsAgent)]);
         var unvalidatedGroups = new List<JobGroup>();
         foreach (var monitorJobs in jobs.GroupBy(job => JobText.Render(job).MonitorHash))
         {
@@ -107,8 +107,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             return;
         }
 
-        var result = await RunPromtoolAsync(global, monitors.SelectMany(monitor => monitor.Jobs), cancellationToken);
-        if (result is ToolResult.Valid)
+        var toolResult = await RunPromtoolAsync(global, monitors.SelectMany(monitor => monitor.Jobs), cancellationToken);
+        if (toolResult is ToolResult.Valid)
         {
             return;
         }
@@ -119,7 +119,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             await CollectMonitorErrorsByBisectionAsync(global, monitors[..middle], errorsByMonitor, cancellationToken);
             await CollectMonitorErrorsByBisectionAsync(global, monitors[middle..], errorsByMonitor, cancellationToken);
         }
-        else if (result is ToolResult.Invalid invalid)
+        else if (toolResult is ToolResult.Invalid invalid)
         {
             errorsByMonitor[monitors[0].MonitorName] = $"promtool validation failed: {invalid.Error}";
         }
@@ -141,8 +141,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         CancellationToken cancellationToken
     )
     {
-        var result = await promtool.CheckConfigurationAsync(input.Version, cacheKeyParts, renderText, input.IsAgent, cancellationToken);
-        return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, renderText()));
+        var toolResult = await promtool.CheckConfigurationAsync(input.Version, cacheKeyParts, renderText, input.IsAgent, cancellationToken);
+        return toolResult.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, renderText()));
     }
 
     private sealed record MonitorJobs(string MonitorName, ConfigNode[] Jobs);

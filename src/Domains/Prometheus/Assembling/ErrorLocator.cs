@@ -13,17 +13,17 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input, PrometheusLedger ledger)
 {
     /// <summary>Returns the result with the source of its error, or the same result if the source cannot be found.</summary>
-    public async Task<ToolResult?> AddSourceAsync(ToolResult? result, ConfigMapping? configuration, CancellationToken cancellationToken)
+    public async Task<ToolResult?> AddSourceAsync(ToolResult? toolResult, ConfigMapping? configuration, CancellationToken cancellationToken)
     {
-        var mayBeRejectedByOlderTool = result is ToolResult.NotChecked && promtool.IsToolOlder(input.Version);
-        var hasError = result is ToolResult.Invalid || mayBeRejectedByOlderTool;
+        var mayBeRejectedByOlderTool = toolResult is ToolResult.NotChecked && promtool.IsToolOlder(input.Version);
+        var hasError = toolResult is ToolResult.Invalid || mayBeRejectedByOlderTool;
         if (!hasError || configuration is null)
         {
-            return result;
+            return toolResult;
         }
 
         var parts = configuration.SelectMany(section => SplitSectionIntoParts(section.Key, section.Value)).ToList();
-        var resultWithSource = result;
+        var resultWithSource = toolResult;
         var low = 0;
         var high = parts.Count - 1;
         while (low <= high)
@@ -34,19 +34,19 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
             {
                 low = middle + 1;
             }
-            else if (prefixResult is ToolResult.Invalid invalid && result is ToolResult.Invalid)
+            else if (prefixResult is ToolResult.Invalid invalid && toolResult is ToolResult.Invalid)
             {
                 resultWithSource = new ToolResult.Invalid($"{parts[middle].Source}: {invalid.Error}");
                 high = middle - 1;
             }
-            else if (prefixResult is ToolResult.NotChecked notChecked && result is ToolResult.NotChecked)
+            else if (prefixResult is ToolResult.NotChecked notChecked && toolResult is ToolResult.NotChecked)
             {
                 resultWithSource = new ToolResult.NotChecked($"{notChecked.Reason} (in {parts[middle].Source})");
                 high = middle - 1;
             }
             else
             {
-                return result;
+                return toolResult;
             }
         }
 
@@ -104,8 +104,8 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
     {
         var configuration = parts.Aggregate(new ConfigMapping(), (prefix, part) => part.AddTo(prefix));
         var text = ShardConfiguration.RenderText(configuration, 0, input.Spec);
-        var result = await promtool.CheckConfigurationAsync(input.Version, [text], () => text, input.IsAgent, cancellationToken);
-        return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, text));
+        var toolResult = await promtool.CheckConfigurationAsync(input.Version, [text], () => text, input.IsAgent, cancellationToken);
+        return toolResult.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, text));
     }
 
     private sealed record Part(string Source, Func<ConfigMapping, ConfigMapping> AddTo);

@@ -157,7 +157,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             + assetBytes;
         var liveFileCount = live?.Confirmed?.Jobs.Length ?? 0;
         var needsJobFiles = configurationBytes > PrometheusLimits.ConfigurationBytes || liveFileCount > 0;
-        var jobs = canSplit && needsJobFiles ? RenderedJobs.GetOrCreate(input).SplitIntoFiles(allJobs, liveFileCount) : [];
+        var jobs = canSplit && needsJobFiles ? RenderedJobs.GetOrCreate(input).SplitIntoCachedFiles(allJobs, liveFileCount) : [];
         if (jobs.IsEmpty)
         {
             return (configuration, jobs, configurationBytes);
@@ -263,7 +263,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             scrapingShards = 0;
         }
 
-        var digest = Digests.Combine([
+        var digest = Digests.HashParts([
             ConfigWriter.Write(mapping),
             .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
             .. jobs.Select(file => file.Digest),

@@ -43,7 +43,7 @@ internal static class LargeMonitors
         {
             if (monitor.HasGrown)
             {
-                ledger.Reject(monitor.Name, TooLargeMessage);
+                ledger.TryReject(monitor.Name, TooLargeMessage);
             }
             else
             {

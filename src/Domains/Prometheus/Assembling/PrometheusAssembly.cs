@@ -26,19 +26,19 @@ public sealed class PrometheusAssembly(
 {
     private readonly CachedAssembly _cachedAssembly = new(promtool, referenced, cluster, time ?? TimeProvider.System);
 
-    public Task<RenderedFiles> RenderAsync(PrometheusManifest manifest, int shards, CancellationToken cancellationToken) =>
-        RenderAsync(manifest, shards, live: null, cancellationToken);
+    public Task<RenderedFiles> RenderAsync(PrometheusManifest manifest, int shardCount, CancellationToken cancellationToken) =>
+        RenderAsync(manifest, shardCount, live: null, cancellationToken);
 
-    /// <param name="shards">The number of shards that need a configuration, including retained shards that no longer scrape.</param>
+    /// <param name="shardCount">The number of shards that need a configuration, including retained shards that no longer scrape.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedFiles> RenderAsync(
         PrometheusManifest manifest,
-        int shards,
+        int shardCount,
         PrometheusLive? live,
         CancellationToken cancellationToken
     )
     {
-        var rendered = await _cachedAssembly.RenderAsync(manifest, shards, live, fallback: null, cancellationToken);
+        var rendered = await _cachedAssembly.RenderAsync(manifest, shardCount, live, fallback: null, cancellationToken);
         if (live is null)
         {
             return rendered;
@@ -61,7 +61,7 @@ public sealed class PrometheusAssembly(
             };
         }
 
-        var compatibleFiles = await RenderForRunningPodsAsync(desiredFiles, manifest, shards, live, cancellationToken);
+        var compatibleFiles = await RenderForRunningPodsAsync(desiredFiles, manifest, shardCount, live, cancellationToken);
         var areSettingsSuspect = live.HasRefusal && live.Confirmed?.Settings != desiredFiles.Settings;
         var lastKnownGoodRendering = areSettingsSuspect ? await RenderFallbackAsync(manifest, live, cancellationToken) : null;
         return rendered with
@@ -76,13 +76,13 @@ public sealed class PrometheusAssembly(
     private async Task<PrometheusFiles?> RenderForRunningPodsAsync(
         PrometheusFiles desiredFiles,
         PrometheusManifest manifest,
-        int shards,
+        int shardCount,
         PrometheusLive live,
         CancellationToken cancellationToken
     )
     {
         var files = RunningSpec.DeriveForRunningPods(manifest.Prometheus.Spec, live) is { } spec
-            ? (await _cachedAssembly.RenderAsync(WithSpec(manifest, spec), shards, live, fallback: null, cancellationToken)).Files
+            ? (await _cachedAssembly.RenderAsync(WithSpec(manifest, spec), shardCount, live, fallback: null, cancellationToken)).Files
             : desiredFiles;
         if (files is null)
         {

@@ -27,7 +27,7 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
             var errors = jobCache.GetOrComputeErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
             if (errors.Length > 0)
             {
-                ledger.Reject(name, errors);
+                ledger.TryReject(name, errors);
             }
         }
 

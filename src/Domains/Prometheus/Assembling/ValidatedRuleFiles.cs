@@ -71,20 +71,20 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
     )
     {
         var textsWithinLimit = files.Select(file => file.Text).Where(text => !IsTooLarge(text));
-        await promtool.PrecheckRulesAsync(input.Version, textsWithinLimit, Features, cancellationToken);
+        await promtool.CacheValidRulesInBatchesAsync(input.Version, textsWithinLimit, Features, cancellationToken);
         var results = await Task.WhenAll(files.Select(file => ValidateFileAsync(file.Text, cancellationToken)));
 
         var acceptedFiles = new List<RenderedRule>();
-        foreach (var (file, result) in files.Zip(results))
+        foreach (var (file, toolResult) in files.Zip(results))
         {
             // A missing promtool is reported once for the whole configuration.
-            if (result is ToolResult.NotChecked notChecked && promtool.FindToolVersion(input.Version) is not null)
+            if (toolResult is ToolResult.NotChecked notChecked && promtool.FindToolVersion(input.Version) is not null)
             {
                 ledger.IsProvisional = true;
                 ledger.AddWarnings([$"{file.ResourceName} was not validated: {notChecked.Reason}"]);
             }
 
-            var rejectionReason = (result as ToolResult.Invalid)?.Error;
+            var rejectionReason = (toolResult as ToolResult.Invalid)?.Error;
             if (rejectionReason is null && form == ResourceForm.Current)
             {
                 rejectionReason = live?.GetPostponementReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text));
@@ -96,7 +96,7 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
             }
             else
             {
-                ledger.Reject(file.ResourceName, rejectionReason);
+                ledger.TryReject(file.ResourceName, rejectionReason);
             }
         }
 
@@ -112,8 +112,10 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
             );
         }
 
-        var result = await promtool.CheckRulesAsync(input.Version, text, Features, cancellationToken);
-        return result is ToolResult.Invalid invalid ? new ToolResult.Invalid($"promtool validation failed: {invalid.Error}") : result;
+        var toolResult = await promtool.CheckRulesAsync(input.Version, text, Features, cancellationToken);
+        return toolResult is ToolResult.Invalid invalid
+            ? new ToolResult.Invalid($"promtool validation failed: {invalid.Error}")
+            : toolResult;
     }
 
     private static bool IsTooLarge(string text) => Encoding.UTF8.GetByteCount(text) > MaxBytes;

@@ -101,7 +101,10 @@ public sealed partial class BindingWriter(
         {
             var selectionResult = selectionByName[$"{kind} {ObjectKey.From(resource)}"].FirstOrDefault();
             var generation = resource.Metadata.Generation ?? 0;
-            if (WorkloadBindings.ComputeUpdate(resource.Status, prometheus, selectionResult, generation, time.GetUtcNow()) is { } bindings)
+            if (
+                WorkloadBindings.ComputeBindingsIfChanged(resource.Status, prometheus, selectionResult, generation, time.GetUtcNow()) is
+                { } bindings
+            )
             {
                 yield return new(kind, resource, bindings);
             }

@@ -22,7 +22,7 @@ public static class WorkloadBindings
     /// </summary>
     /// <param name="selection">The selection result, or null if this Prometheus does not select the resource.</param>
     /// <param name="generation">The generation of the resource that was evaluated.</param>
-    public static JsonArray? ComputeUpdate(
+    public static JsonArray? ComputeBindingsIfChanged(
         JsonObject? status,
         ClusterKey prometheus,
         SelectedObject? selection,

@@ -102,7 +102,7 @@ public sealed class PromtoolCheck : IDisposable
     /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
     /// longer than validating a typical file.
     /// </summary>
-    public async Task PrecheckRulesAsync(
+    public async Task CacheValidRulesInBatchesAsync(
         PrometheusVersion version,
         IEnumerable<string> texts,
         IEnumerable<string> features,
@@ -199,14 +199,14 @@ public sealed class PromtoolCheck : IDisposable
     public Task<ToolResult> CheckConfigurationAsync(
         PrometheusVersion version,
         IEnumerable<string> cacheKeyParts,
-        Func<string> text,
+        Func<string> renderText,
         bool isAgent,
         CancellationToken cancellationToken
     ) =>
         ValidateWithCacheAsync(
             version,
             cacheKeyParts,
-            text,
+            renderText,
             BuildConfigurationCheckArguments(isAgent),
             ConfigurationLimits,
             cancellationToken
@@ -244,7 +244,7 @@ public sealed class PromtoolCheck : IDisposable
         PrometheusVersion version,
         string[] arguments,
         params IEnumerable<string> cacheKeyParts
-    ) => (version, Digests.Combine(arguments.Concat(cacheKeyParts)));
+    ) => (version, Digests.HashParts(arguments.Concat(cacheKeyParts)));
 
     private static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
         (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
@@ -260,15 +260,15 @@ public sealed class PromtoolCheck : IDisposable
     private string GetToolPath(PrometheusVersion toolVersion) =>
         _standalonePath ?? Path.Combine(_folder, toolVersion.ToString(), "promtool");
 
-    private ToolResult CacheResult((PrometheusVersion, string) key, ToolResult result)
+    private ToolResult CacheResult((PrometheusVersion, string) key, ToolResult toolResult)
     {
         if (_cache.Count >= MaxCacheEntries)
         {
             _cache.Clear();
         }
 
-        _cache[key] = result;
-        return result;
+        _cache[key] = toolResult;
+        return toolResult;
     }
 
     private async Task<ToolResult> ValidateWithCacheAsync(
@@ -302,8 +302,8 @@ public sealed class PromtoolCheck : IDisposable
 
             var toolPath = GetToolPath(toolVersion);
             var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, [text()], arguments, limits, cancellationToken);
-            var result = InterpretResult(version, toolVersion, isDone, error);
-            return isDone ? CacheResult(key, result) : result;
+            var toolResult = InterpretResult(version, toolVersion, isDone, error);
+            return isDone ? CacheResult(key, toolResult) : toolResult;
         }
         finally
         {

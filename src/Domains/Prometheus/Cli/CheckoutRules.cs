@@ -43,7 +43,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         }
 
         var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));
-        new ManifestChanges(checkout, MonitoringKind.PrometheusRule).Report();
+        new ManifestChanges(checkout, MonitoringKind.PrometheusRule).RecordInCheckoutComparison();
         var baseFindings = checkout.Before.Manifests.Findings.ToList();
         var baseFiles = ReadBaseRuleFiles(checkout, baseFindings);
         var proposedFiles = ReadChangedRuleFiles(checkout, baseFindings);
@@ -155,8 +155,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var versionOrder = hasUnknownField ? ToolIsOlder : ToolIsSameRelease;
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
         var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
-        var result = ToolResult.Interpret("promtool", versionOrder, isDone && !needsFeature, errorWithoutPosition);
-        switch (result)
+        var toolResult = ToolResult.Interpret("promtool", versionOrder, isDone && !needsFeature, errorWithoutPosition);
+        switch (toolResult)
         {
             case ToolResult.Invalid invalid:
                 checkout.Findings.Add(CreateError(file, invalid.Error));

@@ -38,7 +38,7 @@ internal static class ExpressionCheck
         {
             var (_, version, features) = batch.First();
             var ruleTexts = batch.Select(check => RuleFile.Render(check.Rule, version));
-            await promtool.PrecheckRulesAsync(version, ruleTexts, features, cancellationToken);
+            await promtool.CacheValidRulesInBatchesAsync(version, ruleTexts, features, cancellationToken);
         }
 
         var findings = ImmutableArray.CreateBuilder<Finding>();

@@ -22,7 +22,7 @@ internal sealed class PlainRuleFile(FindingList findings)
 
     /// <param name="reportedFindings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
     /// <returns>Null if the document has errors.</returns>
-    public static RuleFileText? Read(YamlNode root, List<Finding> reportedFindings)
+    public static RuleFileText? ValidateAndRead(YamlNode root, List<Finding> reportedFindings)
     {
         var findings = new FindingList();
         new PlainRuleFile(findings).ValidateDocument(root);

@@ -104,7 +104,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
             return [];
         }
 
-        if (PlainRuleFile.Read(root, documentFindings) is not { } file)
+        if (PlainRuleFile.ValidateAndRead(root, documentFindings) is not { } file)
         {
             return [];
         }

@@ -33,7 +33,7 @@ internal sealed class SelectionExplainer : IManifestExplainer, IOfflineAlertSour
     {
         using var check = new PromtoolCheck(parseResult.GetRequiredValue(_promtool));
         var assembly = new PrometheusAssembly(check, referenced: null);
-        var rendered = await assembly.RenderAsync((PrometheusManifest)manifest, shards: 1, live: null, cancellationToken);
+        var rendered = await assembly.RenderAsync((PrometheusManifest)manifest, shardCount: 1, live: null, cancellationToken);
         return new(string.Join('\n', SelectionExplanation.FormatLines(rendered)), rendered.Files is not null);
     }
 }

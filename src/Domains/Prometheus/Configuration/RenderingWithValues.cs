@@ -42,7 +42,7 @@ internal sealed record RenderingWithValues(
     {
         ImmutableArray<Fragment> fragments =
         [
-            .. RenderingInput.FragmentFields.Select(field => Fragment.Read(input, field)).OfType<Fragment>(),
+            .. RenderingInput.FragmentFields.Select(field => Fragment.FromFieldIfSet(input, field)).OfType<Fragment>(),
         ];
         var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Placeholders });
         ImmutableArray<ValueUse> configUses =
@@ -73,7 +73,7 @@ internal sealed record RenderingWithValues(
         foreach (var monitorName in referringMonitorNames)
         {
             var missingReferences = missingValuesByMonitor[monitorName].Select(missingValue => missingValue.Reference);
-            ledger.RecordReferences(monitorName, CombineMissingReferences(missingReferences));
+            ledger.TrackReferencesAndRejectIfMissing(monitorName, CombineMissingReferences(missingReferences));
         }
 
         var missingValuesWithoutMonitor = missingValuesByMonitor[null];
@@ -102,7 +102,7 @@ internal sealed record RenderingWithValues(
             .Where(resource => !referringMonitorNames.Contains(resource.Name));
         foreach (var resource in resourcesWithoutReferences)
         {
-            ledger.RecordReferences(resource.Name, missingReference: null);
+            ledger.TrackReferencesAndRejectIfMissing(resource.Name, missingReference: null);
         }
     }
 
@@ -340,7 +340,7 @@ internal sealed record RenderingWithValues(
     /// <summary>A configuration fragment that is stored in a Secret in the native Prometheus format.</summary>
     private sealed record Fragment(ValueUse Use, bool IsOptional)
     {
-        public static Fragment? Read(RenderingInput input, string field)
+        public static Fragment? FromFieldIfSet(RenderingInput input, string field)
         {
             var selector = input.Spec[field];
             if (!selector.Exists)

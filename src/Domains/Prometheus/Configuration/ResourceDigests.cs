@@ -16,7 +16,7 @@ internal static class ResourceDigests
 
     public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Cache.GetValue(files, ComputeDigests);
 
-    public static string ComputeRuleDigest(string text) => Digests.Combine([text]);
+    public static string ComputeRuleDigest(string text) => Digests.HashParts([text]);
 
     private static ImmutableSortedDictionary<string, string> ComputeDigests(PrometheusFiles files)
     {
@@ -32,7 +32,7 @@ internal static class ResourceDigests
     }
 
     private static string ComputeDigest(IEnumerable<ConfigMapping> sections, IEnumerable<KeyValuePair<string, string>> assets) =>
-        Digests.Combine([.. sections.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
+        Digests.HashParts([.. sections.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
 
     /// <summary>
     /// Returns the digest of the settings that come from the Prometheus resource itself. The digest does not cover the lists of rule files

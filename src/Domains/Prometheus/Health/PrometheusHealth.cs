@@ -39,17 +39,17 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, PrometheusLive live, CancellationToken cancellationToken)
     {
         live = await _observer.ObserveAsync(live, cancellationToken);
-        var causesByMonitor = await _diagnoses.FindCausesAsync(desired, live, cancellationToken);
+        var causesByMonitor = await _diagnoses.RefreshCausesByMonitorAsync(desired, live, cancellationToken);
         var optionalMonitors = live
             .Rendered.Selection.Where(resource => resource.HasOptionalTargets)
             .Select(monitor => monitor.Name)
             .ToHashSet();
         var resourcesByFileName = MapFileNamesToRuleResources(live);
 
-        HealthResult AnnotateResult(HealthResult result) =>
-            result.Check == HealthCheck.Rules
-                ? AnnotateRuleProblems(result, resourcesByFileName)
-                : AnnotateMonitorProblems(result, causesByMonitor, optionalMonitors);
+        HealthResult AnnotateResult(HealthResult healthResult) =>
+            healthResult.Check == HealthCheck.Rules
+                ? AnnotateRuleProblems(healthResult, resourcesByFileName)
+                : AnnotateMonitorProblems(healthResult, causesByMonitor, optionalMonitors);
 
         ReplicaLive AnnotateReplica(ReplicaLive replica) => UpdateHealthResults(replica, AnnotateResult);
 
@@ -72,26 +72,26 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
 
     /// <summary>Only a problem of missing targets has a monitor as its key.</summary>
     private static HealthResult AnnotateMonitorProblems(
-        HealthResult result,
+        HealthResult healthResult,
         Dictionary<string, string> causesByMonitor,
         HashSet<string> optionalMonitors
     )
     {
-        var annotatedProblems = result.Problems.Select(problem =>
+        var annotatedProblems = healthResult.Problems.Select(problem =>
             problem with
             {
                 Cause = causesByMonitor.GetValueOrDefault(problem.Key),
                 IsExpected = optionalMonitors.Contains(problem.Key),
             }
         );
-        return result with { Problems = [.. annotatedProblems] };
+        return healthResult with { Problems = [.. annotatedProblems] };
     }
 
-    private static HealthResult AnnotateRuleProblems(HealthResult result, Dictionary<string, string> resourcesByFileName)
+    private static HealthResult AnnotateRuleProblems(HealthResult healthResult, Dictionary<string, string> resourcesByFileName)
     {
-        var problems = result.Problems.Select(problem => WithResourceName(problem, resourcesByFileName)).ToImmutableArray();
+        var problems = healthResult.Problems.Select(problem => WithResourceName(problem, resourcesByFileName)).ToImmutableArray();
         var failingResources = problems.Select(problem => problem.Resource ?? "");
-        return result with { Problems = problems, Working = [.. resourcesByFileName.Values.Except(failingResources)] };
+        return healthResult with { Problems = problems, Working = [.. resourcesByFileName.Values.Except(failingResources)] };
     }
 
     /// <summary>Replaces the file name that the probe has reported with the PrometheusRule from which the file was rendered.</summary>

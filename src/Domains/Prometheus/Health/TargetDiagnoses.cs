@@ -27,13 +27,15 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     private readonly ConcurrentDictionary<ClusterKey, Round> _lastRoundsByCluster = [];
 
     /// <summary>Returns the likely causes that are known, by monitor.</summary>
-    public async Task<Dictionary<string, string>> FindCausesAsync(
+    public async Task<Dictionary<string, string>> RefreshCausesByMonitorAsync(
         PrometheusDesired desired,
         PrometheusLive live,
         CancellationToken cancellationToken
     )
     {
-        var targetProblems = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(result => result.Problems);
+        var targetProblems = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(healthResult =>
+            healthResult.Problems
+        );
         var monitorsWithoutTargets = targetProblems.Select(problem => problem.Key).ToList();
         var replica = live.FindShard(0)
             ?.Replicas.FirstOrDefault(candidate => candidate.FindHealth(HealthCheck.Targets) is { IsObserved: true });

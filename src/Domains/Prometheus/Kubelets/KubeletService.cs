@@ -58,7 +58,7 @@ public sealed partial class KubeletService(
 
             try
             {
-                var syncWarning = await SyncAsync(cancellationToken);
+                var syncWarning = await SyncAndReturnWarningAsync(cancellationToken);
                 var duplicateWarning = await FindDuplicateServiceWarningAsync(cancellationToken);
                 LogNewWarnings(syncWarning, duplicateWarning);
             }
@@ -79,7 +79,7 @@ public sealed partial class KubeletService(
     }
 
     /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
-    internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
+    internal async Task<string?> SyncAndReturnWarningAsync(CancellationToken cancellationToken)
     {
         var (addresses, skippedNodes) = KubeletAddress.FromNodes(await ListNodesAsync(cancellationToken));
         if (addresses.IsEmpty)

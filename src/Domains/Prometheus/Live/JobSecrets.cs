@@ -12,7 +12,7 @@ internal static class JobSecrets
     /// <summary>
     /// Returns the scrape job files of a configuration. Returns null if any file is missing or belongs to a different configuration.
     /// </summary>
-    public static ImmutableArray<AdditionalFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> findSecret)
+    public static ImmutableArray<AdditionalFilesLive>? ReadIfComplete(V1Secret? configuration, Func<int, V1Secret?> findSecret)
     {
         if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var countText, var digest])
         {
@@ -21,7 +21,7 @@ internal static class JobSecrets
 
         var count = int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var parsedCount) ? parsedCount : 0;
         var jobs = Enumerable.Range(0, count).Select(findSecret).Select(ReadJobFile).OfType<AdditionalFilesLive>().ToImmutableArray();
-        return jobs.Length == count && Digests.Combine(jobs.Select(file => file.Digest)) == digest ? jobs : null;
+        return jobs.Length == count && Digests.HashParts(jobs.Select(file => file.Digest)) == digest ? jobs : null;
     }
 
     private static AdditionalFilesLive? ReadJobFile(V1Secret? secret) =>

@@ -73,7 +73,7 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {
         var configuration = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
-        var jobs = JobSecrets.Read(
+        var jobs = JobSecrets.ReadIfComplete(
             configuration,
             secretIndex => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, secretIndex))
         );

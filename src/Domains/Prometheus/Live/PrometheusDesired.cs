@@ -23,9 +23,13 @@ public sealed record PrometheusDesired(
     /// </summary>
     public PrometheusVersion? RunningVersion { get; init; }
 
-    public PrometheusDesired AdjustTo(PrometheusLive live) => WithMountsFor(live) with { RunningVersion = live.EffectiveVersion };
+    public PrometheusDesired AdjustTo(PrometheusLive live) =>
+        WithMountsAndNodeCountFor(live) with
+        {
+            RunningVersion = live.EffectiveVersion,
+        };
 
-    public PrometheusDesired WithMountsFor(PrometheusLive live)
+    public PrometheusDesired WithMountsAndNodeCountFor(PrometheusLive live)
     {
         var canSplitJobs = !OnEachNode && Spec["volumes"].Items.All(volume => volume["name"].Text != PrometheusLayout.JobVolume);
         return this with { Layout = PrometheusLayout.FromLive(live, canSplitJobs), Nodes = live.FindShard(0)?.Set?.Replicas ?? Nodes };
@@ -53,7 +57,7 @@ public sealed record PrometheusDesired(
     /// <summary>True if one agent runs on each node and scrapes the pods of that node.</summary>
     public override bool OnEachNode => IsAgent && Spec["mode"].Text == NodeSet.Kind;
 
-    /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithMountsFor"/>).</summary>
+    /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithMountsAndNodeCountFor"/>).</summary>
     public int Nodes { get; init; } = 1;
 
     public override int Replicas => OnEachNode ? Nodes : (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 1000);

@@ -109,7 +109,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     public override bool FitsInto(FileLayout layout) => layout.RuleMaps >= Rules.Length && layout.JobSecrets >= Jobs.Length;
 
     public static string CombineDigests(IEnumerable<string> shards, IEnumerable<string> rules) =>
-        Digests.Combine(shards.Append("rules").Concat(rules));
+        Digests.HashParts(shards.Append("rules").Concat(rules));
 
     public bool Equals(PrometheusFiles? other) => other is not null && Digest == other.Digest;
 
@@ -173,7 +173,7 @@ public static class Digests
 
     public static string HashBytes(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content))[..Length];
 
-    public static string Combine(IEnumerable<string> parts)
+    public static string HashParts(IEnumerable<string> parts)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(ChunkLength));

@@ -143,10 +143,10 @@ public sealed record PrometheusLive : ServersLive
             ? null
             : PrometheusFiles.CombineDigests(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
-    public bool HasNewShardWithoutTargets(int shards) => FindShardWithoutTargets(shards) is not null;
+    public bool HasNewShardWithoutTargets(int desiredShardCount) => FindNewShardWithoutTargets(desiredShardCount) is not null;
 
     /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
-    public int? FindShardWithoutTargets(int shards)
+    public int? FindNewShardWithoutTargets(int desiredShardCount)
     {
         var confirmedShardCount = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
         if (confirmedShardCount == 0)
@@ -154,10 +154,10 @@ public sealed record PrometheusLive : ServersLive
             return null;
         }
 
-        for (var shardIndex = confirmedShardCount; shardIndex < shards; shardIndex++)
+        for (var shardIndex = confirmedShardCount; shardIndex < desiredShardCount; shardIndex++)
         {
             var replicas = FindShard(shardIndex)?.RetainedReplicas ?? [];
-            if (!replicas.Any(replica => HasDiscoveredTargets(replica, shards)))
+            if (!replicas.Any(replica => HasDiscoveredTargets(replica, desiredShardCount)))
             {
                 return shardIndex;
             }

@@ -79,7 +79,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     /// Returns true if a PVC could belong to a replica. The name of such a PVC consists of an arbitrary template name followed by the pod
     /// name.
     /// </summary>
-    public static bool MayBeClaim(V1ObjectMeta claim)
+    public static bool MayBeReplicaClaim(V1ObjectMeta claim)
     {
         var hasPodPrefix =
             claim.Name.Contains($"-{PrometheusMode.Server.Prefix}-", StringComparison.Ordinal)

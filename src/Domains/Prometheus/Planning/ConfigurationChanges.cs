@@ -14,8 +14,8 @@ public static partial class ConfigurationChanges
     {
         var jobsBefore = ListJobNames(previous, except: desired);
         var jobsAfter = ListJobNames(desired, except: previous);
-        var rulesBefore = GetRuleFiles(previous);
-        var rulesAfter = GetRuleFiles(desired);
+        var rulesBefore = GetRuleFilesWithoutMarkers(previous);
+        var rulesAfter = GetRuleFilesWithoutMarkers(desired);
         var changedRules = rulesAfter.Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value);
         var hasChangedSettings = previous.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter);
         List<string> changes =
@@ -49,7 +49,7 @@ public static partial class ConfigurationChanges
         ];
 
     /// <summary>Returns the content of each rule file, keyed by file name. Marker files are excluded.</summary>
-    internal static SortedDictionary<string, string> GetRuleFiles(PrometheusFiles files)
+    internal static SortedDictionary<string, string> GetRuleFilesWithoutMarkers(PrometheusFiles files)
     {
         var ruleFiles = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var allFiles = files.Rules.SelectMany(map => map.Files);

@@ -56,7 +56,9 @@ internal static class ConfigurationDiff
     /// </summary>
     private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files, PrometheusFiles except)
     {
-        var changedFiles = ConfigurationChanges.GetRuleFiles(files).Except(ConfigurationChanges.GetRuleFiles(except));
+        var changedFiles = ConfigurationChanges
+            .GetRuleFilesWithoutMarkers(files)
+            .Except(ConfigurationChanges.GetRuleFilesWithoutMarkers(except));
         var textByTitle = new OrderedDictionary<string, string>();
         foreach (var (fileName, content) in changedFiles)
         {

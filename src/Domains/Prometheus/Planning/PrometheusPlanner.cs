@@ -19,8 +19,9 @@ public static class PrometheusPlanner
                 new("edit-loaded", EditRules.DecideRepublishAfterEdit),
             ],
             BeforePods = [new("unsafe-downgrade", UpgradeRules.DecideUnsafeDowngrade)],
-            DecideOutdatedRestart = context => HealthCanary.GuardRestart(context, UpgradeRules.DecideOutdatedReplicaRestart(context)),
-            AfterReplicas = [new("shares", ShardRules.DecideWaitForNewShards), new("removed-shards", ShardRules.DecideRemovedShardStop)],
+            DecideOutdatedRestart = context =>
+                HealthCanary.HoldRestartUnlessCanariesAreHealthy(context, UpgradeRules.DecideOutdatedReplicaRestart(context)),
+            AfterReplicas = [new("shares", ShardRules.DecideWaitForNewShards), new("removed-shards", ShardRules.DecideSurplusWorkloadStop)],
         },
         context =>
         {

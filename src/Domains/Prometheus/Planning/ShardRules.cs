@@ -18,7 +18,7 @@ internal static class ShardRules
             return null;
         }
 
-        if (context.Live.FindShardWithoutTargets(context.Desired.Shards) is not { } newShard)
+        if (context.Live.FindNewShardWithoutTargets(context.Desired.Shards) is not { } newShard)
         {
             return null;
         }
@@ -73,7 +73,7 @@ internal static class ShardRules
     /// Removes surplus pods after the remaining pods have discovered their targets. Agents flush their pending samples on shutdown. Some
     /// targets are temporarily scraped twice, but no target is missed.
     /// </summary>
-    public static Decision<ServerStep>? DecideRemovedShardStop(PrometheusComparison context)
+    public static Decision<ServerStep>? DecideSurplusWorkloadStop(PrometheusComparison context)
     {
         var leavingShard = context.Pods.ShardsWithWorkload.FirstOrDefault(shard =>
             context.Desired.IsBeingRemoved(shard) && shard.Set!.Replicas > 0

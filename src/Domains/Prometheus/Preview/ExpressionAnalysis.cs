@@ -212,7 +212,7 @@ internal sealed class ExpressionAnalysis
         var token = _tokens.Take();
         if (IsString(token))
         {
-            return Scalar with { Text = GetValue(token) };
+            return Scalar with { Text = UnquoteUnlessEscaped(token) };
         }
 
         var isNumber = char.IsAsciiDigit(token[0]) || token is ['.', _, ..] || keyword is "inf" or "nan";
@@ -270,13 +270,13 @@ internal sealed class ExpressionAnalysis
         var isBareMetricName = _tokens.Next is "," or "}";
         if (isBareMetricName)
         {
-            return new(Selector.NameLabel, "=", GetValue(nameToken));
+            return new(Selector.NameLabel, "=", UnquoteUnlessEscaped(nameToken));
         }
 
         var labelName = ParseAndRecordLabelName(nameToken);
         var matchOperator = _tokens.Take();
         var valueToken = _tokens.Take();
-        return new(labelName, matchOperator, GetValue(valueToken));
+        return new(labelName, matchOperator, UnquoteUnlessEscaped(valueToken));
     }
 
     private Operand ReadAggregation(string operation)
@@ -343,7 +343,7 @@ internal sealed class ExpressionAnalysis
 
     private string ParseAndRecordLabelName(string token)
     {
-        var labelName = IsWord(token) || IsString(token) ? GetValue(token) : null;
+        var labelName = IsWord(token) || IsString(token) ? UnquoteUnlessEscaped(token) : null;
         if (labelName is null)
         {
             throw new FormatException("Expected a label name");

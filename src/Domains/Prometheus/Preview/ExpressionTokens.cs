@@ -31,7 +31,7 @@ internal sealed partial class ExpressionTokens(string expression)
     public static bool IsString(string token) => token is ['"' or '\'' or '`', _, ..];
 
     /// <summary>Returns the value of a string or a name. Returns null for a string with escape sequences.</summary>
-    public static string? GetValue(string token)
+    public static string? UnquoteUnlessEscaped(string token)
     {
         if (!IsString(token))
         {

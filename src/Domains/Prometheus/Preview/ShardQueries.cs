@@ -54,7 +54,7 @@ internal sealed class ShardQueries(
                 throw QueryException.FromStatus($"{cluster}", HttpStatusCode.ServiceUnavailable);
             }
 
-            var response = await client.QueryAsync(
+            var response = await client.TryQueryAsync(
                 replica,
                 remainingTime + ResponseGrace,
                 (session, requestToken) => GetAndParseAsync(session, path, parse, requestToken),

@@ -13,7 +13,7 @@ internal static class LogVolume
 {
     public static V1Volume Volume => new() { Name = LogFiles.Volume, EmptyDir = new V1EmptyDirVolumeSource() };
 
-    public static V1VolumeMount Mount => new() { Name = LogFiles.Volume, MountPath = LogFiles.Folder };
+    public static V1VolumeMount Mount => new() { Name = LogFiles.Volume, MountPath = LogFiles.DefaultLogFolder };
 
     public static bool IsNeeded(PrometheusDesired desired)
     {
@@ -22,7 +22,7 @@ internal static class LogVolume
         var logsQueries = !desired.IsAgent && IsBareFileName(spec["queryLogFile"]) && VersionGates.Global.QueryLogFile.Supports(version);
         var logsScrapeFailures = IsBareFileName(spec["scrapeFailureLogFile"]) && VersionGates.Global.ScrapeFailureLogFile.Supports(version);
         var writesToLogFolder = logsQueries || logsScrapeFailures;
-        return writesToLogFolder && !LogFiles.IsMounted(spec, LogFiles.Folder);
+        return writesToLogFolder && !LogFiles.IsMounted(spec, LogFiles.DefaultLogFolder);
     }
 
     private static bool IsBareFileName(SpecNode logFile) => logFile.NonEmptyText is { } path && !LogFiles.HasFolder(path);

@@ -115,7 +115,7 @@ public static class PrometheusRendering
         var secret = ServerObjects.RenderSecret(metadata, bytesByFileName);
         if (files.GetJobs(shard) is { IsEmpty: false } jobFiles)
         {
-            var jobsDigest = Digests.Combine(jobFiles.Select(jobFile => jobFile.Digest));
+            var jobsDigest = Digests.HashParts(jobFiles.Select(jobFile => jobFile.Digest));
             secret.Metadata.Annotations[PrometheusLimits.JobsAnnotation] = $"{FormatInteger(jobFiles.Length)} {jobsDigest}";
         }
 
@@ -123,22 +123,28 @@ public static class PrometheusRendering
     }
 
     /// <param name="generation">The generation marker, or null for the first write.</param>
-    public static V1Secret RenderJobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
+    public static V1Secret RenderJobs(
+        PrometheusDesired desired,
+        PrometheusFiles files,
+        int shard,
+        int jobFileIndex,
+        string? generation = null
+    )
     {
         // Determine the shard's zone from the spec that was used to render the configuration. That spec may differ from the spec in Git.
         var spec = files.Settings is { } manifest && !files.IsNewShard(shard) ? manifest.Spec : desired.Spec;
         var jobFiles = files.GetJobs(shard);
-        var jobsYaml = JobFiles.RenderForShard(jobFiles[index], index, shard, spec, generation);
+        var jobsYaml = JobFiles.RenderForShard(jobFiles[jobFileIndex], jobFileIndex, shard, spec, generation);
         return ServerObjects.RenderSecret(
-            CreateMetadata(desired, desired.Names.GetJobSecret(shard, index), jobFiles[index].Digest, generation),
-            new() { [JobFiles.GetFileName(index, jobFiles.Length)] = Encoding.UTF8.GetBytes(jobsYaml) }
+            CreateMetadata(desired, desired.Names.GetJobSecret(shard, jobFileIndex), jobFiles[jobFileIndex].Digest, generation),
+            new() { [JobFiles.GetFileName(jobFileIndex, jobFiles.Length)] = Encoding.UTF8.GetBytes(jobsYaml) }
         );
     }
 
     /// <param name="generation">The generation marker, or null for the first write.</param>
-    public static V1ConfigMap RenderRules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null)
+    public static V1ConfigMap RenderRules(PrometheusDesired desired, PrometheusFiles files, int configMapIndex, string? generation = null)
     {
-        var rules = files.Rules[index];
+        var rules = files.Rules[configMapIndex];
         var textByFileName = rules.Files.ToDictionary(file => file.Key, file => file.Value);
         if (textByFileName.TryGetValue(RuleFile.MarkerFile, out var markerText))
         {
@@ -149,7 +155,7 @@ public static class PrometheusRendering
         {
             ApiVersion = "v1",
             Kind = "ConfigMap",
-            Metadata = CreateMetadata(desired, desired.Names.GetRuleMap(index), rules.Digest, generation),
+            Metadata = CreateMetadata(desired, desired.Names.GetRuleMap(configMapIndex), rules.Digest, generation),
             Data = textByFileName,
         };
     }

@@ -25,22 +25,22 @@ internal static class WrittenFiles
         PrometheusDesired desired,
         PrometheusLive live,
         ShardLive shard,
-        int index,
+        int jobFileIndex,
         string? generation = null
     )
     {
         var publishedFiles = FindPublishedFiles(shard, live);
-        if (publishedFiles is null || index >= publishedFiles.GetJobs(shard.Index).Length)
+        if (publishedFiles is null || jobFileIndex >= publishedFiles.GetJobs(shard.Index).Length)
         {
             return null;
         }
 
-        generation ??= shard.AdditionalFiles[index].Generation;
-        return PrometheusRendering.RenderJobs(desired, publishedFiles, shard.Index, index, generation);
+        generation ??= shard.AdditionalFiles[jobFileIndex].Generation;
+        return PrometheusRendering.RenderJobs(desired, publishedFiles, shard.Index, jobFileIndex, generation);
     }
 
     /// <summary>Returns the values on which the content of a job Secret depends, or null if the content is unknown.</summary>
-    public static object? FindJobInputs(PrometheusLive live, ShardLive shard, int index)
+    public static object? FindJobInputs(PrometheusLive live, ShardLive shard, int jobFileIndex)
     {
         if (FindPublishedFiles(shard, live) is not { } files)
         {
@@ -48,27 +48,33 @@ internal static class WrittenFiles
         }
 
         var jobs = files.GetJobs(shard.Index);
-        var generation = shard.AdditionalFiles[index].Generation;
-        return (jobs.ElementAtOrDefault(index)?.Digest, jobs.Length, generation, files.Settings?.Spec, files.IsNewShard(shard.Index));
+        var generation = shard.AdditionalFiles[jobFileIndex].Generation;
+        return (
+            jobs.ElementAtOrDefault(jobFileIndex)?.Digest,
+            jobs.Length,
+            generation,
+            files.Settings?.Spec,
+            files.IsNewShard(shard.Index)
+        );
     }
 
     /// <summary>Returns a rule ConfigMap as the operator wrote it, or null if the ConfigMap is missing or its content is unknown.</summary>
-    public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null)
+    public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int configMapIndex, string? generation = null)
     {
-        var liveDigest = live.RuleDigests[index];
+        var liveDigest = live.RuleDigests[configMapIndex];
         if (liveDigest is null)
         {
             return null;
         }
 
-        var publishedFiles = live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == liveDigest);
+        var publishedFiles = live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(configMapIndex)?.Digest == liveDigest);
         if (publishedFiles is null)
         {
             return null;
         }
 
-        generation ??= live.RuleGenerations.ElementAtOrDefault(index);
-        return PrometheusRendering.RenderRules(desired, publishedFiles, index, generation);
+        generation ??= live.RuleGenerations.ElementAtOrDefault(configMapIndex);
+        return PrometheusRendering.RenderRules(desired, publishedFiles, configMapIndex, generation);
     }
 
     /// <summary>Returns the expected live state after the operator rewrites a Secret or ConfigMap with a new generation marker.</summary>

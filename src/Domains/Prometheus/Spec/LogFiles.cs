@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static class LogFiles
 {
     /// <summary>The folder that stores a log file if the manifest specifies a file name without a folder.</summary>
-    public const string Folder = "/var/log/prometheus";
+    public const string DefaultLogFolder = "/var/log/prometheus";
 
     public const string Volume = "query-log-file";
 
@@ -33,7 +33,7 @@ internal static class LogFiles
     /// <summary>The writable paths that the container runtime provides.</summary>
     private static readonly string[] RuntimeFolders = ["/dev", "/proc"];
 
-    public static string GetPath(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
+    public static string GetPath(string file) => HasFolder(file) ? file : $"{DefaultLogFolder}/{file}";
 
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
 
@@ -42,7 +42,7 @@ internal static class LogFiles
     /// log file.
     /// </summary>
     public static bool MayNeedVolume(SpecNode spec) =>
-        !IsMounted(spec, Folder) && LogFileFields.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
+        !IsMounted(spec, DefaultLogFolder) && LogFileFields.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
     public static bool IsMounted(SpecNode spec, string folder)
     {
@@ -89,7 +89,7 @@ internal static class LogFiles
         List<string> writableFolders = [.. RuntimeFolders, DataFolder];
         if (MayNeedVolume(spec))
         {
-            writableFolders.Add(Folder);
+            writableFolders.Add(DefaultLogFolder);
         }
 
         return writableFolders.Exists(folder => IsInFolder(filePath, folder)) || IsMounted(spec, filePath);

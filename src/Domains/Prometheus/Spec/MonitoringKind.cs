@@ -137,8 +137,8 @@ public sealed class MonitoringKind : ManifestKind
         ClusterManifest manifest,
         IReadOnlyCollection<ClusterManifest> manifests,
         IReadOnlySet<ClusterKey> invalidKeys,
-        UnreadFiles unread
-    ) => PrometheusManifest.Create((MonitoringManifest)manifest, manifests, invalidKeys) with { Unread = unread };
+        UnreadFiles unreadFiles
+    ) => PrometheusManifest.Create((MonitoringManifest)manifest, manifests, invalidKeys) with { Unread = unreadFiles };
 
     /// <summary>
     /// The validation rules for Prometheus, monitor and rule manifests. Only the Prometheus kind returns the rules, so that the generated
@@ -203,7 +203,7 @@ public sealed class MonitoringKind : ManifestKind
 
         new MonitorValidator(spec.Findings).Check(spec.Mapping, "spec");
         PortNameValidator.Check(spec);
-        PrometheusConflicts.CheckMonitor(spec, parsedSpec);
+        PrometheusConflicts.CheckNamespaceSelector(spec, parsedSpec);
         if (DefinesCluster)
         {
             PrometheusValidator.Check(metadata, spec, parsedSpec, isAgent: this == PrometheusAgent);

@@ -41,7 +41,7 @@ internal static class PrometheusConflicts
         }
     }
 
-    public static void CheckMonitor(Fields spec, SpecNode parsedSpec)
+    public static void CheckNamespaceSelector(Fields spec, SpecNode parsedSpec)
     {
         var selectsAllNamespaces = parsedSpec["namespaceSelector"]["any"].Boolean == true;
         if (selectsAllNamespaces && parsedSpec["namespaceSelector"]["matchNames"].Count > 0)

@@ -14,21 +14,21 @@ public static partial class PrometheusStep
 
         protected override string WorkloadNoun => "the shard";
 
-        protected override ClientImpact DescribeImpact(ServersLive before)
+        protected override ClientImpact DescribeImpact(ServersLive liveBefore)
         {
-            var isAgent = ((PrometheusLive)before).Names.Mode.IsAgent;
+            var isAgent = ((PrometheusLive)liveBefore).Names.Mode.IsAgent;
             if (!IsNew)
             {
-                return Replicas == 0 && !isAgent ? DescribeStopImpact(before.FindShard(Shard)!) : "";
+                return Replicas == 0 && !isAgent ? DescribeStopImpact(liveBefore.FindShard(Shard)!) : "";
             }
 
-            if (HasPods(before))
+            if (HasPods(liveBefore))
             {
-                return DescribeKeptPods(before, Shard);
+                return DescribeKeptPods(liveBefore, Shard);
             }
 
             // A shard that has run before may have left its volumes behind.
-            var hasRunBefore = Shard < before.Confirmed?.ShardCount;
+            var hasRunBefore = Shard < liveBefore.Confirmed?.ShardCount;
             return isAgent || hasRunBefore ? ClientImpact.None : ClientImpact.NoneBecause("the new replicas start without historical data");
         }
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 /// <summary>Compares the desired and observed state of one Prometheus. This class has no side effects.</summary>
 public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) : ServerComparison
 {
-    public override PrometheusDesired Desired { get; } = desired.WithMountsFor(live);
+    public override PrometheusDesired Desired { get; } = desired.WithMountsAndNodeCountFor(live);
 
     public override PrometheusLive Live => live;
 

@@ -79,7 +79,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
             return null;
         }
 
-        var inputDigest = Digests.Combine([
+        var inputDigest = Digests.HashParts([
             shard.GetConfigurationMark()!,
             .. context.Live.RuleMarks,
             replica.TemplateHash ?? "",

@@ -8,7 +8,7 @@ public static partial class PrometheusStep
     /// <summary>Deletes the workload and pods that ran the agents before <c>spec.mode</c> changed.</summary>
     public sealed record RemoveOtherMode(OtherModeLive Other) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) =>
+        public override StepDescription Describe(ServersLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,

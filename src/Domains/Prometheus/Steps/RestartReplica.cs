@@ -12,14 +12,14 @@ public static partial class PrometheusStep
         /// <summary>Whether the replica is a DaemonSet agent. The agents on other nodes do not share its targets.</summary>
         public bool OnEachNode { get; init; }
 
-        protected override string DescribeImpact(ServersLive before)
+        protected override string DescribeImpact(ServersLive liveBefore)
         {
             if (OnEachNode)
             {
                 return "the targets on this agent's node are not scraped until the agent is ready";
             }
 
-            var peerAvailability = GetPeerAvailability(before);
+            var peerAvailability = GetPeerAvailability(liveBefore);
             var scrapeImpact = peerAvailability switch
             {
                 null => "the shard's targets are not scraped while its only replica restarts",
@@ -27,7 +27,7 @@ public static partial class PrometheusStep
                 Availability.Unresponsive => "the shard's targets may not be scraped, because no other replica responds",
                 _ => "the shard's other replicas keep scraping",
             };
-            if (LosesHistory(before))
+            if (LosesHistory(liveBefore))
             {
                 return $"{scrapeImpact}. The replica loses its data, because it has no persistent volume";
             }
@@ -35,16 +35,16 @@ public static partial class PrometheusStep
             return peerAvailability == Availability.Serving ? $"{scrapeImpact}, but this replica's data will have a gap" : scrapeImpact;
         }
 
-        protected override RiskClass GetRisk(ServersLive before)
+        protected override RiskClass GetRisk(ServersLive liveBefore)
         {
-            if (LosesHistory(before))
+            if (LosesHistory(liveBefore))
             {
                 return RiskClass.Data;
             }
 
-            return HasPeers(before) ? RiskClass.Availability : RiskClass.Outage;
+            return HasPeers(liveBefore) ? RiskClass.Availability : RiskClass.Outage;
         }
 
-        private bool LosesHistory(ServersLive before) => !((PrometheusLive)before).Names.Mode.IsAgent && DeletesData(before);
+        private bool LosesHistory(ServersLive liveBefore) => !((PrometheusLive)liveBefore).Names.Mode.IsAgent && DeletesData(liveBefore);
     }
 }

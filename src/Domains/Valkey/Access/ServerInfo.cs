@@ -22,8 +22,8 @@ internal sealed class ServerInfo(string text)
 
     private string? this[string name] => _valuesByField[name].FirstOrDefault();
 
-    /// <param name="index">The index of the member that has responded.</param>
-    public ServerState ToState(ValkeyNames names, int index, ImportSource? import)
+    /// <param name="memberIndex">The index of the member that has responded.</param>
+    public ServerState ToState(ValkeyNames names, int memberIndex, ImportSource? import)
     {
         var isLinked = this["master_link_status"] == "up";
         var isLoading = this["loading"] == "1";
@@ -38,7 +38,7 @@ internal sealed class ServerInfo(string text)
         var databases = _valuesByField.Where(field => field.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
         var millisecondsAboveMaxMemory = ParseNumber(this["current_eviction_exceeded_time"]);
         var uncountedMemory = ParseNumber(this["mem_not_counted_for_evict"]) ?? 0;
-        var upstreamIndex = IsPrimary ? (int?)null : FindUpstreamIndex(names, index, import);
+        var upstreamIndex = IsPrimary ? (int?)null : FindUpstreamIndex(names, memberIndex, import);
         return new(RunId, upstreamIndex, ParseVersion(this["valkey_version"]))
         {
             IsLinked = isLinked,

@@ -37,8 +37,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         CancellationToken cancellationToken
     ) => RunQueryCatchingErrorsAsync(token => ReadMemberStateAsync(member, import, token), cancellationToken);
 
-    public Task<(ServerState? State, IOException? Error)> QuerySourceAsync(ImportSource source, CancellationToken cancellationToken) =>
-        RunQueryCatchingErrorsAsync(token => ReadSourceStateAsync(source, token), cancellationToken);
+    public Task<(ServerState? State, IOException? Error)> QuerySourceAsync(
+        ImportSource importSource,
+        CancellationToken cancellationToken
+    ) => RunQueryCatchingErrorsAsync(token => ReadSourceStateAsync(importSource, token), cancellationToken);
 
     private async Task<ServerState> ReadMemberStateAsync(MemberLive member, ImportSource? import, CancellationToken cancellationToken)
     {
@@ -75,12 +77,14 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         };
     }
 
-    private async Task<ServerState> ReadSourceStateAsync(ImportSource source, CancellationToken cancellationToken)
+    private async Task<ServerState> ReadSourceStateAsync(ImportSource importSource, CancellationToken cancellationToken)
     {
         // The member resolves a short name in the cluster's namespace, which may not be the operator's.
-        var host = source.Host.Contains('.', StringComparison.Ordinal) ? source.Host : $"{source.Host}.{names.Cluster.Namespace}.svc";
-        var password = await Secrets.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
-        var address = new ServerAddress(host, source.Port);
+        var host = importSource.Host.Contains('.', StringComparison.Ordinal)
+            ? importSource.Host
+            : $"{importSource.Host}.{names.Cluster.Namespace}.svc";
+        var password = await Secrets.ReadPasswordAsync(importSource.PasswordSecret, cancellationToken);
+        var address = new ServerAddress(host, importSource.Port);
         using var connection = await ServerConnection.OpenAsync(services.Connections, address, user: null, password, cancellationToken);
         return (await connection.ReadInfoAsync(cancellationToken)).ToState(names, ServerState.ImportedServer, import: null);
     }

@@ -35,7 +35,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             Metadata = RenderMetadata(
                 _names.BackupClaim,
                 new() { [ObjectLabels.Cluster] = desired.Cluster.Name },
-                PruneProtection.AddTo([])
+                PruneProtection.WithProtectionAnnotations([])
             ),
             Spec = new()
             {
@@ -49,7 +49,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     /// <param name="memberPodSpec">
     /// The source's current template, because a pending change may have an image or a node that does not work.
     /// </param>
-    public V1Pod RenderPod(MemberLive source, V1PodSpec memberPodSpec, BackupAction.Start attempt, string operatorImage)
+    public V1Pod RenderPod(MemberLive sourceMember, V1PodSpec memberPodSpec, BackupAction.Start attempt, string operatorImage)
     {
         var serverContainer = memberPodSpec.Containers.First(container => container.Name == ValkeyNames.Application);
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
@@ -57,7 +57,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] containers =
         [
-            RenderSaveContainer(source, file, operatorImage),
+            RenderSaveContainer(sourceMember, file, operatorImage),
             RenderCheckContainer(serverContainer, file),
             ToolPods.RenderOperatorTool(BackupPod.StoreContainer, operatorImage, _settings.Store, storeArguments, RenderVolumeMount()),
         ];
@@ -82,14 +82,14 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
-    private V1Container RenderSaveContainer(MemberLive source, BackupFile file, string operatorImage)
+    private V1Container RenderSaveContainer(MemberLive sourceMember, BackupFile file, string operatorImage)
     {
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
-        var keepsOptionalTls = source.Pod!.Tls == TlsMode.Allowed && record.Spec.Tls is not null;
-        var usesTls = source.Pod.Tls == TlsMode.Required || keepsOptionalTls;
+        var keepsOptionalTls = sourceMember.Pod!.Tls == TlsMode.Allowed && record.Spec.Tls is not null;
+        var usesTls = sourceMember.Pod.Tls == TlsMode.Required || keepsOptionalTls;
         var port = usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port;
-        var endpoint = $"{_names.GetHost(source.Index)}:{port}";
-        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{source.Server!.Version}"];
+        var endpoint = $"{_names.GetHost(sourceMember.Index)}:{port}";
+        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{sourceMember.Server!.Version}"];
         var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, RenderVolumeMount());
         container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.PasswordVariable, _names.Secret, ValkeyNames.InternalPasswordKey));
         if (usesTls)

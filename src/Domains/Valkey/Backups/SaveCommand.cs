@@ -61,11 +61,11 @@ internal static class SaveCommand
 
     private static async Task ConnectAndSaveAsync(string endpoint, string release, string path, CancellationToken cancellationToken)
     {
-        var source = ValkeyFields.ParseEndpoint(endpoint) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
+        var importSource = ValkeyFields.ParseEndpoint(endpoint) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
         var password = Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
         try
         {
-            await using var connection = await ConnectWithRetriesAsync(new(source.Host, source.Port), cancellationToken);
+            await using var connection = await ConnectWithRetriesAsync(new(importSource.Host, importSource.Port), cancellationToken);
             await using var server = Environment.GetEnvironmentVariable(AuthorityVariable) is { } trustBundle
                 ? await ServerTls.AuthenticateAsync(connection, trustBundle, cancellationToken)
                 : connection;
@@ -73,7 +73,7 @@ internal static class SaveCommand
         }
         catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
         {
-            throw new CommandException($"cannot copy the data of {source}: {error.Message}");
+            throw new CommandException($"cannot copy the data of {importSource}: {error.Message}");
         }
     }
 

@@ -77,18 +77,18 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     }
 
     /// <summary>The role is not stored, so that a restarted member never sends the internal password to the imported server.</summary>
-    private async Task StartImportAsync(ServerConnection server, ImportSource source, CancellationToken cancellationToken)
+    private async Task StartImportAsync(ServerConnection server, ImportSource importSource, CancellationToken cancellationToken)
     {
-        var password = await queries.Secrets.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
+        var password = await queries.Secrets.ReadPasswordAsync(importSource.PasswordSecret, cancellationToken);
         await server.SendTransactionAsync(
-            [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", source.Host, $"{source.Port}"]],
+            [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", importSource.Host, $"{importSource.Port}"]],
             cancellationToken
         );
     }
 
-    private async Task SetSettingsAsync(int index, ServerSettings settings, CancellationToken cancellationToken)
+    private async Task SetSettingsAsync(int memberIndex, ServerSettings settings, CancellationToken cancellationToken)
     {
-        var (server, observedServer) = (_connectionByIndex[index], live.Slots[index].Server!);
+        var (server, observedServer) = (_connectionByIndex[memberIndex], live.Slots[memberIndex].Server!);
         if (settings.ListChangesFrom(observedServer.Settings!).Any())
         {
             await server.SendAsync(CreateSetCommand(settings, observedServer.Settings!), cancellationToken);
@@ -162,19 +162,19 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             RewriteConfigCommand,
         ];
 
-    private string[] CreateRoleCommand(int index, int? follows) =>
+    private string[] CreateRoleCommand(int memberIndex, int? follows) =>
         follows switch
         {
             null => ["REPLICAOF", "NO", "ONE"],
-            _ when follows == index => ["REPLICAOF", ValkeyNames.Loopback, FormatPort(usesTls: false)],
-            { } upstream => ["REPLICAOF", live.Names.GetHost(upstream), FormatPort(live.CanLinkOverTls(index, upstream))],
+            _ when follows == memberIndex => ["REPLICAOF", ValkeyNames.Loopback, FormatPort(usesTls: false)],
+            { } upstream => ["REPLICAOF", live.Names.GetHost(upstream), FormatPort(live.CanLinkOverTls(memberIndex, upstream))],
         };
 
     /// <summary>A build without TLS lacks the setting.</summary>
-    private string[][] CreateLinkTransportCommands(int index, bool usesTls)
+    private string[][] CreateLinkTransportCommands(int memberIndex, bool usesTls)
     {
         string[] command = ["CONFIG", "SET", "tls-replication", usesTls ? "yes" : "no"];
-        return live.Slots[index].HasTls ? [command] : [];
+        return live.Slots[memberIndex].HasTls ? [command] : [];
     }
 
     private static string FormatPort(bool usesTls) => $"{(usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port)}";

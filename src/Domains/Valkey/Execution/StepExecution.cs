@@ -142,7 +142,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             ObjectType.Authority => existingSecret?.Data ?? certificates.CreateAuthorityData(),
             _ => AddMissingPasswords(existingSecret?.Data),
         };
-        await ApplyAsync(Rendering.Render(id, routed: null, new V1Secret { Data = secretData }), cancellationToken);
+        await ApplyAsync(Rendering.Render(id, routedIndex: null, new V1Secret { Data = secretData }), cancellationToken);
     }
 
     /// <summary>A missing key of an existing Secret is not generated again, unless no client can have used it.</summary>

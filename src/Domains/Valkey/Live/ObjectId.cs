@@ -35,7 +35,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             _ => $"{Type}",
         };
 
-    public static ObjectId ForMember(int index) => new(ObjectType.StatefulSet, index);
+    public static ObjectId ForMember(int memberIndex) => new(ObjectType.StatefulSet, memberIndex);
 
     /// <summary>Lists the objects that a cluster can have, in the order of their creation.</summary>
     public static IEnumerable<ObjectId> List(int size) =>

@@ -5,15 +5,15 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 
-internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision Source, OwnerId Owner) : IDesired
+internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision ManifestRevision, OwnerId Owner) : IDesired
 {
     public ClusterKey Cluster => Manifest.Key;
 
-    public string Commit => Source.Commit;
+    public string Commit => ManifestRevision.Commit;
 
     public ValkeySpec Spec => Manifest.Spec;
 
-    public DriftMode Mode => Spec.Mode ?? Source.Mode;
+    public DriftMode Mode => Spec.Mode ?? ManifestRevision.Mode;
 
     /// <summary>The UID that the cluster gets if it does not exist yet. It is an input, because the planner must be pure.</summary>
     public string NewUid { get; init; } = Guid.NewGuid().ToString("N")[..12];

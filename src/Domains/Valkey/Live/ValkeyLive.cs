@@ -213,13 +213,13 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// Returns true if one member should replicate another over TLS. A detached member does not, because a server could block in a
     /// handshake with itself.
     /// </summary>
-    public bool CanLinkOverTls(int index, int? follows) =>
-        follows is >= 0 and { } upstreamIndex && upstreamIndex != index && Slots[index].HasTls && Slots[upstreamIndex].HasTls;
+    public bool CanLinkOverTls(int memberIndex, int? follows) =>
+        follows is >= 0 and { } upstreamIndex && upstreamIndex != memberIndex && Slots[memberIndex].HasTls && Slots[upstreamIndex].HasTls;
 
-    public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
+    public ValkeyLive WithMember(int memberIndex, Func<MemberLive, MemberLive> change) =>
         this with
         {
-            Slots = Slots.SetItem(index, change(Slots[index])),
+            Slots = Slots.SetItem(memberIndex, change(Slots[memberIndex])),
         };
 
     /// <summary>

@@ -64,13 +64,13 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
     private async Task<MemberLive> ObserveMemberAsync(
         ValkeyDesired desired,
-        int index,
+        int memberIndex,
         ServerQueries queries,
         ImportSource? import,
         CancellationToken cancellationToken
     )
     {
-        var member = ReadMember(desired, index);
+        var member = ReadMember(desired, memberIndex);
         if (member.Pod is not { IsRunning: true })
         {
             return member;
@@ -137,14 +137,17 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         Ownership.IsOwned(liveObject.Metadata, services.Owner)
         && (liveObject.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
 
-    private MemberLive ReadMember(ValkeyDesired desired, int index)
+    private MemberLive ReadMember(ValkeyDesired desired, int memberIndex)
     {
         var names = new ValkeyNames(desired.Cluster);
-        var member = new MemberLive(index) { Claim = ReadClaim(view.Claims.Find(desired.Cluster.Namespace, names.GetClaim(index))) };
-        var pod = view.Pods.Find(desired.Cluster.Namespace, names.GetPod(index));
+        var member = new MemberLive(memberIndex)
+        {
+            Claim = ReadClaim(view.Claims.Find(desired.Cluster.Namespace, names.GetClaim(memberIndex))),
+        };
+        var pod = view.Pods.Find(desired.Cluster.Namespace, names.GetPod(memberIndex));
         if (pod is null || !BelongsTo(pod, desired.Cluster))
         {
-            return member with { Error = $"its pod does not exist. Check the events of StatefulSet {names.GetMember(index)}" };
+            return member with { Error = $"its pod does not exist. Check the events of StatefulSet {names.GetMember(memberIndex)}" };
         }
 
         List<V1ContainerStatus> containerStatuses = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];

@@ -19,7 +19,7 @@ internal static class AcceptanceRules
         }
 
         var (desired, record) = (context.Desired, context.Record);
-        var path = desired.Source.IsDraft ? record.Path : desired.Manifest.Entry.Path;
+        var path = desired.ManifestRevision.IsDraft ? record.Path : desired.Manifest.Entry.Path;
         if (record.Spec != desired.Spec)
         {
             return DecideChangedSpec(context, path);
@@ -45,7 +45,10 @@ internal static class AcceptanceRules
             IsApplied = false,
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
-            Operation = context.IsBootstrapping && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
+            Operation =
+                context.IsBootstrapping && desired.Spec.Import is { } importSource
+                    ? new Operation.Bootstrap(importSource)
+                    : record.Operation,
         };
 
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
@@ -223,7 +226,7 @@ internal static class AcceptanceRules
     private static Decision<ValkeyStep>? DecideReviewHold(PlanningContext context)
     {
         var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
-        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.Source.ReviewedPlan;
+        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.ManifestRevision.ReviewedPlan;
         var hold = context.ComputePlan is null ? null : ReviewHold.Decide(reviewedPlan, context.ComputePlan);
         if (hold is null)
         {

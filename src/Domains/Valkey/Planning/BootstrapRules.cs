@@ -77,7 +77,7 @@ internal static class BootstrapRules
             ?? DecidePromotionIfDataFits(context, copy);
     }
 
-    private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource source, ServerState copy)
+    private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource importSource, ServerState copy)
     {
         var hasUnlinkedData = copy is { Keys: > 0, Follows: not ServerState.ImportedServer };
         var mayHaveOnlyCopy = copy.IsPrimary || context.Live.Source.State is { Keys: 0 };
@@ -91,32 +91,32 @@ internal static class BootstrapRules
             : ("the source has no keys", "restore the source's data");
         return new Blocked(
             ValkeyBlockers.Importing,
-            $"copying {source} again would erase data, because {cause}",
+            $"copying {importSource} again would erase data, because {cause}",
             $"To keep the member's data, remove spec.importFrom. Otherwise, {fix}"
         );
     }
 
-    private static Decision<ValkeyStep> DecideImport(PlanningContext context, ImportSource source, ServerState copy)
+    private static Decision<ValkeyStep> DecideImport(PlanningContext context, ImportSource importSource, ServerState copy)
     {
         if (context.Live.Source.Error is { } error)
         {
             return new Blocked(
                 ValkeyBlockers.Importing,
-                $"cannot query {source}: {error}",
+                $"cannot query {importSource}: {error}",
                 "Use a full name such as redis.NAMESPACE.svc in spec.importFrom, and allow the operator and the members to connect to it"
             );
         }
 
         if (context.Live.Source.State is not { } sourceServer)
         {
-            return new Progress(WaitKind.DataTask, $"the import from {source}, which a plan does not check");
+            return new Progress(WaitKind.DataTask, $"the import from {importSource}, which a plan does not check");
         }
 
         if (!sourceServer.CanBeImported)
         {
             return new Refused(
                 ValkeyBlockers.Importing,
-                $"cannot import {source}, because it is a replica, is newer than Redis 7.2, is in cluster mode, "
+                $"cannot import {importSource}, because it is a replica, is newer than Redis 7.2, is in cluster mode, "
                     + "or uses more than 16 databases",
                 "Name the primary in spec.importFrom, or create an empty cluster and copy the keys with a client"
             );
@@ -124,30 +124,30 @@ internal static class BootstrapRules
 
         return copy switch
         {
-            { Follows: not ServerState.ImportedServer } => DecideImportStart(context, source, sourceServer),
-            { IsLinked: false } => DecideWaitForFirstCopy(context, source, copy),
-            _ => DecideImportCutover(context, source, sourceServer, copy),
+            { Follows: not ServerState.ImportedServer } => DecideImportStart(context, importSource, sourceServer),
+            { IsLinked: false } => DecideWaitForFirstCopy(context, importSource, copy),
+            _ => DecideImportCutover(context, importSource, sourceServer, copy),
         };
     }
 
-    private static Decision<ValkeyStep> DecideWaitForFirstCopy(PlanningContext context, ImportSource source, ServerState copy)
+    private static Decision<ValkeyStep> DecideWaitForFirstCopy(PlanningContext context, ImportSource importSource, ServerState copy)
     {
         var logLocation = $"the log of pod {context.Live.Names.GetPod(index: 0)}";
         if (context.Live.Primary.IsOverdue && !copy.IsCopying)
         {
             return new Blocked(
                 ValkeyBlockers.Importing,
-                $"cannot replicate {source}",
+                $"cannot replicate {importSource}",
                 $"Check {logLocation}. The member must reach that server, and its default user must be allowed to replicate"
             );
         }
 
-        return new Progress(WaitKind.DataTask, $"the first copy of {source}. See {logLocation} for the progress");
+        return new Progress(WaitKind.DataTask, $"the first copy of {importSource}. See {logLocation} for the progress");
     }
 
     private static Decision<ValkeyStep> DecideImportCutover(
         PlanningContext context,
-        ImportSource source,
+        ImportSource importSource,
         ServerState sourceServer,
         ServerState copy
     )
@@ -157,7 +157,7 @@ internal static class BootstrapRules
             return DecidePromotionPrerequisites(context, copy)
                 ?? new Blocked(
                     ValkeyBlockers.Importing,
-                    $"the cluster replicates {source} and does not serve yet",
+                    $"the cluster replicates {importSource} and does not serve yet",
                     "Stop all writers, and then remove spec.importFrom"
                 );
         }
@@ -165,19 +165,27 @@ internal static class BootstrapRules
         var hasCaughtUp = copy.History == sourceServer.History && copy.Offset >= sourceServer.Offset;
         if (!hasCaughtUp)
         {
-            return new Progress(WaitKind.CatchUp, $"the last writes from {source}");
+            return new Progress(WaitKind.CatchUp, $"the last writes from {importSource}");
         }
 
-        var emptyStart = new DataEffect("import nothing", Before: "", $"{source} has no keys, so it may have lost its data in a restart");
+        var emptyStart = new DataEffect(
+            "import nothing",
+            Before: "",
+            $"{importSource} has no keys, so it may have lost its data in a restart"
+        );
         var missingApproval = copy.Keys == 0 ? context.DecideApprovalBlock(emptyStart) : null;
         return missingApproval ?? DecidePromotionIfDataFits(context, copy);
     }
 
-    private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource source, ServerState sourceServer)
+    private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource importSource, ServerState sourceServer)
     {
         if (new Version(sourceServer.Version.Major, sourceServer.Version.Minor) > context.AcceptedSpec.Version)
         {
-            return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {sourceServer.Version}", "Raise spec.version");
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"{importSource} runs the newer release {sourceServer.Version}",
+                "Raise spec.version"
+            );
         }
 
         var neededMemory = sourceServer.UsedMemory * DataChecks.Headroom;
@@ -185,12 +193,12 @@ internal static class BootstrapRules
         {
             return new Blocked(
                 ValkeyBlockers.Importing,
-                $"the data of {source} would not fit the memory limit of {limit}",
+                $"the data of {importSource} would not fit the memory limit of {limit}",
                 "Raise the limit"
             );
         }
 
-        return new Act(new StartImport(source));
+        return new Act(new StartImport(importSource));
     }
 
     private static Decision<ValkeyStep> DecidePromotionIfDataFits(PlanningContext context, ServerState server) =>

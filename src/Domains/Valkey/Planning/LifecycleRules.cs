@@ -255,10 +255,10 @@ internal static class LifecycleRules
 
     private static Decision<ValkeyStep>? DecideLostClusterApproval(PlanningContext context)
     {
-        var (source, restoreFile) = (context.Desired.Source, context.Desired.Spec.Restore?.File);
-        if ((context.Live.LastUid ?? source.RecordedStatus?.Uid) is not { } previousUid)
+        var (manifestRevision, restoreFile) = (context.Desired.ManifestRevision, context.Desired.Spec.Restore?.File);
+        if ((context.Live.LastUid ?? manifestRevision.RecordedStatus?.Uid) is not { } previousUid)
         {
-            return source.StatusReadError is { } error
+            return manifestRevision.StatusReadError is { } error
                 ? new Progress(WaitKind.GitAccess, $"access to the status branch, to check whether this cluster existed before: {error}")
                 : null;
         }

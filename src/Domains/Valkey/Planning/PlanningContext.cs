@@ -57,7 +57,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
         }
 
         var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovalCount: 0);
-        return Desired.Manifest.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
+        return Desired.Manifest.Approvals.Contains(digest) || Desired.ManifestRevision.Approvals.Contains(digest)
             ? null
             : new Blocked(ApprovalRules.CreateBlocker(Desired.Manifest, [effect], digest));
     }

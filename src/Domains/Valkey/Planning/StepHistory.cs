@@ -32,7 +32,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     /// <param name="failure">Null if the step has completed.</param>
     public StepHistory WithStepResult(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
-        string GetRunId(int index) => live.Slots[index].Server!.RunId;
+        string GetRunId(int memberIndex) => live.Slots[memberIndex].Server!.RunId;
         var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
         return (step, failure) switch
         {

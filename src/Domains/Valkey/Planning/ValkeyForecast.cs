@@ -97,10 +97,10 @@ internal static class ValkeyForecast
     }
 
     /// <summary>The figure "primary" is the index of the member.</summary>
-    private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive before, ValkeyLive after) =>
+    private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive liveBefore, ValkeyLive after) =>
         [
-            new("primary", before.Primary.Index, after.Primary.Index),
-            new("synchronized replicas", CountLinkedReplicas(before), CountLinkedReplicas(after)),
+            new("primary", liveBefore.Primary.Index, after.Primary.Index),
+            new("synchronized replicas", CountLinkedReplicas(liveBefore), CountLinkedReplicas(after)),
         ];
 
     /// <summary>After a handover, the other replicas stay synchronized through the previous primary until they are attached.</summary>

@@ -15,7 +15,7 @@ internal static class ValkeyPod
 
     private const string TlsVolume = "tls";
 
-    public static V1PodSpec Render(ValkeyDesired desired, ValkeyRecord record, int index, Dictionary<string, string> selector)
+    public static V1PodSpec Render(ValkeyDesired desired, ValkeyRecord record, int memberIndex, Dictionary<string, string> selector)
     {
         var spec = record.Spec;
         var names = new ValkeyNames(desired.Cluster);
@@ -33,7 +33,7 @@ internal static class ValkeyPod
                 SeccompProfile = new() { Type = "RuntimeDefault" },
             },
             Affinity = PodPlacement.RenderAntiAffinity(selector),
-            Containers = [RenderServer(names, spec, index)],
+            Containers = [RenderServer(names, spec, memberIndex)],
             Volumes =
             [
                 new()
@@ -141,13 +141,13 @@ internal static class ValkeyPod
     /// <summary>
     /// The container has no liveness probe, because a restart helps neither a busy primary nor a replica without a primary.
     /// </summary>
-    private static V1Container RenderServer(ValkeyNames names, ValkeySpec spec, int index)
+    private static V1Container RenderServer(ValkeyNames names, ValkeySpec spec, int memberIndex)
     {
         var container = RenderContainer(ValkeyNames.Application, "start.sh", spec, mountedVolume: "config");
         container.Ports = ListPorts(spec);
         container.Env =
         [
-            new() { Name = "MEMBER_HOST", Value = names.GetHost(index) },
+            new() { Name = "MEMBER_HOST", Value = names.GetHost(memberIndex) },
             new() { Name = ValkeyNames.MemoryLimitVariable, Value = spec.FormatMemoryLimit() },
             RenderSecretVariable(ValkeyNames.PasswordVariable, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
             RenderSecretVariable("MEMBER_INTERNAL_PASSWORD", names.Secret, ValkeyNames.InternalPasswordKey),
@@ -253,13 +253,13 @@ internal static class ValkeyPod
 
     private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", ManifestTemplate.ReadResource(typeof(ValkeyPod), script)];
 
-    public static V1EnvVar RenderSecretVariable(string name, string secret, string key) =>
+    public static V1EnvVar RenderSecretVariable(string name, string secretName, string key) =>
         new()
         {
             Name = name,
             ValueFrom = new()
             {
-                SecretKeyRef = new() { Name = secret, Key = key },
+                SecretKeyRef = new() { Name = secretName, Key = key },
             },
         };
 }

@@ -25,9 +25,9 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             [ObjectLabels.Owner] = desired.Owner.Label,
         };
 
-    /// <param name="routed">The member for the client Service. The Service selects no member unless this is the recorded primary.</param>
+    /// <param name="routedIndex">The member for the client Service. The Service selects no member unless this is the recorded primary.</param>
     /// <param name="existing">The live object, or null if it does not exist.</param>
-    public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed, IKubernetesObject<V1ObjectMeta>? existing) =>
+    public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routedIndex, IKubernetesObject<V1ObjectMeta>? existing) =>
         id.Type switch
         {
             ObjectType.Secret or ObjectType.Authority or ObjectType.Certificate => AddMetadata(
@@ -36,7 +36,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ),
             ObjectType.Settings => AddMetadata(id, RenderSettingsConfigMap()),
             ObjectType.PeerService => AddMetadata(id, RenderPeerService()),
-            ObjectType.ClientService => AddMetadata(id, RenderClientService(routed)),
+            ObjectType.ClientService => AddMetadata(id, RenderClientService(routedIndex)),
             ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
             ObjectType.DisruptionBudget => AddMetadata(id, RenderDisruptionBudget()),
             _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
@@ -50,20 +50,20 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 Name = Names.Record,
                 NamespaceProperty = desired.Cluster.Namespace,
                 Labels = Labels,
-                Annotations = PruneProtection.AddTo([]),
+                Annotations = PruneProtection.WithProtectionAnnotations([]),
             },
             Data = new Dictionary<string, string> { [ValkeyRecord.Key] = record.Serialize() },
         }.Initialize();
 
-    public V1StatefulSet RenderStatefulSet(int index, V1StatefulSet? existing)
+    public V1StatefulSet RenderStatefulSet(int memberIndex, V1StatefulSet? existing)
     {
-        var id = ObjectId.ForMember(index);
+        var id = ObjectId.ForMember(memberIndex);
         var annotations = KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations);
         annotations[ObjectLabels.DesiredHashAnnotation] = id.ComputeHash(record);
         var labels = KubernetesJson
             .Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels)
             .Concat(Labels)
-            .Union(CreateMemberSelector(index))
+            .Union(CreateMemberSelector(memberIndex))
             .ToDictionary();
         var spec = new V1StatefulSetSpec
         {
@@ -71,11 +71,11 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ServiceName = Names.PeerService,
             PodManagementPolicy = "Parallel",
             UpdateStrategy = new() { Type = "OnDelete" },
-            Selector = new() { MatchLabels = CreateMemberSelector(index) },
+            Selector = new() { MatchLabels = CreateMemberSelector(memberIndex) },
             Template = new()
             {
                 Metadata = new() { Labels = labels, Annotations = annotations },
-                Spec = ValkeyPod.Render(desired, record, index, Selector),
+                Spec = ValkeyPod.Render(desired, record, memberIndex, Selector),
             },
             VolumeClaimTemplates = record.Spec.Storage is MemberStorage.Persistent storage ? [RenderClaim(storage, existing)] : null,
         };
@@ -92,7 +92,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             {
                 Name = "data",
                 Labels = Labels,
-                Annotations = PruneProtection.AddTo([]),
+                Annotations = PruneProtection.WithProtectionAnnotations([]),
             },
             Spec = new()
             {
@@ -135,7 +135,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
     private V1PodDisruptionBudget RenderDisruptionBudget()
     {
         // The budget does not select a single member, because Kubernetes would refuse to evict it while it is not ready.
-        var matchLabels = record.Size == 1 ? CreateMemberSelector(index: null) : Selector;
+        var matchLabels = record.Size == 1 ? CreateMemberSelector(memberIndex: null) : Selector;
 
         // maxUnavailable would not count a member whose pod is missing, because each member has its own StatefulSet.
         return new()
@@ -195,8 +195,8 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 }),
         ];
 
-    private Dictionary<string, string> CreateMemberSelector(int? index) =>
-        new(Selector) { [ObjectLabels.Member] = index is null ? "none" : Names.GetMember(index.Value) };
+    private Dictionary<string, string> CreateMemberSelector(int? memberIndex) =>
+        new(Selector) { [ObjectLabels.Member] = memberIndex is null ? "none" : Names.GetMember(memberIndex.Value) };
 
     private T AddMetadata<T>(ObjectId id, T renderedObject)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -206,8 +206,8 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             Name = id.GetName(Names),
             NamespaceProperty = desired.Cluster.Namespace,
             Labels = Labels,
-            Annotations = PruneProtection.AddTo([
-                new(ObjectLabels.RepositoryAnnotation, desired.Source.Repository),
+            Annotations = PruneProtection.WithProtectionAnnotations([
+                new(ObjectLabels.RepositoryAnnotation, desired.ManifestRevision.Repository),
                 new(ObjectLabels.PathAnnotation, record.Path),
                 new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
             ]),

@@ -21,7 +21,7 @@ internal sealed class SettingsReader
         config?.ReportUnknownFields();
     }
 
-    public ServerSettings ReadLiveSettings(ResourceRequirements resources)
+    public ServerSettings ReadRuntimeSettings(ResourceRequirements resources)
     {
         var memoryLimitBytes = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
         var maxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);

@@ -71,7 +71,7 @@ internal sealed class ValkeyKind : ManifestKind
             Storage = storage,
             Resources = resources,
             Pods = pods,
-            Settings = config.ReadLiveSettings(resources),
+            Settings = config.ReadRuntimeSettings(resources),
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
@@ -96,8 +96,8 @@ internal sealed class ValkeyKind : ManifestKind
 
     private static ImportSource? ReadImportSource(SpecSection? import)
     {
-        var source = ValkeyFields.ParseEndpoint(import?["endpoint"].Text);
-        return source is null ? null : source with { PasswordSecret = import?["secretName"].Text };
+        var importSource = ValkeyFields.ParseEndpoint(import?["endpoint"].Text);
+        return importSource is null ? null : importSource with { PasswordSecret = import?["secretName"].Text };
     }
 
     private static RestoreSource ReadRestore(SpecSection restore)

@@ -60,7 +60,7 @@ internal sealed record ValkeyManifest(
     public override (string Field, string Name)? ServiceAccount => Spec.Pods.GetServiceAccount();
 
     public override (string Field, string Url)? ImportedServer =>
-        Spec.Import is { } source ? ("spec.importFrom.endpoint", $"redis://{source}") : null;
+        Spec.Import is { } importSource ? ("spec.importFrom.endpoint", $"redis://{importSource}") : null;
 
     public override OwnObject? FindObject(string suffix) => suffix == "peers" ? new(FindingSeverity.Error) : null;
 }

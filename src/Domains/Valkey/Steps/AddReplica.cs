@@ -5,8 +5,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record AddReplica(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"add replica {before.Names.GetMember(Index)}") with
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, Index, $"add replica {liveBefore.Names.GetMember(Index)}") with
         {
             Symbol = StepSymbol.Add,
         };

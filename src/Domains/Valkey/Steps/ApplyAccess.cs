@@ -5,8 +5,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record ApplyAccess(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"apply the users and their passwords to {before.Names.GetMember(Index)}") with
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, Index, $"apply the users and their passwords to {liveBefore.Names.GetMember(Index)}") with
         {
             ClientImpact = "new connections need a password from the Secret",
             Undo = "restore the Secret",

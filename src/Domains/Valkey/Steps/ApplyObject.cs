@@ -7,13 +7,13 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var description = DescribeHarmless(before, index: null, $"apply {Id.GetTarget(before.Names)}", isMinor: true);
-        var spec = before.Record!.Spec;
+        var description = DescribeHarmless(liveBefore, memberIndex: null, $"apply {Id.GetTarget(liveBefore.Names)}", isMinor: true);
+        var spec = liveBefore.Record!.Spec;
         switch (Id.Type)
         {
-            case ObjectType.StatefulSet when UpgradesPrimaryPermanently(before):
+            case ObjectType.StatefulSet when UpgradesPrimaryPermanently(liveBefore):
                 return description with
                 {
                     Sentence = $"{description.Sentence}, which upgrades the primary to {spec.Version}",
@@ -21,11 +21,11 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
                     Undo = null,
                 };
             case ObjectType.Certificate:
-                return description with { Sentence = $"store a new certificate in Secret {before.Names.Certificate}", IsMinor = false };
-            case ObjectType.ClientService when before.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
+                return description with { Sentence = $"store a new certificate in Secret {liveBefore.Names.Certificate}", IsMinor = false };
+            case ObjectType.ClientService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
                 var closedPort = spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
                 return AddCutOffRisk(description, safeCondition: $"they no longer use port {closedPort}");
-            case ObjectType.NetworkPolicy when before.Routed is not null && spec.Clients is not null:
+            case ObjectType.NetworkPolicy when liveBefore.Routed is not null && spec.Clients is not null:
                 return AddCutOffRisk(description, safeCondition: "networkPolicy.clients lists them");
             default:
                 return description;

@@ -6,22 +6,22 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var description = DescribeHarmless(before, Index, $"apply the settings to {before.Names.GetMember(Index)}");
-        if (Index != before.Primary.Index)
+        var description = DescribeHarmless(liveBefore, Index, $"apply the settings to {liveBefore.Names.GetMember(Index)}");
+        if (Index != liveBefore.Primary.Index)
         {
             return description;
         }
 
-        var newSettings = GetNewSettings(before);
+        var newSettings = GetNewSettings(liveBefore);
         var timeout = newSettings.FindValue("timeout");
-        if (timeout != "0" && timeout != before.Primary.Server!.Settings!.FindValue("timeout"))
+        if (timeout != "0" && timeout != liveBefore.Primary.Server!.Settings!.FindValue("timeout"))
         {
             description = description with { ClientImpact = $"connections are closed after {timeout} idle seconds" };
         }
 
-        return AddPrimaryRisks(description, before, before.Primary.Server!.Version, newSettings);
+        return AddPrimaryRisks(description, liveBefore, liveBefore.Primary.Server!.Version, newSettings);
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)

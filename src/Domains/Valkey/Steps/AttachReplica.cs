@@ -5,8 +5,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record AttachReplica(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"attach {before.Names.GetMember(Index)} to the primary", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, Index, $"attach {liveBefore.Names.GetMember(Index)} to the primary", isMinor: true);
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [new Write.SetRole(Index, live.Primary.Index), new Write.Disconnect(Index)];

@@ -5,10 +5,20 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DeleteClaim(int Index, bool LosesData) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var description = DescribeHarmless(before, Index, $"delete PVC {before.Names.GetClaim(Index)}") with { Symbol = StepSymbol.Remove };
-        return LosesData ? description with { Risk = RiskClass.Data, Undo = null, IsDisruptive = !before.HasNothingToLose } : description;
+        var description = DescribeHarmless(liveBefore, Index, $"delete PVC {liveBefore.Names.GetClaim(Index)}") with
+        {
+            Symbol = StepSymbol.Remove,
+        };
+        return LosesData
+            ? description with
+            {
+                Risk = RiskClass.Data,
+                Undo = null,
+                IsDisruptive = !liveBefore.HasNothingToLose,
+            }
+            : description;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.DeleteClaim(Index)];

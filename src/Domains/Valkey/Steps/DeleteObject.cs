@@ -6,9 +6,14 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var description = DescribeHarmless(before, index: null, $"delete {Id.GetTarget(before.Names)}", isMinor: !EndsService) with
+        var description = DescribeHarmless(
+            liveBefore,
+            memberIndex: null,
+            $"delete {Id.GetTarget(liveBefore.Names)}",
+            isMinor: !EndsService
+        ) with
         {
             Symbol = StepSymbol.Remove,
         };
@@ -17,7 +22,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
             return description;
         }
 
-        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral || before.MayLoseDataInRestart(before.Primary);
+        var losesData = liveBefore.Record?.Spec.Storage is MemberStorage.Ephemeral || liveBefore.MayLoseDataInRestart(liveBefore.Primary);
         return description with
         {
             Risk = losesData ? RiskClass.Data : RiskClass.Outage,
@@ -25,7 +30,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
             ClientImpact = "the cluster stops serving",
 
             // The primary stops first. A later wait for a window would let a replica take over.
-            IsDisruptive = Id.Index == before.Primary.Index && !before.HasNothingToLose,
+            IsDisruptive = Id.Index == liveBefore.Primary.Index && !liveBefore.HasNothingToLose,
         };
     }
 

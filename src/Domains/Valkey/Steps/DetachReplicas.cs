@@ -5,18 +5,22 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        if (before.Primary.Server is not { IsPrimary: true })
+        if (liveBefore.Primary.Server is not { IsPrimary: true })
         {
             return DescribeHarmless(
-                before,
-                index: null,
+                liveBefore,
+                memberIndex: null,
                 "detach the replicas, so that they receive no more writes from the failed primary"
             );
         }
 
-        return DescribeHarmless(before, index: null, "detach the replicas, so that the primary's new pod cannot overwrite their data") with
+        return DescribeHarmless(
+            liveBefore,
+            memberIndex: null,
+            "detach the replicas, so that the primary's new pod cannot overwrite their data"
+        ) with
         {
             Risk = RiskClass.Outage,
             ClientImpact = "writes can fail until a primary is approved",

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <summary>Covers all replicas, because a client that keeps reconnecting to two of them would otherwise starve the later rules.</summary>
 internal sealed record DisconnectClients : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, index: null, "disconnect the applications from the replicas", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, memberIndex: null, "disconnect the applications from the replicas", isMinor: true);
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [.. from member in live.Replicas where member.Server is { HasStrandedClients: true } select new Write.Disconnect(member.Index)];

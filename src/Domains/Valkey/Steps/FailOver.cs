@@ -8,12 +8,12 @@ internal sealed record FailOver(int Index) : ValkeyStep
 {
     private Promote Promotion => new(Index, IsFailover: true);
 
-    public override StepDescription Describe(ValkeyLive before) =>
-        Index == before.Primary.Index
-            ? Promotion.Describe(before)
-            : Promotion.Describe(before) with
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        Index == liveBefore.Primary.Index
+            ? Promotion.Describe(liveBefore)
+            : Promotion.Describe(liveBefore) with
             {
-                Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
+                Sentence = $"fail over from {liveBefore.Names.GetMember(liveBefore.Primary.Index)} to {liveBefore.Names.GetMember(Index)}",
             };
 
     /// <summary>The first writes change nothing. They fail early if the member or the Service cannot be updated.</summary>

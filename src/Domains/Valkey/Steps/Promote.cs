@@ -7,17 +7,21 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <param name="IsFailover">True if writes may be lost.</param>
 internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var description = DescribeHarmless(before, Index, $"make {before.Names.GetMember(Index)} the primary and route clients to it");
-        if (before.Record!.Operation is Operation.Bootstrap bootstrap)
+        var description = DescribeHarmless(
+            liveBefore,
+            Index,
+            $"make {liveBefore.Names.GetMember(Index)} the primary and route clients to it"
+        );
+        if (liveBefore.Record!.Operation is Operation.Bootstrap bootstrap)
         {
-            if (bootstrap.Import is { } source)
+            if (bootstrap.Import is { } importSource)
             {
-                description = description with { Undo = null, ClientImpact = $"later writes to {source} are not copied" };
+                description = description with { Undo = null, ClientImpact = $"later writes to {importSource} are not copied" };
             }
 
-            var mayEvict = before.Primary.Server!.Keys > 0 && before.IsNearlyFull(before.Record.Settings);
+            var mayEvict = liveBefore.Primary.Server!.Keys > 0 && liveBefore.IsNearlyFull(liveBefore.Record.Settings);
             return mayEvict ? AddEvictionRisk(description) : description;
         }
 
@@ -31,7 +35,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             Risk = RiskClass.Data,
             Undo = null,
             ClientImpact = "writes that did not reach the new primary are lost",
-            Warning = new("FailedOver", DescribeFailoverLoss(before)),
+            Warning = new("FailedOver", DescribeFailoverLoss(liveBefore)),
         };
     }
 

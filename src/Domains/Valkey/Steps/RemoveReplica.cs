@@ -5,13 +5,13 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record RemoveReplica(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"remove replica {before.Names.GetMember(Index)}") with
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, Index, $"remove replica {liveBefore.Names.GetMember(Index)}") with
         {
             Symbol = StepSymbol.Remove,
             Risk = RiskClass.Availability,
-            ClientImpact = before.IsLastSynchronizedReplica(before.Slots[Index]) ? "writes fail briefly" : ClientImpact.None,
-            IsDisruptive = !before.Slots[Index].IsOutOfService,
+            ClientImpact = liveBefore.IsLastSynchronizedReplica(liveBefore.Slots[Index]) ? "writes fail briefly" : ClientImpact.None,
+            IsDisruptive = !liveBefore.Slots[Index].IsOutOfService,
         };
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)

@@ -6,17 +6,19 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record RestartMember(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
-        var (member, record) = (before.Slots[Index], before.Record!);
-        var sentence = $"restart {before.Names.GetMember(Index)} {DescribeReason(member, record)}";
-        var description = DescribeHarmless(before, Index, sentence) with
+        var (member, record) = (liveBefore.Slots[Index], liveBefore.Record!);
+        var sentence = $"restart {liveBefore.Names.GetMember(Index)} {DescribeReason(member, record)}";
+        var description = DescribeHarmless(liveBefore, Index, sentence) with
         {
             Risk = RiskClass.Availability,
             IsDisruptive = record.Operation is not Operation.Bootstrap && !member.IsOutOfService,
         };
-        description = AddClientImpact(description, before, record);
-        return before.MayBePrimary(member) ? AddPrimaryRisks(description, before, record.Spec.Version, record.Settings) : description;
+        description = AddClientImpact(description, liveBefore, record);
+        return liveBefore.MayBePrimary(member)
+            ? AddPrimaryRisks(description, liveBefore, record.Spec.Version, record.Settings)
+            : description;
     }
 
     private StepDescription AddClientImpact(StepDescription description, ValkeyLive live, ValkeyRecord record)

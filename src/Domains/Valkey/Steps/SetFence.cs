@@ -6,10 +6,10 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <summary>A fenced primary rejects writes while it has no replica, so detaching all replicas stops even an unreachable primary.</summary>
 internal sealed record SetFence(bool IsFenced) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
         DescribeHarmless(
-            before,
-            index: null,
+            liveBefore,
+            memberIndex: null,
             IsFenced ? "require a connected replica for writes" : "allow writes without a connected replica"
         );
 

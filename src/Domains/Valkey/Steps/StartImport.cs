@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record StartImport(ImportSource Source) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, 0, $"replicate {Source} to {before.Names.GetMember(0)}");
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, 0, $"replicate {Source} to {liveBefore.Names.GetMember(0)}");
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.SetRole(0, ServerState.ImportedServer)];
 }

@@ -5,21 +5,21 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record SwitchOver(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before)
+    public override StepDescription Describe(ValkeyLive liveBefore)
     {
         var description = DescribeHarmless(
-            before,
+            liveBefore,
             Index,
-            $"hand over the primary role from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}"
+            $"hand over the primary role from {liveBefore.Names.GetMember(liveBefore.Primary.Index)} to {liveBefore.Names.GetMember(Index)}"
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = !before.Primary.IsOutOfService,
+            IsDisruptive = !liveBefore.Primary.IsOutOfService,
 
             ClientImpact = "writes fail briefly and clients reconnect. No acknowledged write is lost",
         };
-        var successor = before.Slots[Index].Server!;
-        return AddPrimaryRisks(description, before, successor.Version, successor.Settings!);
+        var successor = liveBefore.Slots[Index].Server!;
+        return AddPrimaryRisks(description, liveBefore, successor.Version, successor.Settings!);
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)

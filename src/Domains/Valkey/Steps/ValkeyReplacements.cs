@@ -27,14 +27,14 @@ internal static class ValkeyReplacements
         var isDeletedWithoutVolumes = record is { IsDeleted: true } && live.Slots.All(member => member.Claim is null);
         var isNew = record is null || isDeletedWithoutVolumes;
         var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
-        return ProposedPod.Replacing(DescribePod(desired, nextRecord, index: 0), view);
+        return ProposedPod.Replacing(DescribePod(desired, nextRecord, memberIndex: 0), view);
     }
 
-    private static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int index)
+    private static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int memberIndex)
     {
         var names = new ValkeyNames(desired.Cluster);
         return new(
-            new ValkeyRendering(desired, record).RenderStatefulSet(index, existing: null),
+            new ValkeyRendering(desired, record).RenderStatefulSet(memberIndex, existing: null),
             IsGenerated: name => name == names.Settings || name == names.Secret || name == names.Certificate
         );
     }
@@ -45,7 +45,7 @@ internal static class ValkeyReplacements
     private static PodReplacement CreateReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
     {
         var templateHash = record.ComputeTemplateHash();
-        ImmutableArray<string> approvals = [.. desired.Manifest.Approvals, .. desired.Source.Approvals];
+        ImmutableArray<string> approvals = [.. desired.Manifest.Approvals, .. desired.ManifestRevision.Approvals];
         var replacement = new PodReplacement(
             live.Cluster,
             live.Names.GetPod(member.Index),

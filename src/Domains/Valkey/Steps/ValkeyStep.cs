@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <summary>The name of each derived type is public, because it appears in plans, metrics and Events.</summary>
 internal abstract record ValkeyStep : IStep<ValkeyLive>
 {
-    public abstract StepDescription Describe(ValkeyLive before);
+    public abstract StepDescription Describe(ValkeyLive liveBefore);
 
     public abstract ImmutableArray<Write> ListWrites(ValkeyLive live);
 
@@ -17,17 +17,17 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
     /// <summary>Adds the permanent effects of a step after which the primary runs the given version and settings.</summary>
     protected static StepDescription AddPrimaryRisks(
         StepDescription description,
-        ValkeyLive before,
+        ValkeyLive liveBefore,
         Version version,
         ServerSettings settings
     )
     {
-        if (before.WouldLackMemory(settings))
+        if (liveBefore.WouldLackMemory(settings))
         {
             return AddEvictionRisk(description);
         }
 
-        return before.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
+        return liveBefore.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
     }
 
     protected static StepDescription AddEvictionRisk(StepDescription description)
@@ -38,11 +38,11 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
     }
 
     /// <summary>Describes a step that clients do not notice. Other steps override the properties that differ.</summary>
-    protected static StepDescription DescribeHarmless(ValkeyLive live, int? index, string sentence, bool isMinor = false) =>
+    protected static StepDescription DescribeHarmless(ValkeyLive live, int? memberIndex, string sentence, bool isMinor = false) =>
         new()
         {
             Symbol = StepSymbol.Change,
-            Subject = index is null ? live.Cluster.Name : live.Names.GetMember(index.Value),
+            Subject = memberIndex is null ? live.Cluster.Name : live.Names.GetMember(memberIndex.Value),
             Sentence = sentence,
             ClientImpact = ClientImpact.None,
             Risk = RiskClass.None,

@@ -8,16 +8,16 @@ internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyS
     /// <summary>True if the step stores only a fact that a later observation cannot recover.</summary>
     public bool IsEvidence { get; init; }
 
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, index: null, $"update the operator's record: {Reason}", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, memberIndex: null, $"update the operator's record: {Reason}", isMinor: true);
 
     /// <summary>
     /// Returns true if the step accepts other pods or another size, which need their own maintenance window. A return to the primary's
     /// template does not, because a failover could otherwise make the withdrawn version permanent.
     /// </summary>
-    public bool EndsRollout(ValkeyLive before)
+    public bool EndsRollout(ValkeyLive liveBefore)
     {
-        if (before.Record is not { } oldRecord)
+        if (liveBefore.Record is not { } oldRecord)
         {
             return false;
         }
@@ -27,7 +27,7 @@ internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyS
             return true;
         }
 
-        return oldRecord.ChangesPods(Record.Spec) && before.Primary.Pod?.Hash != Record.ComputeTemplateHash();
+        return oldRecord.ChangesPods(Record.Spec) && liveBefore.Primary.Pod?.Hash != Record.ComputeTemplateHash();
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(Record)];

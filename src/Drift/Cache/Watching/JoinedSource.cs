@@ -39,9 +39,9 @@ public sealed class JoinedSource<T> : IObjectSource
         _publish = publish;
         var metadataCollection = collection with { MetadataOnly = true };
         void OnChanged(T changedObject) => PublishIfChanged(ObjectKey.From(changedObject), changedObject);
-        _metadataWatch = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, OnChanged);
+        _metadataWatch = reflectors.Create<T>(metadataCollection, Pruning.CreateMetadataStub, OnChanged);
         _ownedObjectsWatch = content.IncludesOwnedObjects
-            ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.PruneStatusManagedFields, OnChanged)
+            ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.PruneAndInternFullObject, OnChanged)
             : null;
         _bodyReader = new(reflectors, collection.Resource, (key, changedObject) => PublishIfChanged(key, changedObject));
         Synced = WaitSyncedAsync();

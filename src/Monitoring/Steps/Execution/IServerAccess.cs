@@ -10,7 +10,7 @@ public interface IServerAccess
     Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken);
 
     /// <summary>Makes a server reload its configuration. Returns the server's error message, or null if the reload succeeds.</summary>
-    Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken);
+    Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken);
 
     /// <summary>
     /// Records the error from a pod's reload, because the error cannot be queried later. Pass null after a successful reload.

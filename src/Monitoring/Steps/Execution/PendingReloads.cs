@@ -20,12 +20,17 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     /// </summary>
     /// <param name="digest">The digest of the published configuration.</param>
     /// <exception cref="ServerCallException">The server has not responded yet or is unreachable.</exception>
-    public async Task<string?> ReloadAsync(string podUid, ServerAddress server, string digest, CancellationToken cancellationToken)
+    public async Task<string?> ReloadAndGetErrorAsync(
+        string podUid,
+        ServerAddress server,
+        string digest,
+        CancellationToken cancellationToken
+    )
     {
         RemoveExpiredRequests();
         if (!_requestsByPodUid.TryGetValue(podUid, out var request) || request.Digest != digest)
         {
-            request = new(digest, time.GetTimestamp(), servers.ReloadAsync(server, CancellationToken.None));
+            request = new(digest, time.GetTimestamp(), servers.ReloadAndGetErrorAsync(server, CancellationToken.None));
             _requestsByPodUid[podUid] = request;
         }
 

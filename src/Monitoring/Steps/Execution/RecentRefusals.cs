@@ -43,7 +43,7 @@ public sealed class RecentRefusals(TimeProvider time)
     /// Records that a server rejected a configuration. Returns false if the error may be caused by previously rejected files that the pod
     /// still has.
     /// </summary>
-    public bool TryRecordRefusal(ServersLive live, string podUid, ReloadError error)
+    public bool RecordRefusalUnlessFilesMayBeStale(ServersLive live, string podUid, ReloadError error)
     {
         if (_refusalsByCluster.TryGetValue(live.Cluster, out var refusal) && refusal.IsRepeatedBy(podUid, error))
         {

@@ -55,12 +55,12 @@ public sealed class ReloadSchedule(TimeProvider time)
         /// <summary>The reason why the last reload did not activate the files.</summary>
         public string Reason => syncError is null ? $"{_failure}" : $"{_failure} ({syncError})";
 
-        public void BackOff(string failure)
+        public void BackOff(string failureReason)
         {
             var isExpectedSoon = syncError is null && _failureCount < EarlyDelays.Length;
             var delay = isExpectedSoon ? EarlyDelays[_failureCount] : LaterDelay;
             _dueAfter = Age + delay;
-            _failure = failure;
+            _failure = failureReason;
             _failureCount++;
         }
     }

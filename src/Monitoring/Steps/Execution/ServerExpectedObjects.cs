@@ -108,8 +108,8 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         // During a rollout, the plan controls the replica count, so a count that differs from the manifest is not drift.
         var isRollingOut = !context.Pods.IsRolledOut || context.Pods.IsSecondReplicaDue;
         var replicaCount = isRollingOut && !IsRevert && shard.Set is { } liveSet ? liveSet.Replicas : context.Pods.GetReplicaCount(shard);
-        var set = rendering.RenderStatefulSet(shard.Index, replicaCount);
-        return context.Desired.OnEachNode ? NodeSet.ToDaemonSet(set) : set;
+        var statefulSet = rendering.RenderStatefulSet(shard.Index, replicaCount);
+        return context.Desired.OnEachNode ? NodeSet.ToDaemonSet(statefulSet) : statefulSet;
     }
 
     /// <summary>A rollout recreates a workload in order to change its immutable fields.</summary>

@@ -16,7 +16,12 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
     public const string Annotation = "gitops-operator.dev/files-generation";
 
     /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's periodic sync delivers the files.</summary>
-    public async Task<string?> RequestSyncAsync(ObjectKey key, OwnerId owner, string generation, CancellationToken cancellationToken)
+    public async Task<string?> RequestSyncAndGetErrorAsync(
+        ObjectKey key,
+        OwnerId owner,
+        string generation,
+        CancellationToken cancellationToken
+    )
     {
         var pod = view.Pods.Find(key.Namespace, key.Name);
         if (pod is null || !Ownership.IsOwned(pod.Metadata, owner))

@@ -32,33 +32,33 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <summary>The text with the details of the fault analysis. Null unless the caller requested the details.</summary>
     public string? VerboseText { get; init; }
 
-    public static CommandResponse FromPlan(PlanForecast plan, bool isVerbose = false) =>
-        new(ToCompatibleVerdict(plan), PlanText.Write(plan), PlanMarkdown.Write(plan), WriteJson(plan))
+    public static CommandResponse FromForecast(PlanForecast forecast, bool isVerbose = false) =>
+        new(ToCompatibleVerdict(forecast), PlanText.Write(forecast), PlanMarkdown.Write(forecast), WriteJson(forecast))
         {
-            ExactVerdict = plan.Verdict,
-            NeedsCommit = plan.NeedsCommit,
-            VerboseText = isVerbose && plan.Faults is not null ? PlanText.Write(plan, verbose: true) : null,
+            ExactVerdict = forecast.Verdict,
+            NeedsCommit = forecast.NeedsCommit,
+            VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Write(forecast, verbose: true) : null,
         };
 
-    private static PlanVerdict ToCompatibleVerdict(PlanForecast plan) =>
-        plan.Verdict switch
+    private static PlanVerdict ToCompatibleVerdict(PlanForecast forecast) =>
+        forecast.Verdict switch
         {
-            PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.Refused => plan.Verdict,
-            PlanVerdict.ReportOnly when !plan.Steps.IsEmpty => PlanVerdict.Changes,
+            PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.Refused => forecast.Verdict,
+            PlanVerdict.ReportOnly when !forecast.Steps.IsEmpty => PlanVerdict.Changes,
             _ => PlanVerdict.Waits,
         };
 
     /// <summary>Limits <c>verdict</c> to the values that existing scripts know, and puts any other value in <c>verdictDetail</c>.</summary>
-    private static string WriteJson(PlanForecast plan)
+    private static string WriteJson(PlanForecast forecast)
     {
-        var compatibleVerdict = ToCompatibleVerdict(plan);
-        if (compatibleVerdict == plan.Verdict)
+        var compatibleVerdict = ToCompatibleVerdict(forecast);
+        if (compatibleVerdict == forecast.Verdict)
         {
-            return PlanJson.Write(plan);
+            return PlanJson.Write(forecast);
         }
 
-        var json = JsonNode.Parse(PlanJson.Write(plan with { Verdict = compatibleVerdict }))!;
-        json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(plan.Verdict.ToString());
+        var json = JsonNode.Parse(PlanJson.Write(forecast with { Verdict = compatibleVerdict }))!;
+        json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(forecast.Verdict.ToString());
         return json.ToJsonString(Indented) + "\n";
     }
 }

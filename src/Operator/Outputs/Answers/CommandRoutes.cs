@@ -84,7 +84,7 @@ internal sealed class CommandRoutes(
     private IResult ServePlan(HttpContext context, ClusterKey cluster, bool isVerbose)
     {
         var plan = FindVisibleDomain(context, cluster)?.Plan(cluster);
-        return plan is null ? NotFound : ToJsonResult(CommandResponse.FromPlan(plan, isVerbose));
+        return plan is null ? NotFound : ToJsonResult(CommandResponse.FromForecast(plan, isVerbose));
     }
 
     private IResult ServeDrift(HttpContext context, ClusterKey cluster)

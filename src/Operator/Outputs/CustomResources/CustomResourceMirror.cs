@@ -130,12 +130,12 @@ internal sealed partial class CustomResourceMirror
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var watch = _cache.Watch();
+        using var watch = _cache.AcquireWatchHandle();
         await RunWriteLoopAsync(cancellationToken);
     }
 
     private CustomObject PruneForCache(CustomObject resource) =>
-        Pruning.PruneStatusManagedFields(HasOtherOwner(resource) ? new() { Metadata = resource.Metadata } : resource);
+        Pruning.PruneAndInternFullObject(HasOtherOwner(resource) ? new() { Metadata = resource.Metadata } : resource);
 
     private bool HasOtherOwner(CustomObject resource) => resource.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label;
 
@@ -164,7 +164,7 @@ internal sealed partial class CustomResourceMirror
         {
             if (!_state.Leadership.IsLeader)
             {
-                _debouncer.Defer(pendingClusters);
+                _debouncer.AddToNextBatch(pendingClusters);
                 return;
             }
 
@@ -177,7 +177,7 @@ internal sealed partial class CustomResourceMirror
             catch (Exception exception) when (IsApiErrorOrTimeout(exception, cancellationToken))
             {
                 error = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
-                _debouncer.Defer([cluster]);
+                _debouncer.AddToNextBatch([cluster]);
             }
         }
 

@@ -50,7 +50,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
         lock (_gate)
         {
             var series = SeriesCapacity.CollectSeriesHashes(_meters);
-            if (!_currentExporter!.Capacity.ReserveAndCheckCapacity(series))
+            if (!_currentExporter!.Capacity.ReserveSeriesAndCheckFit(series))
             {
                 var fullExporter = _currentExporter;
                 _currentExporter = CreateExporter(web, new(series));

@@ -43,7 +43,7 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
     public int GetLimit(string gauge) => GetCapacity(gauge) / 10 * 11;
 
     /// <summary>Marks the given series as used. Returns false if a gauge exceeds its capacity.</summary>
-    public bool ReserveAndCheckCapacity(Dictionary<string, HashSet<int>> currentSeriesByGauge)
+    public bool ReserveSeriesAndCheckFit(Dictionary<string, HashSet<int>> currentSeriesByGauge)
     {
         foreach (var (gauge, series) in currentSeriesByGauge)
         {

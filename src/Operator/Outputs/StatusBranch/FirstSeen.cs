@@ -36,7 +36,7 @@ internal sealed class FirstSeen
     public ClusterReport PruneAndRestoreTimes(ClusterReport report)
     {
         RemoveStaleTimes(report);
-        return report with { Drifts = [.. report.Drifts.Select(entry => WithEarliestTime(report, entry))] };
+        return report with { Drifts = [.. report.Drifts.Select(driftEntry => WithEarliestTime(report, driftEntry))] };
     }
 
     /// <summary>
@@ -117,8 +117,8 @@ internal sealed class FirstSeen
 
     private sealed record Difference(string Cluster, string Target, string Path, string? Live)
     {
-        public static Difference FromDrift(ClusterReport report, DriftEntry entry) =>
-            new(report.Cluster.ToString(), entry.Fact.Target, entry.Fact.Path, entry.Fact.Live);
+        public static Difference FromDrift(ClusterReport report, DriftEntry driftEntry) =>
+            new(report.Cluster.ToString(), driftEntry.Fact.Target, driftEntry.Fact.Path, driftEntry.Fact.Live);
     }
 
     private sealed class DriftFileDto

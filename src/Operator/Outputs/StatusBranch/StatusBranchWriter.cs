@@ -186,7 +186,10 @@ internal sealed partial class StatusBranchWriter
 
         var commit = new StatusCommit
         {
-            Files = ImmutableSortedDictionary<string, string>.Empty.Add(StatusFiles.SummaryPath, StatusFiles.WithBanner(summary, error)),
+            Files = ImmutableSortedDictionary<string, string>.Empty.Add(
+                StatusFiles.SummaryPath,
+                StatusFiles.WithSyncErrorBanner(summary, error)
+            ),
             SourceCommit = null,
             Time = _time.GetUtcNow(),
             Subject = StatusSubject.SyncFailure,

@@ -156,7 +156,7 @@ public static class StatusFiles
     }
 
     /// <summary>Inserts the repository's current sync error above the table of a previously written summary.</summary>
-    public static string WithBanner(string summary, string error)
+    public static string WithSyncErrorBanner(string summary, string error)
     {
         const int LeadingParagraphCount = 2;
         const string OutdatedNotice = "**The status below may be out of date.** It was written before the operator last restarted.";

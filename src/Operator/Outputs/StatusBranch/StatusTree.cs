@@ -50,17 +50,17 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     }
 
     /// <summary>Returns all files of the branch. Returns the same instance until the content changes.</summary>
-    public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport report)
+    public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport repositoryReport)
     {
         var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
-        if (_cachedRendering is { } cache && cache.Report == report && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
+        if (_cachedRendering is { } cache && cache.Report == repositoryReport && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
         {
             return cache.Files;
         }
 
         var clusters = _renderedClusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster));
-        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], report);
-        _cachedRendering = new(report, unobservedKeys, files);
+        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], repositoryReport);
+        _cachedRendering = new(repositoryReport, unobservedKeys, files);
         return files;
     }
 

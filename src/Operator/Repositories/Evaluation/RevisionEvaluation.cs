@@ -8,50 +8,50 @@ namespace GitOpsOperator.Operator.Repositories;
 /// </summary>
 internal static class RevisionEvaluation
 {
-    public static RevisionOutcome Evaluate(RevisionInput revision)
+    public static RevisionOutcome Evaluate(RevisionInput input)
     {
-        var ownManifests = revision.Manifests.RemoveAll(manifest => revision.Conflicts.ContainsKey(manifest.Key));
-        var definedKeys = ListDefinedKeys(revision);
-        var pathsByRemovedCluster = FindRemovedClusters(revision, definedKeys);
-        var changedManifests = ownManifests.RemoveAll(manifest => !CountsTowardLimit(manifest, revision));
-        var refusal = revision.Limit?.FindRefusal(changedManifests, pathsByRemovedCluster.Keys, revision.Approvals);
+        var ownManifests = input.Manifests.RemoveAll(manifest => input.Conflicts.ContainsKey(manifest.Key));
+        var definedKeys = ListDefinedKeys(input);
+        var pathsByRemovedCluster = FindRemovedClusters(input, definedKeys);
+        var changedManifests = ownManifests.RemoveAll(manifest => !CountsTowardLimit(manifest, input));
+        var refusal = input.Limit?.FindRefusal(changedManifests, pathsByRemovedCluster.Keys, input.Approvals);
         var heldKeys = refusal is null ? [] : changedManifests.Select(manifest => manifest.Key);
         var bulkErrors = refusal is null ? [] : CreateBulkErrors(refusal, changedManifests, pathsByRemovedCluster);
         return new(
             AcceptedKeys: [.. ownManifests.Select(manifest => manifest.Key).Except(heldKeys)],
             RemovedKeys: [.. pathsByRemovedCluster.Keys],
-            ConflictErrors: [.. CreateConflictErrors(revision)],
-            Renames: [.. FindRenames(ownManifests, revision.EntryPaths, definedKeys)],
+            ConflictErrors: [.. CreateConflictErrors(input)],
+            Renames: [.. FindRenames(ownManifests, input.EntryPaths, definedKeys)],
             refusal,
             bulkErrors
         );
     }
 
     /// <summary>An unreadable file may contain the manifest of any cluster, so no cluster counts as removed while it exists.</summary>
-    public static bool AreAllFilesReadable(RevisionInput revision) =>
-        !revision.Findings.Any(finding => finding is { Severity: FindingSeverity.Error, Subject: null });
+    public static bool AreAllFilesReadable(RevisionInput input) =>
+        !input.Findings.Any(finding => finding is { Severity: FindingSeverity.Error, Subject: null });
 
     /// <summary>An invalid manifest also defines its cluster.</summary>
-    private static HashSet<ClusterKey> ListDefinedKeys(RevisionInput revision)
+    private static HashSet<ClusterKey> ListDefinedKeys(RevisionInput input)
     {
-        var errors = revision.Findings.Where(finding => finding.Severity == FindingSeverity.Error);
-        return [.. revision.Manifests.Select(manifest => manifest.Key), .. errors.Select(error => error.Subject).OfType<ClusterKey>()];
+        var errors = input.Findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        return [.. input.Manifests.Select(manifest => manifest.Key), .. errors.Select(error => error.Subject).OfType<ClusterKey>()];
     }
 
-    private static Dictionary<ClusterKey, string?> FindRemovedClusters(RevisionInput revision, HashSet<ClusterKey> definedKeys)
+    private static Dictionary<ClusterKey, string?> FindRemovedClusters(RevisionInput input, HashSet<ClusterKey> definedKeys)
     {
-        if (!AreAllFilesReadable(revision))
+        if (!AreAllFilesReadable(input))
         {
             return [];
         }
 
         Dictionary<ClusterKey, string?> formerPathsByCluster = [];
-        foreach (var (cluster, manifest) in revision.PreviousManifests)
+        foreach (var (cluster, manifest) in input.PreviousManifests)
         {
             formerPathsByCluster[cluster] = manifest.Location.Path;
         }
 
-        foreach (var (cluster, path) in revision.ManagedPaths)
+        foreach (var (cluster, path) in input.ManagedPaths)
         {
             formerPathsByCluster.TryAdd(cluster, path);
         }
@@ -59,17 +59,17 @@ internal static class RevisionEvaluation
         return formerPathsByCluster.Where(clusterPath => !definedKeys.Contains(clusterPath.Key)).ToDictionary();
     }
 
-    private static bool CountsTowardLimit(ClusterManifest manifest, RevisionInput revision)
+    private static bool CountsTowardLimit(ClusterManifest manifest, RevisionInput input)
     {
         // Waves already prevent a mistake from reaching all clusters. In an emergency, a user may need to suspend all clusters.
-        if (revision.UsesWaves || manifest.IsSuspended)
+        if (input.UsesWaves || manifest.IsSuspended)
         {
             return false;
         }
 
-        return revision.PreviousManifests.TryGetValue(manifest.Key, out var previousManifest)
+        return input.PreviousManifests.TryGetValue(manifest.Key, out var previousManifest)
             ? manifest.DiffersFrom(previousManifest)
-            : revision.ChangesExistingCluster(manifest);
+            : input.ChangesExistingCluster(manifest);
     }
 
     private static IEnumerable<AttemptedRename> FindRenames(
@@ -91,10 +91,10 @@ internal static class RevisionEvaluation
         }
     }
 
-    private static IEnumerable<Finding> CreateConflictErrors(RevisionInput revision) =>
-        revision
-            .Manifests.Where(manifest => revision.Conflicts.ContainsKey(manifest.Key))
-            .Select(manifest => RepositoryValidationRules.CreateOwnershipConflict(manifest, revision.Conflicts[manifest.Key]));
+    private static IEnumerable<Finding> CreateConflictErrors(RevisionInput input) =>
+        input
+            .Manifests.Where(manifest => input.Conflicts.ContainsKey(manifest.Key))
+            .Select(manifest => RepositoryValidationRules.CreateOwnershipConflict(manifest, input.Conflicts[manifest.Key]));
 
     private static ImmutableArray<Finding> CreateBulkErrors(
         BulkRefusal refusal,

@@ -27,7 +27,7 @@ internal sealed record RevisionOutcome(
     private SourcedManifest AddRenameNote(SourcedManifest manifest)
     {
         var rename = Renames.FirstOrDefault(candidate => candidate.Added.Key == manifest.Cluster);
-        return rename is null ? manifest : new(manifest.Manifest, manifest.Source with { Note = rename.Warning.Message });
+        return rename is null ? manifest : new(manifest.Manifest, manifest.ManifestRevision with { Note = rename.Warning.Message });
     }
 }
 

@@ -67,20 +67,20 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// </summary>
     public TLive? LastObservation => _lastPass?.Observed;
 
-    public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
+    public bool SetDesired(ClusterManifest manifest, ManifestRevision manifestRevision)
     {
         // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
         // anyway, because the cause of the failure may have been fixed.
-        if (IsCurrent && _lastPass is not null && _targets.HasSameInputs(manifest, source))
+        if (IsCurrent && _lastPass is not null && _targets.HasSameInputs(manifest, manifestRevision))
         {
             return false;
         }
 
-        _targets.SetDesired(manifest, source);
+        _targets.SetDesired(manifest, manifestRevision);
         return true;
     }
 
-    public bool TryKeepAcceptedManifest(ManifestRevision source) => _targets.TryKeepAcceptedManifest(source);
+    public bool TryKeepAcceptedManifest(ManifestRevision manifestRevision) => _targets.TryKeepAcceptedManifest(manifestRevision);
 
     public Task ReconcileNowAsync()
     {

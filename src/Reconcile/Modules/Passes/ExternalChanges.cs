@@ -102,5 +102,6 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         }
     }
 
-    private bool AreChangesAllowed() => domain.Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
+    private bool AreChangesAllowed() =>
+        domain.Services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false)) is null;
 }

@@ -93,7 +93,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         pass.Target.Policy is { } policy ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step) : null;
 
     private Denied? FindChangeControlDenial(Pass<TDesired, TLive, TStep> pass, TStep step) =>
-        _services.ChangeControl.FindDenial(CreateRequest(pass, step));
+        _services.ChangeControl.ReserveSlotOrDeny(CreateRequest(pass, step));
 
     private Pass<TDesired, TLive, TStep> EnforceChangeControl(Pass<TDesired, TLive, TStep> pass)
     {

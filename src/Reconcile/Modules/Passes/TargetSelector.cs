@@ -36,33 +36,33 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     public PassTarget<TDesired>? Target => _target;
 
     /// <inheritdoc cref="ManifestRevision.Note"/>
-    public string? Note => _targetInputs?.Source.Note;
+    public string? Note => _targetInputs?.Revision.Note;
 
-    public void SetDesired(ClusterManifest manifest, ManifestRevision source)
+    public void SetDesired(ClusterManifest manifest, ManifestRevision revision)
     {
-        RestoreStatusIfMissing(source);
-        var desired = domain.BuildDesired(manifest, source, _target?.Desired);
-        SetTarget(new(desired, source.HoldReason));
-        _targetInputs = new(manifest, source.DecisionInputs);
+        RestoreStatusIfMissing(revision);
+        var desired = domain.BuildDesired(manifest, revision, _target?.Desired);
+        SetTarget(new(desired, revision.HoldReason));
+        _targetInputs = new(manifest, revision.DecisionInputs);
     }
 
-    public bool HasSameInputs(ClusterManifest manifest, ManifestRevision source) =>
-        _target?.HoldReason == source.HoldReason
+    public bool HasSameInputs(ClusterManifest manifest, ManifestRevision revision) =>
+        _target?.HoldReason == revision.HoldReason
         && _targetInputs is { } inputs
         && inputs.Manifest.Equals(manifest)
-        && inputs.Source.LeadsToSameDecisions(source);
+        && inputs.Revision.LeadsToSameDecisions(revision);
 
     /// <inheritdoc cref="IClusterControl.TryKeepAcceptedManifest"/>
-    public bool TryKeepAcceptedManifest(ManifestRevision source)
+    public bool TryKeepAcceptedManifest(ManifestRevision revision)
     {
-        RestoreStatusIfMissing(source);
+        RestoreStatusIfMissing(revision);
 
         // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
         // Kubernetes.
-        var desired = _targetInputs is { } inputs ? RefreshDesiredApprovals(inputs, source) : LoadDesiredFromKubernetes(source);
+        var desired = _targetInputs is { } inputs ? RefreshDesiredApprovals(inputs, revision) : LoadDesiredFromKubernetes(revision);
         if (desired is null)
         {
-            if (source.HoldReason is { } blocker)
+            if (revision.HoldReason is { } blocker)
             {
                 status.PublishMissingManifest(blocker);
             }
@@ -70,11 +70,11 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
             return false;
         }
 
-        var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == source.HoldReason;
+        var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == revision.HoldReason;
         if (!isSameTarget)
         {
-            var policy = _targetInputs is null ? source.Policy : null;
-            SetTarget(new(desired, source.HoldReason) { Policy = policy });
+            var policy = _targetInputs is null ? revision.Policy : null;
+            SetTarget(new(desired, revision.HoldReason) { Policy = policy });
         }
 
         return true;
@@ -94,18 +94,18 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     /// <summary>
     /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
     /// </summary>
-    private void RestoreStatusIfMissing(ManifestRevision source)
+    private void RestoreStatusIfMissing(ManifestRevision revision)
     {
         if (status.Report is not null)
         {
             return;
         }
 
-        if (source.ReadStoredReport() is { } storedReport)
+        if (revision.ReadStoredReport() is { } storedReport)
         {
             status.Restore(storedReport);
         }
-        else if (source.RecordedStatus is { } recordedStatus)
+        else if (revision.RecordedStatus is { } recordedStatus)
         {
             status.Restore(
                 ClusterReport.CreateUnobserved(cluster, recordedStatus.Revision) with
@@ -118,37 +118,37 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     }
 
     /// <summary>A repair may need an approval, so the approval must not wait for the newer manifest.</summary>
-    private TDesired? RefreshDesiredApprovals(TargetInputs inputs, ManifestRevision source)
+    private TDesired? RefreshDesiredApprovals(TargetInputs inputs, ManifestRevision revision)
     {
         var currentDesired = _target?.Desired;
-        var approvals = source.Approvals.Union(inputs.Manifest.Approvals).ToImmutableArray();
-        if (approvals.SequenceEqual(inputs.Source.Approvals))
+        var approvals = revision.Approvals.Union(inputs.Manifest.Approvals).ToImmutableArray();
+        if (approvals.SequenceEqual(inputs.Revision.Approvals))
         {
             return currentDesired;
         }
 
-        var approvedSource = inputs.Source with
+        var approvedSource = inputs.Revision with
         {
             Approvals = approvals,
-            ReadStoredReport = source.ReadStoredReport,
-            RecordedStatus = source.RecordedStatus,
+            ReadStoredReport = revision.ReadStoredReport,
+            RecordedStatus = revision.RecordedStatus,
         };
         var approvedDesired = domain.BuildDesired(inputs.Manifest, approvedSource, currentDesired);
-        _targetInputs = inputs with { Source = approvedSource.DecisionInputs };
+        _targetInputs = inputs with { Revision = approvedSource.DecisionInputs };
         return approvedDesired;
     }
 
-    private TDesired? LoadDesiredFromKubernetes(ManifestRevision source)
+    private TDesired? LoadDesiredFromKubernetes(ManifestRevision revision)
     {
         var currentDesired = _target?.Desired;
-        var isAlreadyLoaded = _acceptedSource is not null && _acceptedSource.LeadsToSameDecisions(source);
+        var isAlreadyLoaded = _acceptedSource is not null && _acceptedSource.LeadsToSameDecisions(revision);
         if (isAlreadyLoaded)
         {
             return currentDesired;
         }
 
-        var storedDesired = domain.LoadAcceptedDesired(cluster, source);
-        _acceptedSource = source.DecisionInputs;
+        var storedDesired = domain.LoadAcceptedDesired(cluster, revision);
+        _acceptedSource = revision.DecisionInputs;
         return storedDesired ?? currentDesired;
     }
 
@@ -175,5 +175,5 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
         }
     }
 
-    private sealed record TargetInputs(ClusterManifest Manifest, ManifestRevision Source);
+    private sealed record TargetInputs(ClusterManifest Manifest, ManifestRevision Revision);
 }

@@ -11,11 +11,11 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    public async Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    public async Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
     {
         try
         {
-            var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
+            var (desired, live) = await ObserveProposalAsync(manifest, revision, cancellationToken);
             domain.Services.Connections?.ThrowIfMembersUnreachable();
             var plan = await domain.Forecaster.ComputePlanWithPreflightAsync(desired, live, cancellationToken);
             if (desired.SpecRejection is { } rejection)
@@ -23,27 +23,27 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
                 plan = plan.WithPendingCommit(rejection);
             }
 
-            return new(plan.WithNote(source.Note), ListDrifts(desired, live));
+            return new(plan.WithNote(revision.Note), ListDrifts(desired, live));
         }
         catch (MissingSpecException exception)
         {
-            return new(PlanGuard.CreateUnknownPlan(manifest.Key, source.Commit, exception.Blocker), Drifts: []);
+            return new(PlanGuard.CreateUnknownPlan(manifest.Key, revision.Commit, exception.Blocker), Drifts: []);
         }
     }
 
     public async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision revision,
         CancellationToken cancellationToken
     )
     {
-        var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
+        var (desired, live) = await ObserveProposalAsync(manifest, revision, cancellationToken);
         domain.Services.Connections?.ThrowIfMembersUnreachable();
         try
         {
             var plans = await domain.PlanAfterLossAsync(loss, desired, live, cancellationToken);
-            return [.. plans.Select(plan => plan.WithNote(source.Note))];
+            return [.. plans.Select(plan => plan.WithNote(revision.Note))];
         }
         catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
         {
@@ -55,9 +55,9 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     /// <exception cref="Commands.CommandException">
     /// The command cannot connect to some members. The explanation would wrongly report them as unresponsive.
     /// </exception>
-    public async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    public async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
     {
-        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+        var desired = await BuildProposalAsync(manifest, revision, cancellationToken);
         var live = await domain.ObserveAsync(desired, cancellationToken);
         domain.Services.Connections?.ThrowIfMembersUnreachable();
         return domain.Explain(desired, domain.AssumeStable(live), omitsWarning: _ => false);
@@ -65,11 +65,11 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
 
     public async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(
         ClusterManifest manifest,
-        ManifestRevision source,
+        ManifestRevision revision,
         CancellationToken cancellationToken
     )
     {
-        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+        var desired = await BuildProposalAsync(manifest, revision, cancellationToken);
         var lastObservation = domain.FindLoop(manifest.Key)?.LastObservation;
         return (desired, await domain.ObserveForPlanAsync(desired, lastObservation, cancellationToken));
     }
@@ -78,10 +78,10 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
     /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
-    private Task<TDesired> BuildProposalAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    private Task<TDesired> BuildProposalAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
     {
         // Results are cached on the manifest. With a copy, an open pull request does not keep its rendered files in memory.
-        var desired = domain.BuildDesired(manifest with { }, source, domain.FindLoop(manifest.Key)?.Desired);
+        var desired = domain.BuildDesired(manifest with { }, revision, domain.FindLoop(manifest.Key)?.Desired);
         return domain.CompleteDesiredAsync(desired, cancellationToken);
     }
 

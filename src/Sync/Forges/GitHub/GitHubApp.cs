@@ -38,8 +38,8 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
     public void DiscardToken() => _token = null;
 
-    /// <inheritdoc cref="Git.ITokenSource.WaitIfTokenIsNewAsync"/>
-    public async Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken)
+    /// <inheritdoc cref="Git.ITokenSource.TryWaitForTokenReplicationAsync"/>
+    public async Task<bool> TryWaitForTokenReplicationAsync(CancellationToken cancellationToken)
     {
         if (_token is null || time.GetElapsedTime(Volatile.Read(ref _issuedAt)) >= ReplicationDelay)
         {
@@ -105,7 +105,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     /// <summary>Creates a JSON Web Token (RFC 7519) that identifies the App, signed with RS256.</summary>
     private async Task<string?> CreateJwtAsync(CancellationToken cancellationToken)
     {
-        var key = await AccessToken.ReadTextAsync(app.PrivateKeyFile, cancellationToken);
+        var key = await AccessToken.ReadCredentialFileAsync(app.PrivateKeyFile, cancellationToken);
         var now = time.GetUtcNow();
         var issuedAt = (now - ClockSkew).ToUnixTimeSeconds();
         var expiresAt = (now + JwtLifetime - ClockSkew).ToUnixTimeSeconds();

@@ -24,7 +24,8 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubApp tokens) : I
         }
     }
 
-    public Task<bool> WaitIfTokenIsNewAsync(CancellationToken cancellationToken) => tokens.WaitIfTokenIsNewAsync(cancellationToken);
+    public Task<bool> TryWaitForTokenReplicationAsync(CancellationToken cancellationToken) =>
+        tokens.TryWaitForTokenReplicationAsync(cancellationToken);
 
     public void DiscardToken() => tokens.DiscardToken();
 

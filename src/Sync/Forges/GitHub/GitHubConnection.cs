@@ -62,7 +62,7 @@ internal sealed class GitHubConnection
             while (
                 response.StatusCode == HttpStatusCode.Unauthorized
                 && connection.App is { } app
-                && await app.WaitIfTokenIsNewAsync(cancellationToken)
+                && await app.TryWaitForTokenReplicationAsync(cancellationToken)
             )
             {
                 response.Dispose();

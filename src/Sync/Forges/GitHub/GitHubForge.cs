@@ -48,7 +48,7 @@ internal sealed class GitHubForge : IForge
         for (var page = 1; ; page++)
         {
             var pulls = await ListPullsAsync($"{query}&page={page}", cancellationToken);
-            var shouldReadNextPage = openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest())));
+            var shouldReadNextPage = openPulls.AddPageAndCheckForMore(pulls.Select(pull => (pull.Number, pull.ToPullRequest())));
             if (!shouldReadNextPage || pulls.Count < PageSize)
             {
                 return openPulls;

@@ -47,7 +47,7 @@ internal sealed class GitLabForge : IForge
         while (query is not null)
         {
             var (mergeRequests, nextQuery) = await ReadMergeRequestPageAsync(query, cancellationToken);
-            var shouldReadNextPage = openPulls.AddPage(
+            var shouldReadNextPage = openPulls.AddPageAndCheckForMore(
                 mergeRequests.Select(mergeRequest => (mergeRequest.Iid, mergeRequest.ToPullRequest()))
             );
             query = shouldReadNextPage ? nextQuery : null;
@@ -129,14 +129,14 @@ internal sealed class GitLabForge : IForge
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);
-        return await _statuses.TrySetStatusAsync(project.Id, pull, status, cancellationToken);
+        return await _statuses.TrySetOrDeferStatusAsync(project.Id, pull, status, cancellationToken);
     }
 
     public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);
         var mergeGate = await GitLabMergeGate.ReadAsync(_api, project.Id, number, cancellationToken);
-        return mergeGate?.Version;
+        return mergeGate?.StatusTargetFingerprint;
     }
 
     public async Task<Dictionary<int, string>> ReadStatusActivityAsync(

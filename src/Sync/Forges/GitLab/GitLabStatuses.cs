@@ -18,7 +18,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 
     /// <param name="targetProjectId">The ID of the merge request's target project.</param>
     /// <returns>False if this account cannot set the status, for example on a fork.</returns>
-    public async Task<bool> TrySetStatusAsync(
+    public async Task<bool> TrySetOrDeferStatusAsync(
         long targetProjectId,
         PullRequest pull,
         CommitStatus status,
@@ -43,7 +43,13 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             && await IsPipelineForCommitAsync(targetProjectId, headPipeline, pull.Head, cancellationToken)
         )
         {
-            var gatedJob = await KeepPendingUntilCiSucceedsAsync(targetProjectId, gate.HiddenPipeline, pull.Head, job, cancellationToken);
+            var gatedJob = await KeepPendingUntilCiSucceedsAsync(
+                targetProjectId,
+                gate.DisplacedCiPipeline,
+                pull.Head,
+                job,
+                cancellationToken
+            );
 
             // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
             var pipelineProjectId = headPipeline.ProjectId ?? sourceProjectId;

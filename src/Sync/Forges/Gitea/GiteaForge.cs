@@ -37,7 +37,7 @@ internal sealed class GiteaForge : IForge
         for (var page = 1; ; page++)
         {
             var rows = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-            var shouldReadNextPage = openPulls.AddPage(
+            var shouldReadNextPage = openPulls.AddPageAndCheckForMore(
                 rows.Select((row, index) => (GetNumberOrPlaceholder(row, index), row?.ToPullRequest()))
             );
             if (!shouldReadNextPage)

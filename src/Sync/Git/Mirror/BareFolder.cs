@@ -86,7 +86,7 @@ internal sealed class BareFolder : IDisposable
     /// <summary>An interrupted replacement leaves a corrupt repository, which the next operation detects.</summary>
     public void ReplaceWith(string sourceFolder)
     {
-        Clear();
+        DeleteRepositoryFiles();
         foreach (var entry in new DirectoryInfo(sourceFolder).EnumerateFileSystemInfos())
         {
             var target = Path.Combine(_path, entry.Name);
@@ -103,7 +103,7 @@ internal sealed class BareFolder : IDisposable
         Delete(sourceFolder);
     }
 
-    public void Clear()
+    public void DeleteRepositoryFiles()
     {
         Directory.CreateDirectory(_path);
         foreach (var entry in new DirectoryInfo(_path).EnumerateFileSystemInfos().Where(entry => !IsOperatorFile(entry.Name)).ToList())

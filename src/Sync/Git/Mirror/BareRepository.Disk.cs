@@ -70,7 +70,7 @@ internal sealed partial class BareRepository
 
         if (_diskClaim is null)
         {
-            UpdateDiskClaim();
+            RecordDiskUsage();
         }
 
         return await FetchWithGrowingReservationAsync(diskBudget, request, cancellationToken);
@@ -125,13 +125,13 @@ internal sealed partial class BareRepository
         }
 
         // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
-        if (_packInspection.RemoveOversizedPacks(request.Directory) is { } sizeError)
+        if (_packInspection.RemoveOversizedPacksAndGetReason(request.Directory) is { } sizeError)
         {
             reply = new() { Error = SyncErrorKind.TooLarge, Message = sizeError };
         }
 
         var bytesBefore = _diskClaim!.Bytes;
-        UpdateDiskClaim();
+        RecordDiskUsage();
         if (request.IsProposal)
         {
             _proposalBytes += _diskClaim.Bytes - bytesBefore;
@@ -162,7 +162,7 @@ internal sealed partial class BareRepository
         }
     }
 
-    private void UpdateDiskClaim()
+    private void RecordDiskUsage()
     {
         _diskClaim ??= _options.Share?.Disk.CreateClaim();
         _diskClaim?.Set(Size);

@@ -32,18 +32,18 @@ internal sealed partial class BareRepository
     /// Repacks the reachable objects into one pack and removes all other objects, such as the objects of closed pull requests and trial
     /// merges.
     /// </summary>
-    /// <param name="growth">
+    /// <param name="growthThresholdBytes">
     /// The growth in bytes that triggers pruning, relative to the mirror's size after the last pruning. If null, the threshold is half of
     /// that size, but at least <c>MinGrowthBytes</c>.
     /// </param>
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     /// <exception cref="IOException">The mirror is unusable.</exception>
-    public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
+    public async Task<(long Before, long After)?> PruneAsync(long? growthThresholdBytes, CancellationToken cancellationToken)
     {
         using var lockScope = await LockAsync(cancellationToken);
         var (bytesBefore, fileCount) = MeasureObjects();
         var bytesAfterLastPruning = ReadPrunedSize();
-        var minGrowthBytes = growth ?? Math.Max(MinGrowthBytes, bytesAfterLastPruning / 2);
+        var minGrowthBytes = growthThresholdBytes ?? Math.Max(MinGrowthBytes, bytesAfterLastPruning / 2);
         var hasGrownEnough = bytesBefore - bytesAfterLastPruning >= minGrowthBytes;
         if (!hasGrownEnough && fileCount <= MaxFiles)
         {
@@ -84,7 +84,7 @@ internal sealed partial class BareRepository
     }
 
     /// <summary>Removes all objects and refs. The caller must hold the lock from <c>LockAsync</c>.</summary>
-    public void Clear() => ReplaceMirror(newFolder: null);
+    public void Clear() => ReplaceOrClearMirror(newFolder: null);
 
     private async Task<bool> RepackAndRemoveOldObjectsAsync(CancellationToken cancellationToken)
     {
@@ -122,7 +122,7 @@ internal sealed partial class BareRepository
             _filesLock.ExitWriteLock();
         }
 
-        UpdateDiskClaim();
+        RecordDiskUsage();
         return true;
     }
 

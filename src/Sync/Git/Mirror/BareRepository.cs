@@ -232,8 +232,8 @@ internal sealed partial class BareRepository : IDisposable
         var isOptionalRefMissing = reply.Error == SyncErrorKind.RefMissing && _trackedFetch.MayBeMissing;
         if (reply.Error is null || isOptionalRefMissing)
         {
-            ReplaceMirror(newFolder);
-            _rebuildBackoff.Begin();
+            ReplaceOrClearMirror(newFolder);
+            _rebuildBackoff.RecordRebuildAttempt();
             SyncMetrics.RecordRebuild();
             return true;
         }
@@ -242,7 +242,7 @@ internal sealed partial class BareRepository : IDisposable
         {
             // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
             // that retry reports the error.
-            _rebuildBackoff.Begin();
+            _rebuildBackoff.RecordRebuildAttempt();
             return false;
         }
 
@@ -283,7 +283,7 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <param name="newFolder">The folder of the replacement mirror, or null to leave the mirror empty.</param>
-    private void ReplaceMirror(string? newFolder)
+    private void ReplaceOrClearMirror(string? newFolder)
     {
         _filesLock.EnterWriteLock();
         try
@@ -291,7 +291,7 @@ internal sealed partial class BareRepository : IDisposable
             _folder ??= BareFolder.Acquire(_directory);
             if (newFolder is null)
             {
-                _folder.Clear();
+                _folder.DeleteRepositoryFiles();
             }
             else
             {
@@ -308,7 +308,7 @@ internal sealed partial class BareRepository : IDisposable
             _filesLock.ExitWriteLock();
         }
 
-        UpdateDiskClaim();
+        RecordDiskUsage();
     }
 
     internal readonly struct LockScope(SemaphoreSlim semaphore) : IDisposable

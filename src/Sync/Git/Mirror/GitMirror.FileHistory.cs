@@ -26,11 +26,11 @@ public sealed partial class GitMirror
         _repository.Read(repository => ReadFileWithinSizeLimit(repository, repository.Lookup<Tree>(tree)?[path], path));
 
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
+    public IReadOnlyList<string> FindChangedFiles(string revision, string newTreeId, IEnumerable<string> paths) =>
         _repository.Read(repository =>
         {
             var oldTree = GetCommit(repository, revision).Tree;
-            var newTree = repository.Lookup<Tree>(tree);
+            var newTree = repository.Lookup<Tree>(newTreeId);
             return paths.Where(path => oldTree[path]?.Target.Id != newTree?[path]?.Target.Id).ToList();
         });
 

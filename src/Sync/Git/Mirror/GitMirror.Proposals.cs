@@ -41,7 +41,7 @@ public sealed partial class GitMirror
             }
 
             _mayHaveGarbage = false;
-            await _repository.PruneAsync(growth: 0, cancellationToken);
+            await _repository.PruneAsync(growthThresholdBytes: 0, cancellationToken);
             return await LockAndFetchProposalAsync(remoteRef, proposalName, cancellationToken);
         }
         catch (CorruptMirrorException exception)

@@ -32,14 +32,15 @@ public sealed partial class GitMirror
         });
 
     /// <summary>Reads the manifest files from the merged tree of a pull request.</summary>
-    /// <param name="name">The name of the tree, for use in messages.</param>
+    /// <param name="displayName">The name of the tree, for use in messages.</param>
     /// <exception cref="IOException">The tree is missing, or the mirror is corrupt.</exception>
-    public RevisionFiles ReadTree(string tree, string name, Action<long>? chargeBytes = null) =>
+    public RevisionFiles ReadPullRequestFiles(string treeId, string displayName, Action<long>? chargeBytes = null) =>
         _repository.Read(repository =>
         {
             var root =
-                repository.Lookup<Tree>(tree) ?? throw new IOException($"Cannot find tree {tree} in the mirror {repository.Info.Path}.");
-            return ReadOrRenderManifests(repository, root, CreateRenderRequest(name) with { IsPullRequest = true }, chargeBytes);
+                repository.Lookup<Tree>(treeId)
+                ?? throw new IOException($"Cannot find tree {treeId} in the mirror {repository.Info.Path}.");
+            return ReadOrRenderManifests(repository, root, CreateRenderRequest(displayName) with { IsPullRequest = true }, chargeBytes);
         });
 
     public bool HasInTree(string tree, string path) => _repository.Read(repository => repository.Lookup<Tree>(tree)?[path] is not null);

@@ -18,7 +18,7 @@ public sealed partial class GitMirror
 
     /// <param name="fetchedId">The ID of a commit, or of a tag that points to a commit.</param>
     /// <returns>The verification error, or null if the commit is trusted or missing.</returns>
-    private async Task<SyncError?> VerifySignatureAsync(string fetchedId, CancellationToken cancellationToken)
+    private async Task<SyncError?> VerifyAndTrustCommitAsync(string fetchedId, CancellationToken cancellationToken)
     {
         if (!Options.IsSigned)
         {

@@ -47,7 +47,7 @@ public sealed partial class GitMirror : IDisposable
     /// operator replica may have accepted a newer revision. If the remote branch does not contain the given revision, the branch is treated
     /// as force-pushed.
     /// </summary>
-    public void SetAcceptedRevision(string revision)
+    public void SetAcceptedRevisionIfValid(string revision)
     {
         if (RefSelector.IsCommit(revision))
         {
@@ -88,7 +88,7 @@ public sealed partial class GitMirror : IDisposable
             {
                 // The poll failed, but the previously accepted revision may still be valid. Verify its signature, so that the operator can
                 // keep using that revision.
-                await VerifySignatureAsync(acceptedRevision, cancellationToken);
+                await VerifyAndTrustCommitAsync(acceptedRevision, cancellationToken);
             }
 
             return result;
@@ -139,7 +139,7 @@ public sealed partial class GitMirror : IDisposable
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     /// <exception cref="IOException">The mirror is unusable, or the disk has no space for the new pack.</exception>
     public Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken) =>
-        _repository.PruneAsync(growth: null, cancellationToken);
+        _repository.PruneAsync(growthThresholdBytes: null, cancellationToken);
 
     /// <summary>A previously fetched commit can be lost when a corrupt mirror is rebuilt.</summary>
     public bool HasCommit(string commit) => _repository.Read(repository => repository.Lookup<Commit>(commit) is not null);
@@ -163,7 +163,7 @@ public sealed partial class GitMirror : IDisposable
         }
 
         var fetchedId = isPinnedCommit ? trackedRef : reply.RemoteId;
-        if (await VerifySignatureAsync(fetchedId, cancellationToken) is { } signatureError)
+        if (await VerifyAndTrustCommitAsync(fetchedId, cancellationToken) is { } signatureError)
         {
             return new PollResult.Failed(signatureError);
         }

@@ -25,7 +25,7 @@ internal sealed class PackInspection
 
     /// <returns>The reason that a pack was removed, or null if all packs were kept.</returns>
     /// <exception cref="IOException">The mirror is corrupt.</exception>
-    public string? RemoveOversizedPacks(string directory)
+    public string? RemoveOversizedPacksAndGetReason(string directory)
     {
         var packFolder = Path.Combine(directory, "objects", "pack");
         var indexFiles = Directory.Exists(packFolder) ? Directory.GetFiles(packFolder, "pack-*.idx") : [];

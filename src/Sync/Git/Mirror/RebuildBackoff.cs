@@ -18,7 +18,7 @@ internal sealed class RebuildBackoff(TimeProvider time)
             ? Pause.GetDelay(_consecutiveRebuildCount) - time.GetElapsedTime(lastRebuild)
             : TimeSpan.Zero;
 
-    public void Begin()
+    public void RecordRebuildAttempt()
     {
         var isConsecutive = _lastRebuildTimestamp is { } lastRebuild && time.GetElapsedTime(lastRebuild) <= 4 * Pause.Max;
         _consecutiveRebuildCount = isConsecutive ? _consecutiveRebuildCount + 1 : 1;

@@ -8,7 +8,7 @@ internal static class FolderListing
     /// <summary>
     /// Returns the first of the given refs that exists. Returns null if no ref matches or the repository cannot be opened.
     /// </summary>
-    public static GitNetworkReply? FindRef(string url, IReadOnlyList<string> refs)
+    public static GitNetworkReply? LookUpFirstExistingRef(string url, IReadOnlyList<string> refs)
     {
         try
         {

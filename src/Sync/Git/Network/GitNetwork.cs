@@ -133,7 +133,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 return reply;
             }
 
-            var shouldRetry = await options.Tokens.WaitIfTokenIsNewAsync(cancellationToken);
+            var shouldRetry = await options.Tokens.TryWaitForTokenReplicationAsync(cancellationToken);
             if (!shouldRetry)
             {
                 return reply;
@@ -209,7 +209,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return await FetchOverHttpAsync(call, cancellationToken);
         }
 
-        var localListing = RepositoryUrl.IsLocal(options.Url) ? FolderListing.FindRef(options.Url, candidateRefs) : null;
+        var localListing = RepositoryUrl.IsLocal(options.Url) ? FolderListing.LookUpFirstExistingRef(options.Url, candidateRefs) : null;
         if (localListing is not null && IsUpToDate(call.Request, localListing))
         {
             return localListing;

@@ -8,9 +8,9 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>
 /// Runs <c>git</c> in a local repository with resource limits. If the call is canceled, this class kills the entire process tree.
 /// </summary>
-/// <param name="file">The path of the Git executable, or its name in PATH.</param>
+/// <param name="gitExecutable">The path of the Git executable, or its name in PATH.</param>
 /// <param name="isLinux">False to avoid the system calls that only Linux has.</param>
-internal sealed partial class GitProgram(string file, bool isLinux)
+internal sealed partial class GitProgram(string gitExecutable, bool isLinux)
 {
     /// <summary>The fix to suggest if a required program is missing or too old.</summary>
     public const string InstallationAdvice = "Install Git 2.32 or later. SSH repositories also require an SSH client";
@@ -53,13 +53,13 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         var exit = await RunCommandAsync(CreateCommand(versionCall, configurationFile: "/dev/null", onProgress), cancellationToken);
         if (Version.TryParse(VersionNumberPattern().Match(exit.Output).Value, out var version) && version < MinVersion)
         {
-            throw new IOException($"{file} version {version} is too old. {InstallationAdvice}");
+            throw new IOException($"{gitExecutable} version {version} is too old. {InstallationAdvice}");
         }
     }
 
     private ChildCommand CreateCommand(GitCall call, string configurationFile, Action<string> onProgress)
     {
-        var program = ProgramFile.Find(file) ?? throw CreateStartError("not found in PATH", cause: null);
+        var program = ProgramFile.Find(gitExecutable) ?? throw CreateStartError("not found in PATH", cause: null);
         return new(program, [.. call.Arguments])
         {
             WorkingDirectory = call.Directory,
@@ -112,7 +112,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     }
 
     private IOException CreateStartError(string reason, Exception? cause) =>
-        new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {InstallationAdvice}", cause);
+        new($"cannot start {gitExecutable}, which the operator needs to fetch and push: {reason}. {InstallationAdvice}", cause);
 
     [GeneratedRegex(@"(?<=\Agit version )\d+\.\d+")]
     private static partial Regex VersionNumberPattern();

@@ -36,7 +36,7 @@ public sealed partial class StatusBranch
         CancellationToken cancellationToken
     )
     {
-        var fetchError = IsTipCached ? null : await FetchTipAsync(cancellationToken);
+        var fetchError = IsTipCached ? null : await SyncTipWithRemoteAsync(cancellationToken);
         if (fetchError is not null)
         {
             throw new IOException(fetchError.ToString());
@@ -51,14 +51,14 @@ public sealed partial class StatusBranch
         {
             return new StatusFolderReader(repository, chargeBytes).Read(FindTip(repository)?[folder]);
         }
-        catch (LibGit2SharpException exception) when (DetectCorruptRemoteTip(exception, repository))
+        catch (LibGit2SharpException exception) when (DetectAndRecordCorruptRemoteTip(exception, repository))
         {
             throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Sanitize(exception.Message)}", exception);
         }
     }
 
     /// <summary>The remote is assumed to be corrupt if the tip is still unreadable after the local copy was rebuilt.</summary>
-    private bool DetectCorruptRemoteTip(LibGit2SharpException exception, Repository repository)
+    private bool DetectAndRecordCorruptRemoteTip(LibGit2SharpException exception, Repository repository)
     {
         if (LibGit2.IsResourceError(exception.Message))
         {

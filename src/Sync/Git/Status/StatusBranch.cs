@@ -146,7 +146,7 @@ public sealed partial class StatusBranch : IDisposable
     /// <returns>The final result, or null if the write should be retried after a concurrent push.</returns>
     private async Task<StatusWriteResult?> AttemptWriteAsync(StatusCommit status, int attempt, CancellationToken cancellationToken)
     {
-        var fetchError = IsTipCached ? null : await FetchTipAsync(cancellationToken);
+        var fetchError = IsTipCached ? null : await SyncTipWithRemoteAsync(cancellationToken);
         if (fetchError is not null)
         {
             return new StatusWriteResult.Failed(fetchError);
@@ -210,7 +210,7 @@ public sealed partial class StatusBranch : IDisposable
         CancellationToken cancellationToken
     )
     {
-        if (await FetchTipAsync(cancellationToken) is { } refetchError)
+        if (await SyncTipWithRemoteAsync(cancellationToken) is { } refetchError)
         {
             return new StatusWriteResult.Failed(refetchError);
         }
@@ -248,7 +248,7 @@ public sealed partial class StatusBranch : IDisposable
         new(SyncErrors.CreateWriteError(kind, reason, _repository.Options, Name));
 
     /// <summary>Fetches the tip of the branch. Returns the error, or null if the fetch succeeded or the branch does not exist.</summary>
-    private async Task<SyncError?> FetchTipAsync(CancellationToken cancellationToken)
+    private async Task<SyncError?> SyncTipWithRemoteAsync(CancellationToken cancellationToken)
     {
         var reply = await _repository.FetchTrackedRefAsync(cancellationToken);
         if (reply.Error is { } error && error != SyncErrorKind.RefMissing)
@@ -298,7 +298,7 @@ public sealed partial class StatusBranch : IDisposable
         {
             return BuildOnTip(repository, status);
         }
-        catch (LibGit2SharpException exception) when (DetectCorruptRemoteTip(exception, repository))
+        catch (LibGit2SharpException exception) when (DetectAndRecordCorruptRemoteTip(exception, repository))
         {
             var reason = $"{_unusableTip}: {Redaction.Sanitize(exception.Message)}";
             var explainedStatus = status with { Body = $"Recreated the branch because its tip was unreadable ({reason}).\n{status.Body}" };

@@ -14,20 +14,24 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     private long _characters;
 
     /// <summary>Returns the Applications of an ApplicationSet, and any other manifest unchanged.</summary>
-    public IEnumerable<DeliveryManifest> Expand(DeliveryManifest set)
+    public IEnumerable<DeliveryManifest> Expand(DeliveryManifest delivery)
     {
-        if (set.Kind != "ApplicationSet")
+        if (delivery.Kind != "ApplicationSet")
         {
-            return [set];
+            return [delivery];
         }
 
         if (tree.IsKustomizeV1)
         {
-            matcher.SkipSource(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
+            matcher.SkipSource(
+                delivery.Manifest,
+                "",
+                "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2"
+            );
             return [];
         }
 
-        return GenerateApplications(set);
+        return GenerateApplications(delivery);
     }
 
     private IEnumerable<DeliveryManifest> GenerateApplications(DeliveryManifest set)

@@ -16,7 +16,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private int _applicationCount;
 
-    public List<ManifestSource> ResolveSources(DeliveryManifest delivery)
+    public List<ManifestSource> ResolveOrSkipSources(DeliveryManifest delivery)
     {
         var application = delivery.Manifest;
         var listedSources = application.GetItems("spec", "sources");
@@ -25,7 +25,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         sourceNodes.ForEach(ClaimValuesFiles);
         foreach (var chart in sourceNodes.Select(source => source.GetText("chart")).Where(chart => chart.Length > 0))
         {
-            var warning = HelmCharts.CreateWarning(application.Location, chart, tree.Filter);
+            var warning = HelmCharts.CreateSkippedChartWarning(application.Location, chart, tree.Filter);
             matcher.Skipped.Add(new(SourceMatcher.GetId(application), chart, warning) { IsExternal = true });
         }
 

@@ -19,7 +19,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         var parameterSets = generatorType switch
         {
             "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inheritedParameters, "list.elementsYaml")],
-            "list" => settings.GetItems("elements").Select(element => inheritedParameters.Add("", element)),
+            "list" => settings.GetItems("elements").Select(element => inheritedParameters.AddFlattened("", element)),
             "git" => GenerateFromGit(settings).Select(parameters => AddRenderedValues(parameters, settings)),
             "matrix" when settings.GetItems("generators") is [var outer, var inner] => GenerateMatrix(outer, inner),
             _ => GenerateFromUnsupportedType(generatorType, settings),
@@ -35,14 +35,14 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
     private IEnumerable<SetParameters> GenerateFromUnsupportedType(string generatorType, YamlNode settings)
     {
         var nestedParameterSets = settings.GetItems("generators").SelectMany(Generate);
-        var fallbackParameters = inheritedParameters.Add("values", settings.Find("values"));
+        var fallbackParameters = inheritedParameters.AddFlattened("values", settings.Find("values"));
         return nestedParameterSets.DefaultIfEmpty(fallbackParameters).Select(parameters => MarkUnsupported(parameters, generatorType));
     }
 
     private static SetParameters AddRenderedValues(SetParameters parameters, YamlNode settings)
     {
         var renderedValues = settings.Find("values") is { } values ? parameters.Render(values, unresolved: []) : null;
-        return parameters.Add("values", renderedValues);
+        return parameters.AddFlattened("values", renderedValues);
     }
 
     private static SetParameters MarkUnsupported(SetParameters parameters, string feature) =>

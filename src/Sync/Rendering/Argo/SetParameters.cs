@@ -16,7 +16,7 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
     private ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Adds a value and its nested fields. As in a matrix generator, an earlier value takes precedence.</summary>
-    public SetParameters Add(string name, YamlNode? value)
+    public SetParameters AddFlattened(string name, YamlNode? value)
     {
         Charge(NodeSize + name.Length);
         var parameters = this;
@@ -25,19 +25,19 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
             case YamlMapping mapping:
                 foreach (var (key, fieldValue) in mapping.Entries)
                 {
-                    parameters = parameters.Add($"{name}.{key.Text}".TrimStart('.'), fieldValue);
+                    parameters = parameters.AddFlattened($"{name}.{key.Text}".TrimStart('.'), fieldValue);
                 }
 
                 break;
             case YamlSequence list:
                 foreach (var (index, element) in list.Items.Index())
                 {
-                    parameters = parameters.Add($"{name}[{index}]", element);
+                    parameters = parameters.AddFlattened($"{name}[{index}]", element);
                 }
 
                 break;
             case YamlScalar { Type: not ScalarType.Null } scalar:
-                parameters = Add(name, scalar.Text);
+                parameters = AddFlattened(name, scalar.Text);
                 break;
         }
 
@@ -52,12 +52,14 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
             ? basename
             : string.Concat(basename.Select(NormalizeLetter)).Trim('-', '.');
         var pathName = IsGoTemplate ? $"{name}.path" : name;
-        var parameters = Add(pathName, folder).Add($"{name}.basename", basename).Add($"{name}.basenameNormalized", normalizedBasename);
+        var parameters = AddFlattened(pathName, folder)
+            .AddFlattened($"{name}.basename", basename)
+            .AddFlattened($"{name}.basenameNormalized", normalizedBasename);
 
         var segmentsName = IsGoTemplate ? $"{name}.segments" : name;
         foreach (var (index, segment) in TreePath.Split(folder).Index())
         {
-            parameters = parameters.Add($"{segmentsName}[{index}]", segment);
+            parameters = parameters.AddFlattened($"{segmentsName}[{index}]", segment);
         }
 
         return parameters;
@@ -93,7 +95,7 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
         return replacement;
     }
 
-    private SetParameters Add(string name, string value)
+    private SetParameters AddFlattened(string name, string value)
     {
         Charge(NodeSize);
         return Values.ContainsKey(name) ? this : this with { Values = Values.Add(name, value) };

@@ -23,7 +23,7 @@ internal sealed class FluxCatalog(FluxCatalog? previousCatalog)
     }
 
     /// <summary>Returns every manifest that defines the given object. A manifest without a namespace matches any namespace.</summary>
-    public List<DeliveryManifest> LookUpDefinitions(string kind, string @namespace, string name)
+    public List<DeliveryManifest> FindDefinitionsAndRecordLookup(string kind, string @namespace, string name)
     {
         if (kind is "ConfigMap" or "Secret")
         {

@@ -102,7 +102,10 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specifiedNamespace
             ? specifiedNamespace
             : kustomization.Namespace;
-        var source = catalog.LookUpDefinitions("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
+        var source = catalog
+            .FindDefinitionsAndRecordLookup("GitRepository", sourceNamespace, reference.GetText("name"))
+            .FirstOrDefault()
+            ?.Manifest;
         var revision = RefFields.Select(field => source.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
         var isBootstrapSource = reference.GetText("name") == BootstrapSource;
         var url = source?.GetText("spec", "url");

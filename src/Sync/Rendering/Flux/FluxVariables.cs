@@ -16,7 +16,11 @@ internal static class FluxVariables
         var hasUnknownValues = false;
         foreach (var reference in postBuild.GetItems("substituteFrom"))
         {
-            var definitions = catalog.LookUpDefinitions(reference.GetText("kind"), kustomization.Namespace, reference.GetText("name"));
+            var definitions = catalog.FindDefinitionsAndRecordLookup(
+                reference.GetText("kind"),
+                kustomization.Namespace,
+                reference.GetText("name")
+            );
             if (definitions.Count == 0)
             {
                 missingSources.Add(DisplayText.Shorten($"{reference.GetText("kind")} {reference.GetText("name")}", 100));

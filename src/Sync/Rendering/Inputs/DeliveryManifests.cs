@@ -26,7 +26,7 @@ internal static partial class DeliveryManifests
     /// </summary>
     /// <param name="isTemplate">
     /// True if the file contains Helm template expressions. In such a file, a document that cannot be parsed because of a template
-    /// expression is replaced by <see cref="TemplatedSources.WrapHelmTemplate"/>.
+    /// expression is replaced by <see cref="TemplatedSources.WrapHelmTemplateAsManifest"/>.
     /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
     public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsApplicationSets)
@@ -36,7 +36,7 @@ internal static partial class DeliveryManifests
         var mayBeTemplateError = error?.Rule == ManifestRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
         if (isTemplate && error is not null && mayBeTemplateError)
         {
-            return TemplatedSources.WrapHelmTemplate(path, part);
+            return TemplatedSources.WrapHelmTemplateAsManifest(path, part);
         }
 
         var losesContent = !document.IsComplete || error?.Rule == ManifestRules.DuplicateKey.Id;

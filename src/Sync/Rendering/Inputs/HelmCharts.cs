@@ -5,7 +5,7 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 internal static class HelmCharts
 {
-    public static Finding CreateWarning(SourceLocation location, string chart, ManifestFilter filter) =>
+    public static Finding CreateSkippedChartWarning(SourceLocation location, string chart, ManifestFilter filter) =>
         AdviseMigration(location, [chart], filter)
         ?? RenderRules.CreateWarning(
             RenderRules.HelmSkipped,

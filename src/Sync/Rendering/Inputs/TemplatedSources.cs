@@ -9,7 +9,7 @@ internal static partial class TemplatedSources
     public const string HelmKind = "Helm template";
 
     /// <summary>Returns a manifest in the shape of a ResourceSet, or null if the template generates no source.</summary>
-    public static YamlMapping? WrapHelmTemplate(string path, DocumentSplitter.Part part)
+    public static YamlMapping? WrapHelmTemplateAsManifest(string path, DocumentSplitter.Part part)
     {
         if (!SourceKindPattern().IsMatch(part.Text))
         {

@@ -209,7 +209,7 @@ internal sealed partial class ReferenceResolver(
     private YamlNode? SkipChart(YamlNode chart)
     {
         var name = chart.GetText("name") + chart.GetText("chartName");
-        kustomization.Skipped.Add(new(kustomization.Path, name, HelmCharts.CreateWarning(chart.Location, name, tree.Filter)));
+        kustomization.Skipped.Add(new(kustomization.Path, name, HelmCharts.CreateSkippedChartWarning(chart.Location, name, tree.Filter)));
         return null;
     }
 

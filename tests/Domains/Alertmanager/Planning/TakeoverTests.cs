@@ -75,7 +75,7 @@ public sealed class TakeoverTests
             Metadata = new() { Uid = live.Set!.Uid },
             Spec = new() { Template = new() { Spec = new() { Containers = [new() { Args = ["--cluster.listen-address="] }] } } },
         };
-        Assert.Equal(decision.Blocker!.Approval, SilenceApproval.ComputeDigest(desired.Manifest, set));
+        Assert.Equal(decision.Blocker!.Approval, SilenceApproval.ComputeApprovalDigest(desired.Manifest, set));
 
         var approved = Approving(desired, decision.Blocker!);
         steps.Clear();

@@ -40,7 +40,7 @@ public sealed class RepairDriftModeTests
             Index,
             member => member.HeldUp()
         );
-        var set = EtcdRendering.RenderStatefulSet(previous.GetEffectiveTarget(running), Index, voter: true);
+        var set = EtcdRendering.RenderStatefulSet(previous.GetEffectiveTarget(running), Index, isVoter: true);
         await using var api = await ManualEditRunner.StartAsync(previous.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(RemoveProbe, V1Patch.PatchType.JsonPatch), Token);

@@ -48,13 +48,13 @@ public sealed class EtcdHistoryTests
         {
             TerminationTimeout = TimeSpan.FromSeconds(90),
         };
-        Assert.False(_history.Pods.IsStuckTerminating(0, pod, _time));
+        Assert.False(_history.Pods.TrackWhetherStuckTerminating(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(90));
-        Assert.False(_history.Pods.IsStuckTerminating(0, pod, _time));
+        Assert.False(_history.Pods.TrackWhetherStuckTerminating(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(_history.Pods.IsStuckTerminating(0, pod, _time));
-        Assert.False(_history.Pods.IsStuckTerminating(0, pod with { Uid = "new" }, _time));
-        Assert.False(_history.Pods.IsStuckTerminating(0, pod with { Uid = "new", TerminationTimeout = null }, _time));
+        Assert.True(_history.Pods.TrackWhetherStuckTerminating(0, pod, _time));
+        Assert.False(_history.Pods.TrackWhetherStuckTerminating(0, pod with { Uid = "new" }, _time));
+        Assert.False(_history.Pods.TrackWhetherStuckTerminating(0, pod with { Uid = "new", TerminationTimeout = null }, _time));
     }
 
     /// <summary>The pod's creation time is ignored, because the operator's clock may be ahead of the API server's clock.</summary>
@@ -295,7 +295,7 @@ public sealed class EtcdHistoryTests
         _history.ApplyGracePeriod(0, status is null ? null : new EndpointLive.Reachable(status), run, new(Grace, 0), _time);
 
     private bool Settled(EndpointStatus status, MembershipLive? membership = null) =>
-        _history.Settling.MeasureTimeToSettle(
+        _history.Settling.TrackTimeUntilSettled(
             new EtcdLive
             {
                 Cluster = new ClusterKey("etcd", "default", "orders"),

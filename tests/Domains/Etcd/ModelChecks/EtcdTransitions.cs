@@ -95,7 +95,7 @@ internal static class EtcdTransitions
 
         if (world.Truth.Snapshot is { State: SnapshotState.InProgress })
         {
-            yield return ("the snapshot goes on", world with { Truth = EtcdModel.AdvanceSnapshot(world.Truth) });
+            yield return ("the snapshot goes on", world with { Truth = EtcdModel.AdvanceSnapshotOrRestore(world.Truth) });
             if (!world.Disturbed)
             {
                 yield return (

@@ -108,7 +108,7 @@ public sealed class QuorumRecoveryModelCheckTests(ITestOutputHelper output)
                     late = step;
                     live =
                         random.Next(3) == 0 || live.Members.IsEmpty
-                            ? EtcdModel.AdvanceSnapshot(live)
+                            ? EtcdModel.AdvanceSnapshotOrRestore(live)
                             : Advance(model, live, live.Members[random.Next(live.Members.Length)].Index);
                     continue;
             }

@@ -27,8 +27,8 @@ public sealed class AdmissionDefaultsTests
     {
         var desired = Manifests.Desired(fields);
         var live = EtcdTestStates.AtRestAsRendered(desired);
-        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
-        var template = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true).Spec.Template;
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, isVoter: true);
+        var template = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, isVoter: true).Spec.Template;
         var pod = new V1Pod { Metadata = template.Metadata, Spec = template.Spec };
         pod.Metadata.Name = "orders-0-0";
         pod.Spec.Volumes =

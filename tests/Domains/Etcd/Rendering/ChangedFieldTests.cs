@@ -16,7 +16,7 @@ public sealed class ChangedFieldTests
 {
     [Fact]
     public void Every_changed_StatefulSet_field_is_detected() =>
-        FindsEachChange(EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 1, voter: true), atLeast: 100);
+        FindsEachChange(EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 1, isVoter: true), atLeast: 100);
 
     [Fact]
     public void Every_changed_Service_field_is_detected() =>

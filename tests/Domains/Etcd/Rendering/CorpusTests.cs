@@ -69,7 +69,7 @@ public sealed class CorpusTests
         var compared = 1;
         for (var index = 0; index < desired.Spec.Size; index++)
         {
-            var rendered = EtcdRendering.RenderStatefulSet(desired, index, voter: true);
+            var rendered = EtcdRendering.RenderStatefulSet(desired, index, isVoter: true);
             var (live, differences) = Compared(rendered, sets);
             Assert.Equal(
                 rendered.GetAnnotation(ObjectLabels.DesiredHashAnnotation),

@@ -50,8 +50,8 @@ public sealed class ManualObjectEditTests
 
         await edits.AssertSeenAsync(
             edits.Objects.Kinds.StatefulSets,
-            () => EtcdRendering.RenderStatefulSet(Desired, 0, voter: true),
-            () => EtcdRendering.RenderStatefulSet(Of(version), 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Desired, 0, isVoter: true),
+            () => EtcdRendering.RenderStatefulSet(Of(version), 0, isVoter: true),
             Token
         );
     }
@@ -67,8 +67,8 @@ public sealed class ManualObjectEditTests
 
         await edits.AssertKeptAsync(
             edits.Objects.Kinds.StatefulSets,
-            () => EtcdRendering.RenderStatefulSet(Trusting("former"), 0, voter: true),
-            () => EtcdRendering.RenderStatefulSet(Trusting("present"), 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Trusting("former"), 0, isVoter: true),
+            () => EtcdRendering.RenderStatefulSet(Trusting("present"), 0, isVoter: true),
             Token
         );
 

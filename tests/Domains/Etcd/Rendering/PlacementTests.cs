@@ -181,7 +181,7 @@ public sealed class PlacementTests
 
     private static V1Pod Member(EtcdDesired desired)
     {
-        var template = EtcdRendering.RenderStatefulSet(desired.ToTarget(), 0, voter: true).Spec.Template;
+        var template = EtcdRendering.RenderStatefulSet(desired.ToTarget(), 0, isVoter: true).Spec.Template;
         return new() { Metadata = template.Metadata, Spec = template.Spec };
     }
 

@@ -166,7 +166,7 @@ public sealed class PodTemplateTests
     )]
     public void Image_reference_and_command_follow_the_image_settings(string image, string expected, string command)
     {
-        var etcd = EtcdRendering.RenderStatefulSet(Desired(image).ToTarget(), 0, voter: true).Spec.Template.Spec.Containers[0];
+        var etcd = EtcdRendering.RenderStatefulSet(Desired(image).ToTarget(), 0, isVoter: true).Spec.Template.Spec.Containers[0];
 
         Assert.Equal((expected, command), (etcd.Image, Assert.Single(etcd.Command)));
     }
@@ -195,7 +195,7 @@ public sealed class PodTemplateTests
             .RenderStatefulSet(
                 Desired($"podTemplate:\n    spec:\n      {template.Replace("\n", "\n      ", StringComparison.Ordinal)}").ToTarget(),
                 0,
-                voter: true
+                isVoter: true
             )
             .Spec.Template.Spec;
 

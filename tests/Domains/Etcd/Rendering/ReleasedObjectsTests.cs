@@ -69,7 +69,7 @@ public sealed class ReleasedObjectsTests
 
         var end = EtcdTestStates.Until(upgrade, RunReleased(EtcdTestStates.Desired(3)), _ => false, EtcdHashes.Rendered);
 
-        var rendered = EtcdRendering.RenderStatefulSet(upgrade.GetEffectiveTarget(end), Index, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(upgrade.GetEffectiveTarget(end), Index, isVoter: true);
         var pod = rendered.Spec.Template.Spec;
         Assert.Equal(rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation), end.Members[Index].Pod!.SpecHash);
         Assert.Equal(2, pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution.Count);
@@ -216,7 +216,9 @@ public sealed class ReleasedObjectsTests
     public void Protection_keeps_other_Argo_CD_options() =>
         Assert.Equal(
             "Validate=false,Prune=confirm,Delete=false",
-            PruneProtection.AddTo([new(PruneProtection.SyncOptions, "Validate=false, Prune=confirm")])[PruneProtection.SyncOptions]
+            PruneProtection.WithProtectionAnnotations([new(PruneProtection.SyncOptions, "Validate=false, Prune=confirm")])[
+                PruneProtection.SyncOptions
+            ]
         );
 
     [Theory]
@@ -245,15 +247,15 @@ public sealed class ReleasedObjectsTests
         var set = EtcdRendering.RenderStatefulSet(
             desired.WithDefaults(desired.Defaults with { HasZonePlacement = false }),
             Index,
-            voter: true
+            isVoter: true
         );
         await using var api = await ManualEditRunner.StartAsync(Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(Removal, V1Patch.PatchType.JsonPatch), Token);
         var live = await api.Objects.Kinds.StatefulSets.ReadAsync(ObjectKey.From(set), Token);
-        var rendered = EtcdRendering.RenderStatefulSet(desired, Index, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(desired, Index, isVoter: true);
 
-        var kept = ManualEditMerger.MergeEdits(rendered, MemberDefaults.RenderAsApplied(desired, Index, voter: true, live), live);
+        var kept = ManualEditMerger.MergeEdits(rendered, MemberDefaults.RenderAsApplied(desired, Index, isVoter: true, live), live);
 
         Assert.NotNull(rendered.Spec.Template.Spec.Containers[0].ReadinessProbe);
         Assert.Null(kept.Spec.Template.Spec.Containers[0].ReadinessProbe);

@@ -49,7 +49,7 @@ public sealed class RenderCacheTests
     {
         var desired = EtcdTestStates.Desired(3);
         var live = EtcdTestStates.AtRestAsRendered(desired);
-        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, isVoter: true);
         await using var api = await ManualEditRunner.StartAsync(desired.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         Assert.Empty(await ListDriftedPathsAsync());

@@ -84,8 +84,8 @@ public sealed class RenderingGoldenTests
     {
         var desired = Desired(new MemberStorage.Ephemeral());
         var hash = EtcdRendering.HashStatefulSet(desired, 1);
-        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: true)));
-        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: false)));
+        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, isVoter: true)));
+        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, isVoter: false)));
         Assert.Equal(
             hash,
             EtcdRendering.HashStatefulSet(desired with { Source = desired.Source with { Path = "moved.yaml", Commit = "other" } }, 1)

@@ -113,7 +113,7 @@ public sealed class SizingTests
         var spec = SpecManifests.ParseSpec(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
         var desired = EtcdTestStates.Desired(3).Changed(_ => spec);
 
-        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(Bootstrap(desired)), 0, voter: true).Spec;
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(Bootstrap(desired)), 0, isVoter: true).Spec;
 
         var etcd = set.Template.Spec.Containers[0];
         var argument = Assert.Single(etcd.Args, argument => argument.StartsWith(Flag, StringComparison.Ordinal));

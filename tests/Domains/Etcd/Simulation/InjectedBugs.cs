@@ -140,8 +140,8 @@ internal static class InjectedBugs
 
         public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) => real.DisarmAsync(alarm, cancellationToken);
 
-        public Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken) =>
-            real.EnableDowngradeAsync(target, cancellationToken);
+        public Task EnableDowngradeAsync(EtcdVersion targetVersion, CancellationToken cancellationToken) =>
+            real.EnableDowngradeAsync(targetVersion, cancellationToken);
 
         public Task CancelDowngradeAsync(CancellationToken cancellationToken) => real.CancelDowngradeAsync(cancellationToken);
 

@@ -36,7 +36,7 @@ internal sealed class LaggingKind<T> : ILaggingKind, IObjectSource
             },
             time
         );
-        Copy.Watch();
+        Copy.AcquireWatchHandle();
         _ = ((ICachedKind)Copy).RunAsync(CancellationToken.None);
         _changes = store.Subscribe(kind, null, null);
         foreach (var present in _changes.Present)

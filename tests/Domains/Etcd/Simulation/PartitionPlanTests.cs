@@ -45,10 +45,13 @@ public sealed class PartitionPlanTests
         var status = MemberHealth.GetStatus(live.Members[0])!;
         var raised = new EndpointLive.Reachable(status with { RaftTerm = status.RaftTerm + 1 });
 
-        Assert.Equal(settle, timer.MeasureTimeToSettle(live, settle, time));
+        Assert.Equal(settle, timer.TrackTimeUntilSettled(live, settle, time));
         time.Advance(settle);
 
-        Assert.Equal(isSettled, timer.MeasureTimeToSettle(live.With(0, member => member with { Endpoint = raised }), settle, time) is null);
+        Assert.Equal(
+            isSettled,
+            timer.TrackTimeUntilSettled(live.With(0, member => member with { Endpoint = raised }), settle, time) is null
+        );
     }
 
     private static string Manifest(string version) =>

@@ -49,8 +49,8 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
     public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) =>
         Change("an alarm taken back", reached => run.Etcd.Disarm(Index, alarm.MemberId, reached));
 
-    public Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken) =>
-        Change("a downgrade", reached => run.Etcd.EnableDowngrade(Index, target.Minor, reached));
+    public Task EnableDowngradeAsync(EtcdVersion targetVersion, CancellationToken cancellationToken) =>
+        Change("a downgrade", reached => run.Etcd.EnableDowngrade(Index, targetVersion.Minor, reached));
 
     public Task CancelDowngradeAsync(CancellationToken cancellationToken) =>
         Change("a downgrade that is cancelled", reached => run.Etcd.CancelDowngrade(Index, reached));

@@ -25,7 +25,7 @@ internal sealed class SimulatedWindow : IChangeControl
     /// <summary>Clears the in-memory state about changes in progress, as an operator restart does.</summary>
     public void Forget() => _isChanging = false;
 
-    public Denied? FindDenial(StepRequest step)
+    public Denied? ReserveSlotOrDeny(StepRequest step)
     {
         if (!step.Disruptive || step.Urgent)
         {

@@ -194,8 +194,8 @@ public sealed partial class GeneratedManifestTests
             EtcdRendering.RenderDisruptionBudget(desired, 2),
             EtcdRendering.RenderNetworkPolicy(desired),
             EtcdRendering.RenderNewClusterBoot(desired, 0, "incarnation"),
-            EtcdRendering.RenderStatefulSet(desired, 0, voter: true),
-            EtcdRendering.RenderStatefulSet(desired, 12, voter: false),
+            EtcdRendering.RenderStatefulSet(desired, 0, isVoter: true),
+            EtcdRendering.RenderStatefulSet(desired, 12, isVoter: false),
             .. EtcdRendering.RenderSnapshotClaim(desired) is { } claim ? [claim] : Array.Empty<IKubernetesObject<V1ObjectMeta>>(),
         ];
 

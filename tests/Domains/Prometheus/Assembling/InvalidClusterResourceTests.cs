@@ -57,7 +57,7 @@ public sealed class InvalidClusterResourceTests
 
         var live = await PrometheusTestStates.RunningAsync(Desired) with { Rendered = rendered };
         Assert.True(ServerConditions.CreateDegradedCondition(new PrometheusComparison(Desired, live, PrometheusTestStates.Hashes)).Status);
-        var binding = Assert.Single(WorkloadBindings.ComputeUpdate(null, Desired.Cluster, item, 2, DateTimeOffset.UnixEpoch)!);
+        var binding = Assert.Single(WorkloadBindings.ComputeBindingsIfChanged(null, Desired.Cluster, item, 2, DateTimeOffset.UnixEpoch)!);
         Assert.Equal("False", (string?)binding!["conditions"]![0]!["status"]);
     }
 

@@ -99,7 +99,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
             _ => input with { ScrapeConfigs = monitors },
         };
         var ledger = new PrometheusLedger(new("prometheus", input.Namespace, input.Name), confirmedFiles: null, new(TimeProvider.System));
-        ledger.Add(new(kind!, new("monitor", namespaceName, name), "", ""), new(true, ""));
+        ledger.AddAndRejectIfUnreadable(new(kind!, new("monitor", namespaceName, name), "", ""), new(true, ""));
         var (_, error) = await ValidatedRendering.RenderAsync(
             input,
             new Store(root.GetProperty("store")),

@@ -15,7 +15,7 @@ public sealed class WorkloadBindingsTests
     [Fact]
     public void Binding_matches_the_prometheus_operator_format()
     {
-        var bindings = WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then);
+        var bindings = WorkloadBindings.ComputeBindingsIfChanged(null, Main, Selected, 3, Then);
 
         Assert.True(
             JsonNode.DeepEquals(
@@ -34,19 +34,19 @@ public sealed class WorkloadBindingsTests
     [Fact]
     public void Unchanged_binding_is_not_rewritten()
     {
-        var status = Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then)!);
+        var status = Status(WorkloadBindings.ComputeBindingsIfChanged(null, Main, Selected, 3, Then)!);
 
-        Assert.Null(WorkloadBindings.ComputeUpdate(status, Main, Selected, 3, Then.AddDays(1)));
-        Assert.Null(WorkloadBindings.ComputeUpdate(status, Other, null, 3, Then.AddDays(1)));
+        Assert.Null(WorkloadBindings.ComputeBindingsIfChanged(status, Main, Selected, 3, Then.AddDays(1)));
+        Assert.Null(WorkloadBindings.ComputeBindingsIfChanged(status, Other, null, 3, Then.AddDays(1)));
     }
 
     [Fact]
     public void Rejected_resource_gets_a_condition_with_reason_and_transition_time()
     {
-        var status = Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then)!);
+        var status = Status(WorkloadBindings.ComputeBindingsIfChanged(null, Main, Selected, 3, Then)!);
 
-        var edited = WorkloadBindings.ComputeUpdate(status, Main, Selected, 4, Then.AddDays(1))!;
-        var refused = WorkloadBindings.ComputeUpdate(
+        var edited = WorkloadBindings.ComputeBindingsIfChanged(status, Main, Selected, 4, Then.AddDays(1))!;
+        var refused = WorkloadBindings.ComputeBindingsIfChanged(
             Status(edited),
             Main,
             Selected with
@@ -73,15 +73,15 @@ public sealed class WorkloadBindingsTests
     [Fact]
     public void Deselection_removes_only_the_binding_of_that_Prometheus()
     {
-        var both = WorkloadBindings.ComputeUpdate(
-            Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 1, Then)!),
+        var both = WorkloadBindings.ComputeBindingsIfChanged(
+            Status(WorkloadBindings.ComputeBindingsIfChanged(null, Main, Selected, 1, Then)!),
             Other,
             Selected,
             1,
             Then
         )!;
 
-        var left = WorkloadBindings.ComputeUpdate(Status(both), Main, Selected with { IsIncluded = false }, 1, Then)!;
+        var left = WorkloadBindings.ComputeBindingsIfChanged(Status(both), Main, Selected with { IsIncluded = false }, 1, Then)!;
 
         Assert.Equal("other", Assert.Single(left)!["name"]!.ToString());
     }

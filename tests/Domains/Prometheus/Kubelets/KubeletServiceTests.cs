@@ -26,7 +26,7 @@ public sealed class KubeletServiceTests
             time,
             NullLogger<KubeletService>.Instance
         );
-        Assert.Contains("not updated", await service.SyncAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("not updated", await service.SyncAndReturnWarningAsync(Token), StringComparison.Ordinal);
 
         await client.CoreV1.CreateNodeAsync(new() { Metadata = new() { Name = "a" } }, cancellationToken: Token);
         await client.CoreV1.PatchNodeStatusAsync(
@@ -56,18 +56,18 @@ public sealed class KubeletServiceTests
             cancellationToken: Token
         );
 
-        Assert.Null(await service.SyncAsync(Token));
+        Assert.Null(await service.SyncAndReturnWarningAsync(Token));
         Assert.Equal(["kubelet-ipv4-0"], await SlicesAsync());
 
         // The other operator writes its labels again.
         await LabelAsync("prometheus-operator");
         time.Advance(TimeSpan.FromMinutes(11));
-        Assert.Contains("--kubelet-service", await service.SyncAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("--kubelet-service", await service.SyncAndReturnWarningAsync(Token), StringComparison.Ordinal);
         Assert.Equal("prometheus-operator", await ManagerAsync());
 
         // After the other operator is removed, the labels are no longer overwritten.
         time.Advance(TimeSpan.FromMinutes(11));
-        Assert.Null(await service.SyncAsync(Token));
+        Assert.Null(await service.SyncAndReturnWarningAsync(Token));
         Assert.Equal("gitops-operator", await ManagerAsync());
 
         async Task<IEnumerable<string>> SlicesAsync() =>

@@ -56,7 +56,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         var cache = new KubernetesCache(_connection, Desired.Owner, new() { MaxAge = maxAge }, time, NullLoggerFactory.Instance);
         _services = new(_connection.Client, cache, Desired.Owner, Leadership.Unconditional, new(), time, NullLoggerFactory.Instance);
         _domain = new(_services, new() { Promtool = "/there/is/none" }, MonitoringKind.Prometheus);
-        _view = new(cache, secrets: true, claims: PrometheusNames.MayBeClaim);
+        _view = new(cache, secrets: true, claims: PrometheusNames.MayBeReplicaClaim);
         _running.Add(cache.RunAsync(_stop.Token));
         await _domain.WaitSyncedAsync(Token);
         await _view.WaitSyncedAsync(Token);
@@ -221,7 +221,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         var files = (await PrometheusTestStates.Nothing(Desired).SeenByAsync(Desired)).Rendered.Files!;
         var set = Render();
         await objects.ApplyAsync(objects.Kinds.Secrets, PrometheusRendering.RenderConfiguration(Desired, files, shard: 0), Token);
-        await objects.ApplyAsync(objects.Kinds.ConfigMaps, PrometheusRendering.RenderRules(Desired, files, index: 0), Token);
+        await objects.ApplyAsync(objects.Kinds.ConfigMaps, PrometheusRendering.RenderRules(Desired, files, configMapIndex: 0), Token);
         await objects.ApplyAsync(objects.Kinds.DisruptionBudgets, PrometheusRendering.RenderDisruptionBudget(Desired, shard: 0), Token);
         await objects.ApplyAsync(objects.Kinds.StatefulSets, set, Token);
 
@@ -262,7 +262,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     {
         public ChangeSignal Changes { get; } = new();
 
-        public Denied? FindDenial(StepRequest step) => new(new BlockerRule("stopped"), "all changes are stopped", null);
+        public Denied? ReserveSlotOrDeny(StepRequest step) => new(new BlockerRule("stopped"), "all changes are stopped", null);
 
         public void RenewSlot(ClusterKey cluster) { }
 

@@ -9,7 +9,7 @@ public sealed class DigestsTests
 {
     [Fact]
     public void Digest_hashes_each_part_with_a_length_prefix() =>
-        Assert.Equal(ComputeDigest("5:first\n0:\n6:second\n"), Digests.Combine(["first", "", "second"]));
+        Assert.Equal(ComputeDigest("5:first\n0:\n6:second\n"), Digests.HashParts(["first", "", "second"]));
 
     /// <summary>Places a surrogate pair at each position near the end of the read buffer.</summary>
     [Fact]
@@ -19,7 +19,7 @@ public sealed class DigestsTests
             before =>
             {
                 var text = $"{new string('a', before)}😀{new string('é', 5000)}";
-                Assert.Equal(ComputeDigest($"{text.Length}:{text}\n"), Digests.Combine([text]));
+                Assert.Equal(ComputeDigest($"{text.Length}:{text}\n"), Digests.HashParts([text]));
             }
         );
 

@@ -206,7 +206,7 @@ public sealed class ReloadTests : IAsyncLifetime
         public Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
             Task.FromResult<ServerLive?>(null);
 
-        public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
+        public Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken)
         {
             Requests++;
             return Response.WaitAsync(cancellationToken);

@@ -133,7 +133,7 @@ public sealed class ReplicaReaderTests
         public override Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
             Task.FromResult(status);
 
-        public override Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        public override Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken) =>
             throw new NotSupportedException("An observation must not reload a server");
     }
 }

@@ -132,7 +132,10 @@ public sealed class PrometheusRolloutTests
         var seen = await (await RunningAsync(Desired())).SeenByAsync(refused);
         var rejected = seen with
         {
-            Rejected = new(seen.Rendered.Files!.Digest, "no") { TemplateHash = Hashes.Template(refused.WithMountsFor(seen), 0) },
+            Rejected = new(seen.Rendered.Files!.Digest, "no")
+            {
+                TemplateHash = Hashes.Template(refused.WithMountsAndNodeCountFor(seen), 0),
+            },
         };
         Assert.IsType<Decision<ServerStep>.Refused>(PrometheusPlanner.DecideNext(refused, rejected));
 

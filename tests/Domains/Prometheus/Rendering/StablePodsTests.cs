@@ -31,6 +31,9 @@ public sealed class StablePodsTests
     {
         var lines = File.ReadLines(Checkout.File("src", "Domains", domain, "Spec", "fields.txt"));
 
-        Assert.Equal(digest, Digests.Combine(lines.Where(line => line.StartsWith(' ') && line.Contains(" = ", StringComparison.Ordinal))));
+        Assert.Equal(
+            digest,
+            Digests.HashParts(lines.Where(line => line.StartsWith(' ') && line.Contains(" = ", StringComparison.Ordinal)))
+        );
     }
 }

@@ -37,7 +37,7 @@ public sealed class LeadershipCheckTests
     public async Task Replica_with_two_Leases_is_ready_only_after_seeing_a_holder_of_each()
     {
         var beside = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
-        var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time) { SecondLease = beside };
+        var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time) { SharedLeaseState = beside };
         leadership.RecordRenewal(_time.GetTimestamp());
         Assert.Equal(HealthStatus.Unhealthy, await StatusAsync(leadership));
 

@@ -9,13 +9,13 @@ public sealed class FigureHistoryTests
     public void History_keeps_the_newest_points_and_records_missing_samples_as_gaps()
     {
         var history = new FigureHistory();
-        for (var point = 0; point < FigureHistory.MaxPoints + 10; point++)
+        for (var point = 0; point < FigureHistory.MaxSamples + 10; point++)
         {
             history.RecordSamples([Report(point == 300 ? [] : [point])]);
         }
 
         var data = history.GetSeries(Report([])).Single(series => series.Name == "data");
-        Assert.Equal(FigureHistory.MaxPoints, data.Values.Length);
+        Assert.Equal(FigureHistory.MaxSamples, data.Values.Length);
         Assert.Equal((10f, (float?)null, 369f), (data.Values[0], data.Values[290], data.Values[^1]));
         Assert.Equal(2, ChartShape.RenderPath(data).Count(letter => letter == 'M'));
     }

@@ -48,7 +48,7 @@ internal sealed class PageSample
         State.StatusWriteErrors["platform"] =
             "Cannot write the status to branch gitops-status/default of https://github.com/example/platform.git: "
             + "the server rejected the request. If a push was rejected, check the branch protection rules and server hooks.";
-        State.Repositories.Set(
+        State.Repositories.PublishPollResult(
             State.Repositories["platform"] with
             {
                 IsPolled = true,
@@ -70,7 +70,7 @@ internal sealed class PageSample
                 ),
             }
         );
-        State.Repositories.Set(
+        State.Repositories.PublishPollResult(
             State.Repositories["teams"] with
             {
                 IsPolled = true,
@@ -118,7 +118,7 @@ internal sealed class PageSample
 
         foreach (var repository in State.Repositories.All.ToArray())
         {
-            State.Repositories.Set(
+            State.Repositories.PublishPollResult(
                 repository with
                 {
                     IsPolled = true,

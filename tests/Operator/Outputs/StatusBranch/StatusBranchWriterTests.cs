@@ -49,7 +49,7 @@ public sealed class StatusBranchWriterTests : IDisposable
             NullLogger<StatusBranchWriter>.Instance
         );
         var source = _git.Commit("Documents", ("clusters.yaml", "a: 1\n"));
-        _state.Repositories.Set(
+        _state.Repositories.PublishPollResult(
             _state.Repositories[Repository] with
             {
                 Applied = new(source, DateTimeOffset.UnixEpoch, "a", "Documents"),
@@ -58,7 +58,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         );
         foreach (var number in Enumerable.Range(0, Many))
         {
-            _state.Clusters.MarkManaged(Repository, Of(number));
+            _state.Clusters.MarkManagedAndRemoveOldReports(Repository, Of(number));
             Report(number, "3/3 healthy");
         }
     }
@@ -80,7 +80,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         var ownCommit = _git.Git(_git.Bare, "rev-parse", "gitops-status/default");
         using var branch = Branch.Open(_git.Folder("other"), new() { Url = _git.FileUrl }, new GitNetwork(TimeProvider.System), "default");
         var state = new OperatorState(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([new(Repository, _git.FileUrl)]));
-        state.Repositories.Set(_state.Repositories[Repository]);
+        state.Repositories.PublishPollResult(_state.Repositories[Repository]);
         var writer = new StatusBranchWriter(
             Repository,
             state,
@@ -153,7 +153,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         while (_git.Git(_git.Bare, "branch", "--list", "gitops-status/default").Length == 0)
         {
             Assert.False(running.IsCompleted, running.Exception?.ToString());
-            _state.Repositories.Set(_state.Repositories[Repository]);
+            _state.Repositories.PublishPollResult(_state.Repositories[Repository]);
             await Task.Delay(TimeSpan.FromMilliseconds(100), Token);
         }
 
@@ -234,13 +234,13 @@ public sealed class StatusBranchWriterTests : IDisposable
         var before = _tree.Clusters.ToList();
         var known = _state.Repositories[Repository];
         var finding = new Finding(FindingSeverity.Warning, new("c02.yaml", 3, 1), "spec.size", "is even", "even-size", Of(2));
-        _state.Repositories.Set(known with { Report = known.Report with { Findings = [finding] } });
+        _state.Repositories.PublishPollResult(known with { Report = known.Report with { Findings = [finding] } });
         await _writer.WriteAsync(Token);
 
         Assert.Equal([Of(2)], RenderedSince(before));
         Assert.Contains("is even", Show("status/default/c02.yaml"), StringComparison.Ordinal);
 
-        _state.Repositories.Set(known);
+        _state.Repositories.PublishPollResult(known);
         await _writer.WriteAsync(Token);
         Assert.DoesNotContain("is even", Show("status/default/c02.yaml"), StringComparison.Ordinal);
     }
@@ -250,10 +250,10 @@ public sealed class StatusBranchWriterTests : IDisposable
     {
         await _writer.WriteAsync(Token);
         var known = _state.Repositories[Repository];
-        _state.Repositories.Set(known with { Applied = null });
+        _state.Repositories.PublishPollResult(known with { Applied = null });
         Report(7, "2/3 healthy");
         await _writer.WriteAsync(Token);
-        _state.Repositories.Set(known);
+        _state.Repositories.PublishPollResult(known);
         await _writer.WriteAsync(Token);
 
         Assert.Contains("headline: 2/3 healthy", Show("status/default/c07.yaml"), StringComparison.Ordinal);

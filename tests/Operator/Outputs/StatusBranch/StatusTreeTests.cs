@@ -62,7 +62,7 @@ public sealed class StatusTreeTests
         var known = new ClusterReportStore();
         var tree = new StatusTree(Repository, known, _ => []);
         tree.SetEarlierFiles(new(earlier));
-        known.MarkManaged(Repository, Etcd);
+        known.MarkManagedAndRemoveOldReports(Repository, Etcd);
         Assert.Equal(earlier, tree.GetFiles(new(Repository, null, null, [])));
 
         // The repository has now been read completely, and defines only one of the two clusters.
@@ -125,15 +125,15 @@ public sealed class StatusTreeTests
         Written(Etcd);
 
         Assert.Equal(
-            StatusFiles.WithBanner(Summary(), "second"),
-            StatusFiles.WithBanner(StatusFiles.WithBanner(Summary(), "first"), "second")
+            StatusFiles.WithSyncErrorBanner(Summary(), "second"),
+            StatusFiles.WithSyncErrorBanner(StatusFiles.WithSyncErrorBanner(Summary(), "first"), "second")
         );
     }
 
     /// <summary>Reports a cluster's status and returns the status files of all clusters.</summary>
     private ImmutableSortedDictionary<string, string> Written(ClusterKey cluster)
     {
-        _state.Clusters.MarkManaged(Repository, cluster);
+        _state.Clusters.MarkManagedAndRemoveOldReports(Repository, cluster);
         _state.Clusters.StoreReport(
             Repository,
             new()

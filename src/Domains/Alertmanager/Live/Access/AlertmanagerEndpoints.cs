@@ -22,7 +22,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     /// <summary>Returns the status that the process reports, or null if the process does not respond.</summary>
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
     public Task<AlertmanagerProcess?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryStatusAsync<AlertmanagerProcess>(server, deadline: null, GetStatusAsync, cancellationToken);
+        _client.QueryOrThrowIfDeniedAsync<AlertmanagerProcess>(server, deadline: null, GetStatusAsync, cancellationToken);
 
     /// <summary>Returns some of the process's own metrics, or null if the request fails.</summary>
     public Task<ScrapedValues?> GetMetricsAsync(
@@ -30,7 +30,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
         IReadOnlyCollection<string> names,
         CancellationToken cancellationToken
     ) =>
-        _client.QueryAsync<ScrapedValues>(
+        _client.TryQueryAsync<ScrapedValues>(
             server,
             async (session, token) => await session.ReadMetricsAsync(names, token),
             cancellationToken
@@ -43,9 +43,9 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
         (long?)(await GetMetricsAsync(server, [AlertsMetric], cancellationToken))?.ListSeries(AlertsMetric).Sum(series => series.Value);
 
-    /// <inheritdoc cref="ServerClient.ReloadAsync"/>
+    /// <inheritdoc cref="ServerClient.ReloadAndGetErrorAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.ReloadAsync(server, cancellationToken);
+        _client.ReloadAndGetErrorAsync(server, cancellationToken);
 
     public void Dispose() => _client.Dispose();
 

@@ -17,7 +17,7 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         var silences =
-            await client.QueryAsync<List<JsonElement>>(
+            await client.TryQueryAsync<List<JsonElement>>(
                 server,
                 async (session, token) => await ListUnexpiredSilencesAsync(session, token),
                 cancellationToken
@@ -28,7 +28,7 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     /// <summary>Creates the silences that the server lacks, so an interrupted import can be repeated.</summary>
     /// <returns>The silences that the server rejected, or null if it did not respond.</returns>
     public Task<List<JsonElement>?> ImportAsync(ServerAddress server, byte[] silencesJson, CancellationToken cancellationToken) =>
-        client.QueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, silencesJson, token), cancellationToken);
+        client.TryQueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, silencesJson, token), cancellationToken);
 
     private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] silencesJson, CancellationToken cancellationToken)
     {

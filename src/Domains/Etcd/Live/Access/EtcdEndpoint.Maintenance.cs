@@ -75,9 +75,9 @@ public sealed partial class EtcdEndpoint
     /// <remarks>
     /// etcd validates the downgrade before enabling it, so a validation error guarantees that the cluster was not modified.
     /// </remarks>
-    public async Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken)
+    public async Task EnableDowngradeAsync(EtcdVersion targetVersion, CancellationToken cancellationToken)
     {
-        var targetMinorVersion = target.FirstOfMinor.ToString();
+        var targetMinorVersion = targetVersion.FirstOfMinor.ToString();
         await SendDowngradeRequestAsync(DowngradeRequest.Types.DowngradeAction.Validate, targetMinorVersion, cancellationToken);
         await SendDowngradeRequestAsync(DowngradeRequest.Types.DowngradeAction.Enable, targetMinorVersion, cancellationToken);
     }

@@ -51,7 +51,7 @@ public interface IEtcdEndpoint : IDisposable
     /// Enables a downgrade to the previous minor release, so that every member converts its data for that release. New members cannot join
     /// until the downgrade is complete or canceled. Requires etcd 3.6 or later.
     /// </summary>
-    Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken);
+    Task EnableDowngradeAsync(EtcdVersion targetVersion, CancellationToken cancellationToken);
 
     /// <summary>Cancels a downgrade. Has no effect if no downgrade is in progress.</summary>
     Task CancelDowngradeAsync(CancellationToken cancellationToken);

@@ -7,14 +7,15 @@ public static class EtcdBoot
     public const string StateKey = "ETCD_INITIAL_CLUSTER_STATE";
     public const string TokenKey = "ETCD_INITIAL_CLUSTER_TOKEN";
 
-    public static string FormatSingleMember(EtcdNames names, int index, bool encrypted = false) =>
-        $"{names.GetMemberName(index)}={names.GetPeerUrl(index, encrypted)}";
+    public static string FormatSingleMember(EtcdNames names, int memberIndex, bool encrypted = false) =>
+        $"{names.GetMemberName(memberIndex)}={names.GetPeerUrl(memberIndex, encrypted)}";
 
-    public static BootLive ParseConfigMap(EtcdNames names, int index, IDictionary<string, string>? variables)
+    public static BootLive ParseConfigMap(EtcdNames names, int memberIndex, IDictionary<string, string>? variables)
     {
         var initialCluster = GetVariableOrEmpty(variables, InitialClusterKey);
         var listsOnlyItself =
-            initialCluster == FormatSingleMember(names, index) || initialCluster == FormatSingleMember(names, index, encrypted: true);
+            initialCluster == FormatSingleMember(names, memberIndex)
+            || initialCluster == FormatSingleMember(names, memberIndex, encrypted: true);
         var isSealed = GetVariableOrEmpty(variables, StateKey) == "existing" && listsOnlyItself;
         var clusterToken = GetVariableOrEmpty(variables, TokenKey);
         return new(isSealed, initialCluster) { Token = string.IsNullOrEmpty(clusterToken) ? null : clusterToken };

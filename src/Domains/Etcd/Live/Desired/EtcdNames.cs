@@ -67,22 +67,22 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     }
 
     /// <summary>Returns the member's name in etcd, which is also the name of its StatefulSet.</summary>
-    public string GetMemberName(int index) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{index}");
+    public string GetMemberName(int memberIndex) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{memberIndex}");
 
-    public string GetPodName(int index) => $"{GetMemberName(index)}-0";
+    public string GetPodName(int memberIndex) => $"{GetMemberName(memberIndex)}-0";
 
     public int? ParseMemberIndex(string name) => TryParseTrailingIndex(name, out var index) && GetMemberName(index) == name ? index : null;
 
-    private static bool TryParseTrailingIndex(string name, out int index)
+    private static bool TryParseTrailingIndex(string name, out int memberIndex)
     {
         var lastSegment = name.AsSpan(name.LastIndexOf('-') + 1);
-        return int.TryParse(lastSegment, NumberStyles.None, CultureInfo.InvariantCulture, out index);
+        return int.TryParse(lastSegment, NumberStyles.None, CultureInfo.InvariantCulture, out memberIndex);
     }
 
     /// <summary>
     /// Returns the name of the member's PVC. The StatefulSet controller derives this name from the <c>data</c> volume claim template.
     /// </summary>
-    public string GetClaimName(int index) => $"data-{GetMemberName(index)}-0";
+    public string GetClaimName(int memberIndex) => $"data-{GetMemberName(memberIndex)}-0";
 
     /// <summary>
     /// Returns true if a PVC could be the data volume of an etcd member or the snapshot PVC of a cluster. Many unrelated PVCs have such
@@ -95,7 +95,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
         return hasMatchingName && claim.Labels is { } labels && labels.ContainsKey(ObjectLabels.Cluster);
     }
 
-    public string GetBootName(int index) => $"{GetMemberName(index)}-boot";
+    public string GetBootName(int memberIndex) => $"{GetMemberName(memberIndex)}-boot";
 
     /// <summary>The Secret that contains the certificates and private key of the cluster's CA.</summary>
     public string Authority => Cluster.Name + EtcdSecretSuffixes.Authority;
@@ -110,23 +110,24 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public string OperatorCertificate => Cluster.Name + EtcdSecretSuffixes.Operator;
 
-    public string GetMemberSecretName(int index) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{index}");
+    public string GetMemberSecretName(int memberIndex) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{memberIndex}");
 
     public int? ParseSecretIndex(string name) =>
         TryParseTrailingIndex(name, out var index) && GetMemberSecretName(index) == name ? index : null;
 
-    public string GetPodHost(int index) => $"{GetPodName(index)}.{PeerService}.{Cluster.Namespace}.svc";
+    public string GetPodHost(int memberIndex) => $"{GetPodName(memberIndex)}.{PeerService}.{Cluster.Namespace}.svc";
 
     public static bool IsEncrypted(string url) => url.StartsWith(HttpsPrefix, StringComparison.Ordinal);
 
     /// <param name="encrypted">True if the URL uses TLS. TLS and plain text use the same port.</param>
-    public string GetPeerUrl(int index, bool encrypted = false) => FormatUrl(index, PeerPort, encrypted);
+    public string GetPeerUrl(int memberIndex, bool encrypted = false) => FormatUrl(memberIndex, PeerPort, encrypted);
 
     /// <inheritdoc cref="GetPeerUrl"/>
-    public string GetClientUrl(int index, bool encrypted = false) => FormatUrl(index, ClientPort, encrypted);
+    public string GetClientUrl(int memberIndex, bool encrypted = false) => FormatUrl(memberIndex, ClientPort, encrypted);
 
-    public string GetMetricsUrl(int index) => string.Create(CultureInfo.InvariantCulture, $"http://{GetPodHost(index)}:{MetricsPort}");
+    public string GetMetricsUrl(int memberIndex) =>
+        string.Create(CultureInfo.InvariantCulture, $"http://{GetPodHost(memberIndex)}:{MetricsPort}");
 
     public int? ParsePeerIndex(string peerUrl)
     {
@@ -165,8 +166,8 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
         return isMemberUrl ? cluster : null;
     }
 
-    private string FormatUrl(int index, int port, bool isEncrypted) =>
-        string.Create(CultureInfo.InvariantCulture, $"{GetSchemePrefix(isEncrypted)}{GetPodHost(index)}:{port}");
+    private string FormatUrl(int memberIndex, int port, bool isEncrypted) =>
+        string.Create(CultureInfo.InvariantCulture, $"{GetSchemePrefix(isEncrypted)}{GetPodHost(memberIndex)}:{port}");
 
     private static string GetSchemePrefix(bool isEncrypted) => isEncrypted ? HttpsPrefix : HttpPrefix;
 }

@@ -84,8 +84,8 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     public EtcdTarget WithStorage(MemberStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
-    public EtcdTarget WithSwitchedPeerUrl(int index) =>
-        Transport.IndexesToSwitch.Contains(index) ? this with { Transport = Transport.WithSwitchedPeerUrl(index) } : this;
+    public EtcdTarget WithSwitchedPeerUrl(int memberIndex) =>
+        Transport.IndexesToSwitch.Contains(memberIndex) ? this with { Transport = Transport.WithSwitchedPeerUrl(memberIndex) } : this;
 
     public EtcdTarget WithTrustFrom(V1StatefulSet statefulSet)
     {

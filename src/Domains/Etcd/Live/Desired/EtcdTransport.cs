@@ -40,14 +40,14 @@ public sealed record EtcdTransport
 
     internal static string? ComputeDigest(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
-    public bool IsEncrypted(int index) => IsEncryptedByIndex.GetValueOrDefault(index, EncryptsNewMembers);
+    public bool IsEncrypted(int memberIndex) => IsEncryptedByIndex.GetValueOrDefault(memberIndex, EncryptsNewMembers);
 
-    public EtcdTransport WithSwitchedPeerUrl(int index) =>
-        IndexesToSwitch.Contains(index)
+    public EtcdTransport WithSwitchedPeerUrl(int memberIndex) =>
+        IndexesToSwitch.Contains(memberIndex)
             ? this with
             {
-                IsEncryptedByIndex = IsEncryptedByIndex.SetItem(index, !IsEncrypted(index)),
-                IndexesToSwitch = IndexesToSwitch.Remove(index),
+                IsEncryptedByIndex = IsEncryptedByIndex.SetItem(memberIndex, !IsEncrypted(memberIndex)),
+                IndexesToSwitch = IndexesToSwitch.Remove(memberIndex),
             }
             : this;
 
@@ -101,7 +101,7 @@ public sealed record EtcdTransport
     /// Returns the members whose peer URLs use TLS. The operator stores the result in the cluster record. Returns null if the cluster does
     /// not use TLS at all.
     /// </summary>
-    public static MemberIndexes? ListEncryptedMembers(EtcdLive live)
+    public static MemberIndexes? FindEncryptedIndexes(EtcdLive live)
     {
         var isEncryptedByIndex = GetEncryptionByMember(live, live.Members);
         var usesTls = live.Record?.Accepted?.Spec.Tls is not null || isEncryptedByIndex.ContainsValue(true);
@@ -129,12 +129,12 @@ public sealed record EtcdTransport
     {
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
-        var entry =
+        var memberEntry =
             member.Entry
             ?? live.LocalMembership?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
-        if (entry is not null)
+        if (memberEntry is not null)
         {
-            return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == tlsUrl;
+            return EtcdNames.IsEncrypted(memberEntry.PeerUrl) && memberEntry.PeerUrl == tlsUrl;
         }
 
         return member.Boot is { } boot

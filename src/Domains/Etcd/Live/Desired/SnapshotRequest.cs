@@ -32,7 +32,7 @@ public static partial class SnapshotRequest
                 Name = new EtcdNames(cluster).SnapshotRequest,
                 NamespaceProperty = cluster.Namespace,
                 Labels = new Dictionary<string, string> { [ObjectLabels.Cluster] = cluster.Name, [ObjectLabels.Owner] = ownerLabel ?? "" },
-                Annotations = PruneProtection.AddTo([]),
+                Annotations = PruneProtection.WithProtectionAnnotations([]),
             },
             Data = new Dictionary<string, string> { [FileKey] = file },
         };

@@ -64,9 +64,9 @@ public static class MemberHealth
     /// with a terminating pod is not healthy, because the member is about to stop responding.
     /// </summary>
     public static bool IsHealthyVoter(MemberLive member) =>
-        member is { Entry: { IsLearner: false } entry, Pod: not { Terminating: true } }
+        member is { Entry: { IsLearner: false } memberEntry, Pod: not { Terminating: true } }
         && GetStatus(member) is { ServesLinearizableReads: true, IsLearner: false } status
-        && status.MemberId == entry.Id;
+        && status.MemberId == memberEntry.Id;
 
     /// <summary>Returns whether the member responds to the operator although the kubelet reports its pod as not ready.</summary>
     public static bool IsUnready(MemberLive member) => IsUp(member) && member.Pod is { Ready: false };

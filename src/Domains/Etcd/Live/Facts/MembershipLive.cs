@@ -5,7 +5,11 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>The etcd member list and the ID of the cluster that reported it.</summary>
 public sealed record MembershipLive(ulong ClusterId, ImmutableArray<MemberEntry> Entries)
 {
-    public MembershipLive WithoutMember(ulong memberId) => this with { Entries = Entries.RemoveAll(entry => entry.Id == memberId) };
+    public MembershipLive WithoutMember(ulong memberId) =>
+        this with
+        {
+            Entries = Entries.RemoveAll(memberEntry => memberEntry.Id == memberId),
+        };
 }
 
 /// <summary>The etcd member list as reported by a member that disagrees with its peers about the membership.</summary>

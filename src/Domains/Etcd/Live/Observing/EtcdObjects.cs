@@ -71,7 +71,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     /// </param>
     public ImmutableArray<string> ListForeignObjects(int nextIndex, IReadOnlySet<int> memberIndexes)
     {
-        bool IsCurrentOrFutureMember(int index) => index >= nextIndex || memberIndexes.Contains(index);
+        bool IsCurrentOrFutureMember(int memberIndex) => memberIndex >= nextIndex || memberIndexes.Contains(memberIndex);
 
         string?[] sharedObjects =
         [
@@ -120,14 +120,14 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         }
     }
 
-    public StatefulSetLive? ReadStatefulSet(int index)
+    public StatefulSetLive? ReadStatefulSet(int memberIndex)
     {
-        if (FindOwned(_statefulSets, _names.GetMemberName(index)) is not { } statefulSet)
+        if (FindOwned(_statefulSets, _names.GetMemberName(memberIndex)) is not { } statefulSet)
         {
             return null;
         }
 
-        var claimOwners = FindOwned(_claims, _names.GetClaimName(index))?.OwnerReferences() ?? [];
+        var claimOwners = FindOwned(_claims, _names.GetClaimName(memberIndex))?.OwnerReferences() ?? [];
         var ownsClaim = claimOwners.Any(reference => reference.Uid == statefulSet.Uid());
         return new(
             statefulSet.Metadata.Uid,
@@ -161,19 +161,21 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 .Distinct(),
         ];
 
-    private V1ObjectMeta?[] GetTemplateAndPodMetadata(int index) =>
+    private V1ObjectMeta?[] GetTemplateAndPodMetadata(int memberIndex) =>
         [
-            FindOwned(_statefulSets, _names.GetMemberName(index))?.Spec.Template.Metadata,
-            FindOwned(_pods, _names.GetPodName(index))?.Metadata,
+            FindOwned(_statefulSets, _names.GetMemberName(memberIndex))?.Spec.Template.Metadata,
+            FindOwned(_pods, _names.GetPodName(memberIndex))?.Metadata,
         ];
 
     internal static string? GetAnnotation(V1ObjectMeta? metadata, string name) =>
         metadata?.Annotations?.TryGetValue(name, out var value) == true ? value : null;
 
-    public BootLive? ReadBoot(int index) =>
-        FindOwned(_configMaps, _names.GetBootName(index)) is { } configMap ? EtcdBoot.ParseConfigMap(_names, index, configMap.Data) : null;
+    public BootLive? ReadBoot(int memberIndex) =>
+        FindOwned(_configMaps, _names.GetBootName(memberIndex)) is { } configMap
+            ? EtcdBoot.ParseConfigMap(_names, memberIndex, configMap.Data)
+            : null;
 
-    public ClaimLive? ReadClaim(int index) => ReadClaim(_names.GetClaimName(index));
+    public ClaimLive? ReadClaim(int memberIndex) => ReadClaim(_names.GetClaimName(memberIndex));
 
     public ClaimLive? SnapshotClaim => ReadClaim(_names.SnapshotClaim);
 
@@ -212,16 +214,17 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     public string? FindNode(string podName) => FindOwned(_pods, podName)?.Spec?.NodeName;
 
-    public PodLive? ReadPod(int index) =>
-        FindOwned(_pods, _names.GetPodName(index)) is { } pod ? EtcdPod.Read(pod, FindSealTime(index)) : null;
+    public PodLive? ReadPod(int memberIndex) =>
+        FindOwned(_pods, _names.GetPodName(memberIndex)) is { } pod ? EtcdPod.Read(pod, FindSealTime(memberIndex)) : null;
 
     /// <summary>
     /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <see cref="BootLive.IsSealed"/>). The
     /// time comes from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed.
     /// Without this time, the operator cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
-    private DateTime? FindSealTime(int index) =>
-        FindOwned(_configMaps, _names.GetBootName(index)) is { } boot && EtcdBoot.ParseConfigMap(_names, index, boot.Data).IsSealed
+    private DateTime? FindSealTime(int memberIndex) =>
+        FindOwned(_configMaps, _names.GetBootName(memberIndex)) is { } boot
+        && EtcdBoot.ParseConfigMap(_names, memberIndex, boot.Data).IsSealed
             ? FindDataWriteTime(boot.Metadata)
             : null;
 

@@ -76,7 +76,7 @@ public sealed partial class EtcdObserver
         {
             var isUnscheduledForLong = history.Pods.IsUnscheduledForLong(member.Index, pod, time);
             var isStarting = history.Pods.TrackWhetherStillStarting(member.Index, pod, responds: response is not null);
-            var isStuckTerminating = history.Pods.IsStuckTerminating(member.Index, pod, time);
+            var isStuckTerminating = history.Pods.TrackWhetherStuckTerminating(member.Index, pod, time);
             pod = pod with
             {
                 IsDataLost = pod.IsDataLost && hasStartedSealed,

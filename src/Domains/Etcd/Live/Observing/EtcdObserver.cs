@@ -96,7 +96,7 @@ public sealed partial class EtcdObserver(
         live = live with { RescueSnapshotError = FindRescueSnapshotError(live, history) };
         CloseConnectionsAwaitingNewCertificate(endpoints, names, live.Certificates);
 
-        var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
+        var settlesIn = history.Settling.TrackTimeUntilSettled(live, options.Settle, time);
         live = RetainedClaims.SeparateVolumesFromMembers(live) with { IsSettled = settlesIn is null, SettlesIn = settlesIn };
         return await QueryAuthAlarmsAndPeersAsync(live, queries, history, cancellationToken);
     }
@@ -188,18 +188,18 @@ public sealed partial class EtcdObserver(
         };
     }
 
-    private static MemberLive ReadMemberObjects(int index, PodLive? pod, EtcdObjects objects, RefusalCache recentRefusals)
+    private static MemberLive ReadMemberObjects(int memberIndex, PodLive? pod, EtcdObjects objects, RefusalCache recentRefusals)
     {
-        var statefulSet = objects.ReadStatefulSet(index);
-        var claim = objects.ReadClaim(index);
-        return new(index)
+        var statefulSet = objects.ReadStatefulSet(memberIndex);
+        var claim = objects.ReadClaim(memberIndex);
+        return new(memberIndex)
         {
             StatefulSet = statefulSet,
-            Boot = objects.ReadBoot(index),
+            Boot = objects.ReadBoot(memberIndex),
             Pod = pod,
             Claim = recentRefusals.WithExpansionError(claim),
-            IsSetRefused = recentRefusals.TrackWhetherSetIsRefused(index, statefulSet),
-            DefragmentationError = recentRefusals.FindDefragmentationError(index, claim),
+            IsSetRefused = recentRefusals.TrackWhetherStatefulSetIsRefused(memberIndex, statefulSet),
+            DefragmentationError = recentRefusals.FindDefragmentationError(memberIndex, claim),
         };
     }
 
@@ -208,7 +208,7 @@ public sealed partial class EtcdObserver(
         var version = configMap?.Metadata.ResourceVersion;
         var writer = configMap?.GetAnnotation(EtcdRecordStore.WriterAnnotation);
         var contender = configMap?.GetAnnotation(EtcdRecordStore.ContenderAnnotation);
-        var deletedRecord = live.RecordError is null ? history.TrackRecordDeletion(live.Record) : null;
+        var deletedRecord = live.RecordError is null ? history.RememberRecordOrRecallIfDeleted(live.Record) : null;
         var otherWriter = history.Writers.DetectRivalOperator(writer, contender, version, time);
         return live with { RecordVersion = version, DeletedRecord = deletedRecord, OtherWriter = otherWriter };
     }
@@ -401,7 +401,7 @@ public sealed partial class EtcdObserver(
         TimeSpan Grace
     )
     {
-        public string? GetPresentedSerial(int index) =>
-            (Responses.GetValueOrDefault(index) as EndpointLive.Reachable)?.Status.CertificateSerial;
+        public string? GetPresentedSerial(int memberIndex) =>
+            (Responses.GetValueOrDefault(memberIndex) as EndpointLive.Reachable)?.Status.CertificateSerial;
     }
 }

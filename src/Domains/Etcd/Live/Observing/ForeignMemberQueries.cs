@@ -118,9 +118,9 @@ internal sealed class ForeignMemberQueries(
 
     private void StoreAddresses(MembershipLive? list)
     {
-        foreach (var entry in list?.Entries ?? [])
+        foreach (var memberEntry in list?.Entries ?? [])
         {
-            clientUrlsByMemberId[entry.Id] = entry.ClientUrls;
+            clientUrlsByMemberId[memberEntry.Id] = memberEntry.ClientUrls;
         }
     }
 
@@ -239,7 +239,8 @@ internal sealed class ForeignMemberQueries(
             .Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Where(BackupFields.IsServerUrl);
 
-    private static ForeignMember ToForeignMember(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
+    private static ForeignMember ToForeignMember(MemberEntry memberEntry) =>
+        new(memberEntry.Id, memberEntry.Name, memberEntry.PeerUrl, memberEntry.ClientUrls);
 
     private async Task<(EtcdIdentity? Identity, string? Error)> LoadIdentityAsync(ExternalEtcd source, CancellationToken cancellationToken)
     {

@@ -25,15 +25,15 @@ internal static class MemberListComparison
         var indexesWithObjects = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
         var entryByIndex = new Dictionary<int, MemberEntry>();
         var unknownEntries = new List<MemberEntry>();
-        foreach (var entry in list?.Entries ?? [])
+        foreach (var memberEntry in list?.Entries ?? [])
         {
-            if (FindAssignedIndex(live, entry, indexesWithObjects) is { } index)
+            if (FindAssignedIndex(live, memberEntry, indexesWithObjects) is { } index)
             {
-                entryByIndex.TryAdd(index, entry);
+                entryByIndex.TryAdd(index, memberEntry);
             }
-            else if (!live.ForeignVoters.Any(voter => voter.Id == entry.Id))
+            else if (!live.ForeignVoters.Any(voter => voter.Id == memberEntry.Id))
             {
-                unknownEntries.Add(entry);
+                unknownEntries.Add(memberEntry);
             }
         }
 
@@ -53,9 +53,9 @@ internal static class MemberListComparison
         };
     }
 
-    private static int? FindAssignedIndex(EtcdLive live, MemberEntry entry, HashSet<int> indexesWithObjects)
+    private static int? FindAssignedIndex(EtcdLive live, MemberEntry memberEntry, HashSet<int> indexesWithObjects)
     {
-        if (new EtcdNames(live.Cluster).ParsePeerIndex(entry.PeerUrl) is not { } index)
+        if (new EtcdNames(live.Cluster).ParsePeerIndex(memberEntry.PeerUrl) is not { } index)
         {
             return null;
         }
@@ -68,7 +68,7 @@ internal static class MemberListComparison
 
     private static ImportLive WithoutUnlistedMembers(ImportLive import, MembershipLive list)
     {
-        var listedIds = list.Entries.Select(entry => entry.Id).ToHashSet();
+        var listedIds = list.Entries.Select(memberEntry => memberEntry.Id).ToHashSet();
         return import with { Members = import.Members.RemoveAll(member => !listedIds.Contains(member.Id)) };
     }
 
@@ -78,10 +78,10 @@ internal static class MemberListComparison
         return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: {string.Join(' ', sortedMemberKeys)}");
     }
 
-    private static string FormatIdAndRole(MemberEntry entry)
+    private static string FormatIdAndRole(MemberEntry memberEntry)
     {
-        var learnerSuffix = entry.IsLearner ? "L" : "";
-        return string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{learnerSuffix}");
+        var learnerSuffix = memberEntry.IsLearner ? "L" : "";
+        return string.Create(CultureInfo.InvariantCulture, $"{memberEntry.Id:x}{learnerSuffix}");
     }
 
     /// <summary>

@@ -33,8 +33,8 @@ internal sealed class PasswordVerifier
     /// <param name="readSecret">Reads a Secret by name. The second argument is the result to use if the API server is unavailable.</param>
     public async Task<AuthLive> VerifyAsync(
         AuthLive liveAuth,
-        EtcdAuth? desired,
-        IEtcdUsers etcd,
+        EtcdAuth? desiredAuth,
+        IEtcdUsers usersApi,
         Func<string, V1Secret?, Task<(V1Secret? Secret, string? Error)>> readSecret,
         DateTimeOffset now,
         CancellationToken cancellationToken
@@ -46,7 +46,7 @@ internal sealed class PasswordVerifier
             _authAtLastLogins = liveAuth;
         }
 
-        var usersWithPassword = desired?.Users.Where(user => user.Password is not null).ToArray() ?? [];
+        var usersWithPassword = desiredAuth?.Users.Where(user => user.Password is not null).ToArray() ?? [];
         var secretByName = new Dictionary<string, (V1Secret? Secret, string? Error)>();
         foreach (var secretName in usersWithPassword.Select(user => user.Password!.Secret).Distinct())
         {
@@ -57,7 +57,7 @@ internal sealed class PasswordVerifier
         _secretByName = secretByName;
         foreach (var user in usersWithPassword)
         {
-            liveAuth = await VerifyUserAsync(liveAuth, user.Name, user.Password!, etcd, now, cancellationToken);
+            liveAuth = await VerifyUserAsync(liveAuth, user.Name, user.Password!, usersApi, now, cancellationToken);
         }
 
         return liveAuth;
@@ -67,7 +67,7 @@ internal sealed class PasswordVerifier
         AuthLive liveAuth,
         string userName,
         EtcdPassword passwordSource,
-        IEtcdUsers etcd,
+        IEtcdUsers usersApi,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
@@ -87,7 +87,7 @@ internal sealed class PasswordVerifier
         // etcd rejects every login while authentication is disabled.
         if (liveAuth.IsEnabled && password is not null)
         {
-            var (isRejected, loginError) = await LogInAsync(userName, password, etcd, now, cancellationToken);
+            var (isRejected, loginError) = await LogInAsync(userName, password, usersApi, now, cancellationToken);
             if (isRejected)
             {
                 return liveAuth;
@@ -118,7 +118,7 @@ internal sealed class PasswordVerifier
     private async Task<(bool IsRejected, string? Error)> LogInAsync(
         string userName,
         string password,
-        IEtcdUsers etcd,
+        IEtcdUsers usersApi,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
@@ -135,7 +135,7 @@ internal sealed class PasswordVerifier
 
         try
         {
-            var isAccepted = await etcd.AcceptsPasswordAsync(userName, password, cancellationToken);
+            var isAccepted = await usersApi.AcceptsPasswordAsync(userName, password, cancellationToken);
             _lastLoginByUser[userName] = (password, isAccepted);
             return (IsRejected: !isAccepted, Error: null);
         }

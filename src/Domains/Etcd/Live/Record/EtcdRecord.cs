@@ -231,5 +231,5 @@ public sealed record EtcdRecord
 /// <param name="Indexes">The member indexes in ascending order.</param>
 public sealed record MemberIndexes([property: JsonPropertyName("Indexes")] ValueList<int> Indexes)
 {
-    public MemberIndexes With(int index) => new([.. Indexes.Append(index).Distinct().Order()]);
+    public MemberIndexes With(int memberIndex) => new([.. Indexes.Append(memberIndex).Distinct().Order()]);
 }

@@ -176,7 +176,7 @@ public static class EtcdRecordJson
             : $"a volume refers to unassigned member index {invalidVolume.Index} (the next free index is {record.NextIndex})";
     }
 
-    private static bool IsAssignedIndex(int index, int nextIndex) => index >= 0 && index < nextIndex;
+    private static bool IsAssignedIndex(int memberIndex, int nextIndex) => memberIndex >= 0 && memberIndex < nextIndex;
 
     private static bool HasDataSource(SuccessorCluster successor) =>
         successor is { From: not null } or { Survivor: not null, IsRestored: false };

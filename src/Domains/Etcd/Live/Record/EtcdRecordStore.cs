@@ -67,7 +67,7 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                     [ObjectLabels.Cluster] = cluster.Name,
                     [ObjectLabels.Owner] = owner.Label,
                 },
-                Annotations = PruneProtection.AddTo([new(WriterAnnotation, writer)]),
+                Annotations = PruneProtection.WithProtectionAnnotations([new(WriterAnnotation, writer)]),
             },
             Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Serialize(record) },
         };

@@ -90,7 +90,7 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>The last known details of a deleted cluster record. Null if the record exists or was never observed.</returns>
-    public DeletedRecord? TrackRecordDeletion(EtcdRecord? record)
+    public DeletedRecord? RememberRecordOrRecallIfDeleted(EtcdRecord? record)
     {
         if (record is null)
         {
@@ -126,19 +126,19 @@ internal sealed class EtcdHistory
 
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
     /// <param name="response">The member's response, or null if it did not respond.</param>
-    public EndpointLive ApplyGracePeriod(int index, EndpointLive? response, EtcdRun? run, WaitLimits limits, TimeProvider time)
+    public EndpointLive ApplyGracePeriod(int memberIndex, EndpointLive? response, EtcdRun? run, WaitLimits limits, TimeProvider time)
     {
         if (response is not null)
         {
-            _unresponsiveTimers.Remove(index);
+            _unresponsiveTimers.Remove(memberIndex);
             return response;
         }
 
         var now = time.GetTimestamp();
-        if (!_unresponsiveTimers.TryGetValue(index, out var timer))
+        if (!_unresponsiveTimers.TryGetValue(memberIndex, out var timer))
         {
             timer = new(run, now);
-            _unresponsiveTimers[index] = timer;
+            _unresponsiveTimers[memberIndex] = timer;
         }
 
         return timer.RecordUnresponsiveObservation(run, limits, now, time);
@@ -148,15 +148,15 @@ internal sealed class EtcdHistory
     /// Resets the member's unresponsiveness timer if the member's StatefulSet differs from the previous observation. A recreated or
     /// scaled-up member therefore gets the full grace period.
     /// </summary>
-    public void ResetTimerIfStatefulSetChanged(int index, StatefulSetLive? set)
+    public void ResetTimerIfStatefulSetChanged(int memberIndex, StatefulSetLive? set)
     {
         var currentTemplate = (set?.SpecHash, set?.IsScaledToZero);
-        if (_templateByIndex.TryGetValue(index, out var previousTemplate) && previousTemplate != currentTemplate)
+        if (_templateByIndex.TryGetValue(memberIndex, out var previousTemplate) && previousTemplate != currentTemplate)
         {
-            _unresponsiveTimers.Remove(index);
+            _unresponsiveTimers.Remove(memberIndex);
         }
 
-        _templateByIndex[index] = currentTemplate;
+        _templateByIndex[memberIndex] = currentTemplate;
     }
 
     /// <summary>

@@ -19,16 +19,16 @@ internal sealed class PodHistory
     /// unreliable. Returns false for a container that existed at the first such observation, because that container may have started
     /// before the ConfigMap was sealed.
     /// </summary>
-    public bool TrackWhetherStartedAfterSeal(int index, BootLive? boot, PodLive? pod)
+    public bool TrackWhetherStartedAfterSeal(int memberIndex, BootLive? boot, PodLive? pod)
     {
         if (boot is not { IsSealed: true })
         {
-            _runsAtSeal.Remove(index);
+            _runsAtSeal.Remove(memberIndex);
             return false;
         }
 
-        _runsAtSeal.TryAdd(index, (pod?.Uid ?? "", pod?.RestartCount ?? 0));
-        var (uidAtSeal, restartsAtSeal) = _runsAtSeal[index];
+        _runsAtSeal.TryAdd(memberIndex, (pod?.Uid ?? "", pod?.RestartCount ?? 0));
+        var (uidAtSeal, restartsAtSeal) = _runsAtSeal[memberIndex];
         if (pod is null)
         {
             return false;
@@ -38,15 +38,15 @@ internal sealed class PodHistory
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
-    public bool TrackWhetherStillStarting(int index, PodLive pod, bool responds)
+    public bool TrackWhetherStillStarting(int memberIndex, PodLive pod, bool responds)
     {
         var currentRun = (pod.Uid, pod.RestartCount);
         if (responds || pod.Ready)
         {
-            _startedRuns[index] = currentRun;
+            _startedRuns[memberIndex] = currentRun;
         }
 
-        var hasFinishedStartup = _startedRuns.GetValueOrDefault(index) == currentRun;
+        var hasFinishedStartup = _startedRuns.GetValueOrDefault(memberIndex) == currentRun;
         return pod.IsStarting && !hasFinishedStartup;
     }
 
@@ -54,15 +54,15 @@ internal sealed class PodHistory
     /// Returns whether a member's pod is stuck terminating. The time is measured from the first observation of the terminating pod, so
     /// clock skew has no effect.
     /// </summary>
-    public bool IsStuckTerminating(int index, PodLive pod, TimeProvider time)
+    public bool TrackWhetherStuckTerminating(int memberIndex, PodLive pod, TimeProvider time)
     {
         var terminatingPodUid = pod.TerminationTimeout is null ? null : pod.Uid;
-        var terminatingFor = _terminatingTimer.Measure(index, terminatingPodUid, time);
+        var terminatingFor = _terminatingTimer.Measure(memberIndex, terminatingPodUid, time);
         return terminatingFor > pod.TerminationTimeout;
     }
 
-    public bool IsUnscheduledForLong(int index, PodLive pod, TimeProvider time) =>
-        _unscheduledTimer.Measure(index, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
+    public bool IsUnscheduledForLong(int memberIndex, PodLive pod, TimeProvider time) =>
+        _unscheduledTimer.Measure(memberIndex, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
 
     /// <summary>Returns whether a StatefulSet has been without a pod for longer than pod creation normally takes.</summary>
     public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>

@@ -29,16 +29,16 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
             }
             : claim;
 
-    public void RecordDefragmentationError(int index, ClaimLive? claim, string reason) =>
-        _defragmentations.RecordFailure(index, new(claim?.Capacity ?? claim?.Size, reason));
+    public void RecordDefragmentationError(int memberIndex, ClaimLive? claim, string reason) =>
+        _defragmentations.RecordFailure(memberIndex, new(claim?.Capacity ?? claim?.Size, reason));
 
     /// <summary>
     /// Returns the reason why a member could not be defragmented. Returns null if no error is known or a retry is due. Also returns null if
     /// the volume's capacity changed after the failure.
     /// </summary>
-    public string? FindDefragmentationError(int index, ClaimLive? claim)
+    public string? FindDefragmentationError(int memberIndex, ClaimLive? claim)
     {
-        if (_defragmentations.FindActiveBackoff(index)?.Reason is not { } failure)
+        if (_defragmentations.FindActiveBackoff(memberIndex)?.Reason is not { } failure)
         {
             return null;
         }
@@ -77,7 +77,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    public void RecordServiceRefusal(string hash, Blocker blocker)
+    public void ReplaceServiceRefusal(string hash, Blocker blocker)
     {
         _serviceRefusals.KeepOnly(recordedHash => recordedHash == hash);
         _serviceRefusals.RecordFailure(hash, blocker);
@@ -92,24 +92,24 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     public RefusedService? FindServiceRefusal() =>
         _serviceHash is { } hash && _serviceRefusals.FindActiveBackoff(hash) is { } refusal ? new(hash, refusal.Reason) : null;
 
-    public void RecordSetRefusal(int index)
+    public void RecordStatefulSetRefusal(int memberIndex)
     {
         lock (_lock)
         {
-            _indexesWithRefusedSet.Add(index);
+            _indexesWithRefusedSet.Add(memberIndex);
         }
     }
 
-    public bool TrackWhetherSetIsRefused(int index, StatefulSetLive? statefulSet)
+    public bool TrackWhetherStatefulSetIsRefused(int memberIndex, StatefulSetLive? statefulSet)
     {
         lock (_lock)
         {
             if (statefulSet is not null)
             {
-                _indexesWithRefusedSet.Remove(index);
+                _indexesWithRefusedSet.Remove(memberIndex);
             }
 
-            return _indexesWithRefusedSet.Contains(index);
+            return _indexesWithRefusedSet.Contains(memberIndex);
         }
     }
 

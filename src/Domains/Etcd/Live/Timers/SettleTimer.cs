@@ -8,7 +8,7 @@ internal sealed class SettleTimer
     private readonly ConditionTimer _stabilityTimer = new();
 
     /// <returns>The time until the cluster counts as stable, or null if the cluster is already stable.</returns>
-    public TimeSpan? MeasureTimeToSettle(EtcdLive live, TimeSpan settleTime, TimeProvider time)
+    public TimeSpan? TrackTimeUntilSettled(EtcdLive live, TimeSpan settleTime, TimeProvider time)
     {
         var unchangedFor = _stabilityTimer.Measure(ComputeFingerprint(live), time);
         var remainingTime = settleTime - unchangedFor;
@@ -20,7 +20,7 @@ internal sealed class SettleTimer
     /// </summary>
     private static string ComputeFingerprint(EtcdLive live)
     {
-        var memberRoles = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(FormatIdAndRole) ?? ["unknown"];
+        var memberRoles = live.Membership?.Entries.OrderBy(memberEntry => memberEntry.Id).Select(FormatIdAndRole) ?? ["unknown"];
         var memberHealth = live.Members.Select(member => FormatHealth($"{member.Index}", member.Endpoint));
         var foreignVoterHealth = live.ForeignVoters.Select(voter => FormatHealth($"{voter.Id:x}", voter.Endpoint));
         var divergentLists = live.DivergentMemberLists.Select(divergentList =>
@@ -34,7 +34,8 @@ internal sealed class SettleTimer
         );
     }
 
-    private static string FormatIdAndRole(MemberEntry entry) => entry.IsLearner ? $"{entry.Id:x}L" : $"{entry.Id:x}V";
+    private static string FormatIdAndRole(MemberEntry memberEntry) =>
+        memberEntry.IsLearner ? $"{memberEntry.Id:x}L" : $"{memberEntry.Id:x}V";
 
     private static string FormatHealth(string memberId, EndpointLive endpoint) =>
         endpoint switch
@@ -50,5 +51,5 @@ internal sealed class SettleTimer
         status.LeaderId == 0 ? "none" : $"{status.LeaderId:x}@{status.RaftTerm}";
 
     private static string FormatMemberIds(MembershipLive? list) =>
-        list is null ? "unknown" : string.Join(',', list.Entries.Select(entry => entry.Id).Order());
+        list is null ? "unknown" : string.Join(',', list.Entries.Select(memberEntry => memberEntry.Id).Order());
 }

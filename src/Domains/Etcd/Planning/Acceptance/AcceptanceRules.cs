@@ -32,7 +32,7 @@ internal static class AcceptanceRules
             return null;
         }
 
-        var acceptableManifest = GetAcceptableSpec(context);
+        var acceptableManifest = GetAcceptableManifest(context);
         var isComplete = acceptableManifest == context.Desired.Source;
         if (acceptableManifest.Spec == context.Accepted.Spec && !isComplete)
         {
@@ -81,7 +81,7 @@ internal static class AcceptanceRules
 
     private static bool IsConfigurationRejected(EtcdPlanningContext context) =>
         context.Live.Members.Any(member => member.IsSetRefused)
-        || ObjectRules.DecideNetworkPolicy(context) is Decision<EtcdStep>.Blocked
+        || ObjectRules.DecideNetworkPolicyUpdate(context) is Decision<EtcdStep>.Blocked
         || CertificateRules.DecideCertificateIssuance(context) is Decision<EtcdStep>.Blocked;
 
     private static bool HasStuckMember(EtcdPlanningContext context) =>
@@ -106,7 +106,7 @@ internal static class AcceptanceRules
         context.Record.LastLogPosition is { } recordedPosition && context.Position is { } position && position.IsBehind(recordedPosition);
 
     /// <summary>Returns the newest manifest, without the changes that must be deferred.</summary>
-    public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
+    public static AcceptedSpec GetAcceptableManifest(EtcdPlanningContext context)
     {
         var requestedSpec = context.Desired.Spec;
         var spec = CanAcceptVersion(context) ? requestedSpec : GetDesiredSpecWithVersion(context, GetVersionWhileDeferred(context));

@@ -107,20 +107,20 @@ internal static class WaitingRules
         return context.Hashes.Desired(runningTarget, member.Index) != context.Hashes.Desired(desiredTarget, member.Index);
     }
 
-    private static bool RunsPreviousManifest(EtcdPlanningContext context, int index)
+    private static bool RunsPreviousManifest(EtcdPlanningContext context, int memberIndex)
     {
         var waiting = context.Record.Waiting;
-        if (waiting is null || !waiting.Indexes.Contains(index))
+        if (waiting is null || !waiting.Indexes.Contains(memberIndex))
         {
             return false;
         }
 
-        return context.FindMember(index) switch
+        return context.FindMember(memberIndex) switch
         {
             { StatefulSet.Terminating: false } member => context.IsOutdated(member),
 
             // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest the pod runs.
-            { Pod.DesiredHash: { } podHash } => podHash != context.Hashes.Desired(context.Accepted, index),
+            { Pod.DesiredHash: { } podHash } => podHash != context.Hashes.Desired(context.Accepted, memberIndex),
             _ => true,
         };
     }

@@ -161,23 +161,23 @@ internal static class KeptSnapshots
     /// <summary>
     /// Returns the recorded details of the snapshot that a manifest names, or null if no cluster record lists that snapshot.
     /// </summary>
-    public static KeptSnapshot? FindRecordedSnapshot(EtcdPlanningContext context, EtcdRestore source)
+    public static KeptSnapshot? FindRecordedSnapshot(EtcdPlanningContext context, EtcdRestore restore)
     {
-        if (source.Etcd is not null)
+        if (restore.Etcd is not null)
         {
             return null;
         }
 
-        if (source.Claim is not null && source.Claim != context.Names.SnapshotClaim)
+        if (restore.Claim is not null && restore.Claim != context.Names.SnapshotClaim)
         {
             return context.Live.SnapshotInOtherCluster;
         }
 
         var claim = context.Live.SnapshotClaim;
         var snapshots = KeptSnapshot.ListAll(context.Record);
-        return source.Store is null
-            ? snapshots.FirstOrDefault(snapshot => snapshot.File == source.File && snapshot.IsStoredOn(claim))
-            : snapshots.FirstOrDefault(snapshot => snapshot.Object == source.File);
+        return restore.Store is null
+            ? snapshots.FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(claim))
+            : snapshots.FirstOrDefault(snapshot => snapshot.Object == restore.File);
     }
 
     private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> snapshots, string excludedFile)

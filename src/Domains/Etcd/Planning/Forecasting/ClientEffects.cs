@@ -16,21 +16,21 @@ internal static class ClientEffects
     /// Annotates each step with the clients that lose access because of that step. Such a step is never classified as safe.
     /// </summary>
     /// <param name="actions">The executable step for each planned step, in the same order.</param>
-    /// <param name="previous">The accepted spec, or null for a new cluster, which has no clients yet.</param>
+    /// <param name="previousSpec">The accepted spec, or null for a new cluster, which has no clients yet.</param>
     public static ImmutableArray<PlannedStep> AnnotateSteps(
         ImmutableArray<PlannedStep> steps,
         ImmutableArray<EtcdStep> actions,
-        EtcdSpec? previous,
+        EtcdSpec? previousSpec,
         EtcdSpec desired
     )
     {
-        if (previous is null)
+        if (previousSpec is null)
         {
             return steps;
         }
 
-        var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previous, desired)).ToArray();
-        if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previous.Tls, desired.Tls) is { Length: > 0 } impact)
+        var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previousSpec, desired)).ToArray();
+        if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previousSpec.Tls, desired.Tls) is { Length: > 0 } impact)
         {
             // Members are updated one at a time, so the affected clients can still reach some members until the last step.
             var lastMajorIndex = Array.FindLastIndex(annotatedSteps, step => !step.Minor);
@@ -41,16 +41,16 @@ internal static class ClientEffects
         return [.. annotatedSteps];
     }
 
-    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previous, EtcdSpec desired)
+    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previousSpec, EtcdSpec desired)
     {
-        if (action is EtcdStep.ApplyNetworkPolicy && previous.Clients != desired.Clients)
+        if (action is EtcdStep.ApplyNetworkPolicy && previousSpec.Clients != desired.Clients)
         {
-            return AnnotatePolicyStep(step, previous.Clients, desired.Clients);
+            return AnnotatePolicyStep(step, previousSpec.Clients, desired.Clients);
         }
 
         if (action is EtcdStep.ApplyShared { ClientServiceType: not null })
         {
-            var previousService = previous.ClientService ?? EtcdClientService.Default;
+            var previousService = previousSpec.ClientService ?? EtcdClientService.Default;
             var desiredService = desired.ClientService ?? EtcdClientService.Default;
             return AnnotateServiceStep(step, previousService, desiredService);
         }

@@ -29,7 +29,7 @@ public static class EtcdForecast
             };
         }
 
-        start = EtcdModel.ResetTimersIfStopped(start);
+        start = EtcdModel.RestartGracePeriodsIfAllStopped(start);
 
         // Cache the hashes. Every decision needs the hashes of all members, and most steps leave the hashes unchanged.
         var hashes = uncachedHashes.WithCache();
@@ -216,11 +216,11 @@ public static class EtcdForecast
         }
     }
 
-    private static bool IsSnapshotSizeKnown(EtcdDesired desired, EtcdLive start, EtcdLive end, EtcdRestore source)
+    private static bool IsSnapshotSizeKnown(EtcdDesired desired, EtcdLive start, EtcdLive end, EtcdRestore restore)
     {
         var liveWithRecord = start with { Record = start.Record ?? end.Record };
         var context = EtcdPlanner.CreateContext(desired, liveWithRecord);
-        return KeptSnapshots.FindRecordedSnapshot(context, source)?.Bytes is not null;
+        return KeptSnapshots.FindRecordedSnapshot(context, restore)?.Bytes is not null;
     }
 
     private static IEnumerable<string> ListRecoveryAssumptions(EtcdLive start)

@@ -22,7 +22,7 @@ internal static class EtcdPlanSummary
             var origin = spec switch
             {
                 { ImportFrom: { } import } => $", imported from the etcd cluster at {import.Endpoint}",
-                { Restore: { } source } => $", restored from {source.Describe(claimName)}",
+                { Restore: { } restore } => $", restored from {restore.Describe(claimName)}",
                 _ => "",
             };
             return [$"new cluster of size {spec.Size}, etcd {spec.Version}{origin}"];
@@ -70,43 +70,44 @@ internal static class EtcdPlanSummary
     private static EtcdStep.StartSeed? FindReplacingSeed(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
         start.Record?.ClusterId is null ? null : actions.OfType<EtcdStep.StartSeed>().FirstOrDefault(seed => seed.IsRestored);
 
-    private static ImmutableArray<string> DescribeSpecChanges(EtcdSpec previous, EtcdSpec desired) =>
+    private static ImmutableArray<string> DescribeSpecChanges(EtcdSpec previousSpec, EtcdSpec desired) =>
         [
-            .. DescribeChange("size", previous.Size, desired.Size),
-            .. DescribeChange("version", previous.Version, desired.Version),
-            .. DescribeImageChange(previous, desired),
-            .. MentionIf(!previous.Storage.Equals(desired.Storage), "storage changes"),
-            .. MentionIf(!previous.Resources.Equals(desired.Resources), "resources change"),
-            .. MentionIf(!previous.Options.Equals(desired.Options), "options change"),
-            .. PodChanges.DescribeChangedSettings(previous.Pods, desired.Pods),
-            .. MentionIf(previous.Tls != desired.Tls, "TLS settings change"),
-            .. MentionIf(previous.Clients != desired.Clients, "network policy changes"),
-            .. MentionIf(previous.ClientService != desired.ClientService, "client Service changes"),
-            .. MentionIf(previous.Auth != desired.Auth, "users and roles change"),
+            .. DescribeChange("size", previousSpec.Size, desired.Size),
+            .. DescribeChange("version", previousSpec.Version, desired.Version),
+            .. DescribeImageChange(previousSpec, desired),
+            .. MentionIf(!previousSpec.Storage.Equals(desired.Storage), "storage changes"),
+            .. MentionIf(!previousSpec.Resources.Equals(desired.Resources), "resources change"),
+            .. MentionIf(!previousSpec.Options.Equals(desired.Options), "options change"),
+            .. PodChanges.DescribeChangedSettings(previousSpec.Pods, desired.Pods),
+            .. MentionIf(previousSpec.Tls != desired.Tls, "TLS settings change"),
+            .. MentionIf(previousSpec.Clients != desired.Clients, "network policy changes"),
+            .. MentionIf(previousSpec.ClientService != desired.ClientService, "client Service changes"),
+            .. MentionIf(previousSpec.Auth != desired.Auth, "users and roles change"),
             .. MentionIf(
-                previous.Size != desired.Size && RequiresRestart(previous, desired),
+                previousSpec.Size != desired.Size && RequiresRestart(previousSpec, desired),
                 "the operator repairs any failed members and performs the rolling restart before resizing the cluster"
             ),
         ];
 
-    private static string[] DescribeImageChange(EtcdSpec previous, EtcdSpec desired)
+    private static string[] DescribeImageChange(EtcdSpec previousSpec, EtcdSpec desired)
     {
-        var changesOnlyDetails = previous.ImageRepository == desired.ImageRepository && previous.ImageDetails != desired.ImageDetails;
+        var changesOnlyDetails =
+            previousSpec.ImageRepository == desired.ImageRepository && previousSpec.ImageDetails != desired.ImageDetails;
         return changesOnlyDetails
-            ? DescribeChange("image", previous.Image, desired.Image)
-            : DescribeChange("image.repository", previous.ImageRepository, desired.ImageRepository);
+            ? DescribeChange("image", previousSpec.Image, desired.Image)
+            : DescribeChange("image.repository", previousSpec.ImageRepository, desired.ImageRepository);
     }
 
     private static string[] MentionIf(bool applies, string change) => applies ? [change] : [];
 
-    private static bool RequiresRestart(EtcdSpec previous, EtcdSpec desired) =>
-        previous.Version != desired.Version
-        || previous.ImageRepository != desired.ImageRepository
-        || previous.ImageDetails != desired.ImageDetails
-        || !previous.Resources.Equals(desired.Resources)
-        || !previous.Options.Equals(desired.Options)
-        || !previous.Pods.Equals(desired.Pods)
-        || previous.Tls != desired.Tls;
+    private static bool RequiresRestart(EtcdSpec previousSpec, EtcdSpec desired) =>
+        previousSpec.Version != desired.Version
+        || previousSpec.ImageRepository != desired.ImageRepository
+        || previousSpec.ImageDetails != desired.ImageDetails
+        || !previousSpec.Resources.Equals(desired.Resources)
+        || !previousSpec.Options.Equals(desired.Options)
+        || !previousSpec.Pods.Equals(desired.Pods)
+        || previousSpec.Tls != desired.Tls;
 
     public static string[] DescribeChange<T>(string field, T previous, T desired) =>
         EqualityComparer<T>.Default.Equals(previous, desired) ? [] : [$"{field} {previous} -> {desired}"];

@@ -155,5 +155,5 @@ internal static class ForeignMemberRules
     }
 
     public static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>
-        context.Live.Membership?.Entries.Any(entry => entry.Id == member.Id) == true;
+        context.Live.Membership?.Entries.Any(memberEntry => memberEntry.Id == member.Id) == true;
 }

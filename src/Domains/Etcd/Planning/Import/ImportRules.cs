@@ -17,18 +17,18 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class ImportRules
 {
-    public static Decision<EtcdStep> DecideImportStart(EtcdPlanningContext context, ExternalEtcd source, EtcdRecord record)
+    public static Decision<EtcdStep> DecideImportStart(EtcdPlanningContext context, ExternalEtcd sourceCluster, EtcdRecord initialRecord)
     {
         if (context.Live.Import is not { IsQueriedAfterMerge: false } import)
         {
-            return new Progress(WaitKind.Response, $"the member list of the source cluster at {source.Endpoint}");
+            return new Progress(WaitKind.Response, $"the member list of the source cluster at {sourceCluster.Endpoint}");
         }
 
         if (import.Error is { } error)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"cannot query the import's source cluster at {source.Endpoint}: {error}",
+                $"cannot query the import's source cluster at {sourceCluster.Endpoint}: {error}",
                 "In spec.importFrom, set an endpoint that the operator can reach. If the source cluster uses TLS, also set clientSecret. "
                     + "To create an empty cluster instead, remove spec.importFrom"
             );
@@ -37,10 +37,10 @@ internal static class ImportRules
         var unresponsiveMembers = import.Members.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
         if (unresponsiveMembers.Length > 0 || context.Live.Membership is null)
         {
-            return DecideSourceMemberWait(source, unresponsiveMembers);
+            return DecideSourceMemberWait(sourceCluster, unresponsiveMembers);
         }
 
-        return DecideImportOfRespondingCluster(context, source, record, import, context.Live.Membership);
+        return DecideImportOfRespondingCluster(context, sourceCluster, initialRecord, import, context.Live.Membership);
     }
 
     private static Decision<EtcdStep> DecideImportOfRespondingCluster(
@@ -109,7 +109,7 @@ internal static class ImportRules
 
     private static ImportObstacle? FindMembershipObstacle(EtcdPlanningContext context, MembershipLive membership)
     {
-        if (membership.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joiningEntry)
+        if (membership.Entries.FirstOrDefault(memberEntry => memberEntry.IsLearner || !memberEntry.Started) is { } joiningEntry)
         {
             return new(
                 $"the member at {joiningEntry.PeerUrl} is still joining",
@@ -122,7 +122,10 @@ internal static class ImportRules
             return obstacle;
         }
 
-        if (membership.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } tlsEntry)
+        if (
+            membership.Entries.FirstOrDefault(memberEntry => memberEntry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is
+            { } tlsEntry
+        )
         {
             return new(
                 $"the source cluster uses peer TLS ({tlsEntry.PeerUrl}), so new members would need certificates from its CA",
@@ -164,7 +167,7 @@ internal static class ImportRules
     /// Blocks an import that the manifest does not request. Otherwise anyone who can edit the cluster's record ConfigMap could take over an
     /// unrelated etcd cluster. Also blocks the import if another operator has started to manage the source cluster.
     /// </summary>
-    public static Decision<EtcdStep>? DecideRunningImportBlocker(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideImportBlockerOrDepartureRecording(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import)
         {
@@ -211,7 +214,7 @@ internal static class ImportRules
 
     private static ImportObstacle? FindManagedSourceObstacle(EtcdPlanningContext context, MembershipLive membership)
     {
-        var peerClusters = membership.Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl));
+        var peerClusters = membership.Entries.Select(memberEntry => EtcdNames.ParsePeerCluster(memberEntry.PeerUrl));
         var managedCluster = peerClusters.FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster);
         if (managedCluster is null)
         {

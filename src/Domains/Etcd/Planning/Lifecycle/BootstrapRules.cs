@@ -61,7 +61,7 @@ internal static class BootstrapRules
         var hasSnapshotClaim = context.Live.SnapshotClaim is not null;
         var isNewestSnapshotAvailable = hasSnapshotClaim || oldRecord?.Snapshot?.Object is not null;
         var reservedIndexCount = bootstrap.IsRestored ? context.Record.NextIndex : 0;
-        var fitsQuota = bootstrap.From is { } source ? QuotaCheck.HasFittedQuota(context, source) : accepted.Spec.ImportFrom is null;
+        var fitsQuota = bootstrap.From is { } restore ? QuotaCheck.HasFittedQuota(context, restore) : accepted.Spec.ImportFrom is null;
         return new()
         {
             OwnerId = context.Desired.Owner.Value,
@@ -123,7 +123,7 @@ internal static class BootstrapRules
 
     private static Decision<EtcdStep>? DecideSeedRestore(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
-        if (bootstrap is not { From: { } source, IsRestored: false })
+        if (bootstrap is not { From: { } restore, IsRestored: false })
         {
             return null;
         }
@@ -142,13 +142,13 @@ internal static class BootstrapRules
         }
 
         var alternativeFix = bootstrap.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore";
-        var reason = $"{source.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.GetClaimName(seed.Index)}";
+        var reason = $"{restore.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.GetClaimName(seed.Index)}";
         var decisionOnceRestored = DecideIntentWrite(context, bootstrap with { IsRestored = true }, reason);
         return RestoreRules.DecideRestoreProgress(
             context,
             seed.Index,
             context.Record.Incarnation,
-            source,
+            restore,
             alternativeFix,
             decisionOnceRestored
         );
@@ -263,7 +263,7 @@ internal static class BootstrapRules
             );
         }
 
-        var acceptableManifest = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableSpec(context) : null;
+        var acceptableManifest = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableManifest(context) : null;
         if (acceptableManifest is null || acceptableManifest.Spec == context.Accepted.Spec)
         {
             return null;
@@ -285,8 +285,8 @@ internal static class BootstrapRules
 
     private static EtcdRecord WithNewestManifest(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
-        var source = ChooseRestoreSource(context, bootstrap);
-        var isSameSource = source is not null && source.IsSameDataAs(bootstrap.From);
+        var restore = ChooseRestoreSource(context, bootstrap);
+        var isSameSource = restore is not null && restore.IsSameDataAs(bootstrap.From);
         var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
         var isSeedOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
         var isVolumeCompatible = !isSeedOutdated || CanReuseRestoredVolume(context);
@@ -297,7 +297,7 @@ internal static class BootstrapRules
         var runsOnRestoredData = bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null };
         var isVolumeAffected = isSeedOutdated || runsOnRestoredData;
         var mustRecreateVolume = isVolumeAffected && !keepsRestoredData;
-        var changesSource = source is not null && !isSameSource;
+        var changesSource = restore is not null && !isSameSource;
         return context.Record with
         {
             Accepted = context.Desired.Source,
@@ -306,7 +306,7 @@ internal static class BootstrapRules
             Intent = bootstrap with
             {
                 EmptyClaim = mustRecreateVolume ? seed.Claim?.Uid : bootstrap.EmptyClaim,
-                From = source,
+                From = restore,
                 IsRestored = keepsRestoredData,
             },
         };
@@ -346,7 +346,7 @@ internal static class BootstrapRules
     /// cluster is deleted, so that the bootstrap can resume later. If the first member never started, its volume is marked for recreation,
     /// because the volume may have caused the failure.
     /// </summary>
-    public static EtcdIntent.Bootstrap? GetUnfinishedBootstrap(EtcdPlanningContext context)
+    public static EtcdIntent.Bootstrap? PrepareBootstrapForResumption(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Bootstrap bootstrap)
         {
@@ -370,7 +370,7 @@ internal static class BootstrapRules
 
     private static Decision<EtcdStep>? DecideUnreachableSeedRestart(EtcdPlanningContext context, MemberLive seed) =>
         IsUnsealedAndUnresponsive(seed) && context.IsOutdated(seed)
-            ? ObjectRules.DecideObjectDeletion(context, seed, withClaim: false, "must be restarted")
+            ? ObjectRules.DecideObjectDeletion(context, seed, shouldDeleteClaim: false, "must be restarted")
             : null;
 
     /// <summary>
@@ -387,7 +387,12 @@ internal static class BootstrapRules
         var hasObjects = seed.StatefulSet is not null || seed.Boot is not null;
         var precedesRestore = hasObjects && bootstrap is { From: not null, IsRestored: false };
         return context.IsOutdated(seed) || hasEmptyClaim || precedesRestore
-            ? ObjectRules.DecideObjectDeletion(context, seed, withClaim: seed.Claim?.Uid == bootstrap.EmptyClaim, "must be recreated")
+            ? ObjectRules.DecideObjectDeletion(
+                context,
+                seed,
+                shouldDeleteClaim: seed.Claim?.Uid == bootstrap.EmptyClaim,
+                "must be recreated"
+            )
             : null;
     }
 }

@@ -82,7 +82,7 @@ internal static class DeletionRules
         var runningNames = members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index));
         var claimNames = volumeOwners.Select(member => context.Names.GetClaimName(member.Index));
         var unfinishedBootstrap = earlierDeletion is null
-            ? BootstrapRules.GetUnfinishedBootstrap(context)
+            ? BootstrapRules.PrepareBootstrapForResumption(context)
             : context.Intent as EtcdIntent.Bootstrap;
         var record = context.Record with
         {

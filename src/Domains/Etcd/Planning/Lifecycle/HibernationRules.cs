@@ -38,7 +38,7 @@ internal static class HibernationRules
     {
         var members = context.Live.Members.OrderByDescending(member => member.Index);
         var deletion =
-            ToolPod.ForSnapshot(context).DecideDeletion() ?? ObjectRules.DecideObjectDeletion(context, members, withClaims: false);
+            ToolPod.ForSnapshot(context).DecideDeletion() ?? ObjectRules.DecideObjectDeletion(context, members, shouldDeleteClaims: false);
         if (deletion is not null)
         {
             return deletion;

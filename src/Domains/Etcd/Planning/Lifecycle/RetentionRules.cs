@@ -12,12 +12,12 @@ internal static class RetentionRules
     public static EtcdRecord WithRetainedVolume(EtcdRecord record, MemberLive member) =>
         member.Claim is { Uid: var uid } ? ReplaceRetainedVolume(record, member.Index, new MemberVolume(member.Index, uid)) : record;
 
-    public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int index) => ReplaceRetainedVolume(record, index);
+    public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int memberIndex) => ReplaceRetainedVolume(record, memberIndex);
 
-    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int index, params MemberVolume[] replacements)
+    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int memberIndex, params MemberVolume[] replacements)
     {
         var retainedVolumes = record.Retained?.Members ?? [];
-        MemberVolume[] volumes = [.. retainedVolumes.Where(volume => volume.Index != index), .. replacements];
+        MemberVolume[] volumes = [.. retainedVolumes.Where(volume => volume.Index != memberIndex), .. replacements];
         return record with { Retained = volumes.Length == 0 ? null : new([.. volumes]) };
     }
 

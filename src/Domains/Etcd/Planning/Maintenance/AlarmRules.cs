@@ -32,7 +32,7 @@ internal static class AlarmRules
     }
 
     private static bool HasMemberLeft(EtcdPlanningContext context, ulong memberId) =>
-        context.Live.Membership is { } membership && membership.Entries.All(entry => entry.Id != memberId);
+        context.Live.Membership is { } membership && membership.Entries.All(memberEntry => memberEntry.Id != memberId);
 
     /// <summary>
     /// Replaces a corrupt member, using the same procedure as for a member that has lost its data. The other members must form a quorum and

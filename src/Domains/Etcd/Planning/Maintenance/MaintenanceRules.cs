@@ -107,8 +107,8 @@ internal static class MaintenanceRules
         return DecideLeaderMoveOrDefragmentation(context, nextVoter);
     }
 
-    private static bool IsMemberUnresponsive(EtcdPlanningContext context, int index) =>
-        context.FindMember(index) is { } member && MemberHealth.IsUnresponsive(member);
+    private static bool IsMemberUnresponsive(EtcdPlanningContext context, int memberIndex) =>
+        context.FindMember(memberIndex) is { } member && MemberHealth.IsUnresponsive(member);
 
     private static Decision<EtcdStep> DecideLeaderMoveOrDefragmentation(EtcdPlanningContext context, MemberLive voter)
     {

@@ -28,23 +28,23 @@ internal static class QuotaCheck
     /// <summary>
     /// Returns null if the snapshot fits, or if its size is still unknown. The restore pod reports the size in that case.
     /// </summary>
-    public static Blocker? FindRestoreBlocker(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null)
+    public static Blocker? FindRestoreBlocker(EtcdPlanningContext context, EtcdRestore restore, EtcdSpec spec, long? measuredBytes = null)
     {
-        var snapshotBytes = measuredBytes ?? KeptSnapshots.FindRecordedSnapshot(context, source)?.Bytes;
+        var snapshotBytes = measuredBytes ?? KeptSnapshots.FindRecordedSnapshot(context, restore)?.Bytes;
         if (snapshotBytes is null)
         {
             return null;
         }
 
-        var quota = EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source));
-        return FindSizeBlocker(source.Describe(context.Names.SnapshotClaim), snapshotBytes.Value, quota);
+        var quota = EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, restore));
+        return FindSizeBlocker(restore.Describe(context.Names.SnapshotClaim), snapshotBytes.Value, quota);
     }
 
     /// <summary>
     /// Returns whether a restored cluster gets the lower automatic quota, which only the cluster's own snapshots are known to fit.
     /// </summary>
-    public static bool HasFittedQuota(EtcdPlanningContext context, EtcdRestore source) =>
+    public static bool HasFittedQuota(EtcdPlanningContext context, EtcdRestore restore) =>
         context.Live.Record is { FitsQuota: true }
-        && (source.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim
-        && KeptSnapshots.FindRecordedSnapshot(context, source) is not null;
+        && (restore.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim
+        && KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
 }

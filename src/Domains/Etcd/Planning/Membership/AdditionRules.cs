@@ -27,11 +27,11 @@ internal static class AdditionRules
             null when MemberHealth.HasObjects(member) => DecideJoinAbort(context, member, DroppedCause, RemovalReason.Departed),
             null => DecideGatedStep(context, new EtcdStep.AddLearner(index)),
             { IsLearner: false } => DecideRecordWrite(context, joinedRecord, $"{context.GetName(index)} is now a voting member"),
-            var entry => DecideLearnerProgress(context, member, entry),
+            var memberEntry => DecideLearnerProgress(context, member, memberEntry),
         };
     }
 
-    private static Decision<EtcdStep> DecideLearnerProgress(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    private static Decision<EtcdStep> DecideLearnerProgress(EtcdPlanningContext context, MemberLive learner, MemberEntry memberEntry)
     {
         if (MemberHealth.IsWiped(learner))
         {
@@ -48,17 +48,17 @@ internal static class AdditionRules
             return DecideJoinAbort(context, learner, $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}");
         }
 
-        if (DecideLearnerStart(context, learner, entry) is { } startDecision)
+        if (DecideLearnerStart(context, learner, memberEntry) is { } startDecision)
         {
             return startDecision;
         }
 
         return HasCaughtUp(context, learner)
-            ? DecideGatedStep(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id))
+            ? DecideGatedStep(context, new EtcdStep.PromoteLearner(learner.Index, memberEntry.Id))
             : new Progress(WaitKind.CatchUp, $"{context.GetName(learner.Index)} to catch up with the leader");
     }
 
-    private static Decision<EtcdStep>? DecideLearnerStart(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    private static Decision<EtcdStep>? DecideLearnerStart(EtcdPlanningContext context, MemberLive learner, MemberEntry memberEntry)
     {
         if (learner.StatefulSet is { Terminating: true })
         {
@@ -66,7 +66,7 @@ internal static class AdditionRules
         }
 
         var lacksObjects = learner.StatefulSet is null || learner.Boot is null;
-        if (!entry.Started && lacksObjects)
+        if (!memberEntry.Started && lacksObjects)
         {
             var isReplacement = context.Voters.Length >= RescueRules.GetTargetSize(context);
             var replacedMember = isReplacement ? MemberPlacement.ChooseMemberToReplace(context) : null;
@@ -74,10 +74,10 @@ internal static class AdditionRules
             return new Act(new EtcdStep.StartMember(learner.Index, memberList) { Replaces = replacedMember?.Index });
         }
 
-        return DecideWhileLearnerStarts(context, learner, entry);
+        return DecideWhileLearnerStarts(context, learner, memberEntry);
     }
 
-    private static Decision<EtcdStep>? DecideWhileLearnerStarts(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    private static Decision<EtcdStep>? DecideWhileLearnerStarts(EtcdPlanningContext context, MemberLive learner, MemberEntry memberEntry)
     {
         if (IsBootConfigUnseenByKubelet(context, learner) && !MustAbortJoin(context, learner))
         {
@@ -92,7 +92,7 @@ internal static class AdditionRules
             return DecideForUnstartableLearner(context, learner, reason);
         }
 
-        return MemberHealth.IsUp(learner) && entry.Started
+        return MemberHealth.IsUp(learner) && memberEntry.Started
             ? null
             : new Progress(
                 WaitKind.PodStart,

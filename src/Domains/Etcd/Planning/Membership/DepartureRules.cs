@@ -70,7 +70,7 @@ internal static class DepartureRules
         }
 
         var name = context.GetName(departedMember.Index);
-        var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
+        var unresponsiveSide = HistoryChoice.CreateSideOfUnlistedMembers(context.Live);
         if (!context.Live.IsSettled || IsAnyVoterStarting(context))
         {
             return new Progress(WaitKind.Stability, $"a quorum of the known members to confirm the removal of {name}");
@@ -158,9 +158,9 @@ internal static class DepartureRules
         }
 
         return $"If the responding members were started with --force-new-cluster or from outdated volumes, "
-            + $"{DescribeApproval(context, HistoryRules.CreateApproval(context, unresponsiveSide))}. "
+            + $"{DescribeApproval(context, HistoryRules.CreateApprovalToKeepSide(context, unresponsiveSide))}. "
             + $"This keeps the history of "
-            + $"{context.JoinNames(unresponsiveSide.KeptMembers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
+            + $"{context.JoinNames(unresponsiveSide.KeptMembers)}{HistoryRules.FormatDataLossNote(context, unresponsiveSide)}";
     }
 
     private static string ComputeDigest(EtcdPlanningContext context, MemberLive departedMember) =>

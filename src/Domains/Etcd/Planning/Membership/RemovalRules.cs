@@ -20,14 +20,14 @@ internal static class RemovalRules
         }
 
         var member = context.FindMember(removal.Index) ?? new MemberLive(removal.Index);
-        if (member.Entry is { } entry)
+        if (member.Entry is { } memberEntry)
         {
-            return entry.Id == removal.MemberId
+            return memberEntry.Id == removal.MemberId
                 ? DecideRemovalFromEtcd(context, member, removal)
                 : new Blocked(
                     EtcdBlockers.MemberAddedByHand,
                     $"{context.GetName(removal.Index)} was manually added back with a new member ID while the operator was removing it",
-                    $"Remove the member with etcdctl member remove {entry.Id:x}"
+                    $"Remove the member with etcdctl member remove {memberEntry.Id:x}"
                 );
         }
 
@@ -103,9 +103,9 @@ internal static class RemovalRules
             return null;
         }
         var otherVoters = context.Voters.Where(voter => voter.Index != member.Index);
-        if (context.ChooseNextLeader(otherVoters) is { Entry: { } entry } successor)
+        if (context.ChooseNextLeader(otherVoters) is { Entry: { } memberEntry } successor)
         {
-            return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, entry.Id);
+            return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, memberEntry.Id);
         }
 
         return context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } nextLeader

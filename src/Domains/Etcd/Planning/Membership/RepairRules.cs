@@ -86,19 +86,19 @@ internal static class RepairRules
                 Reason: not (RemovalReason.Shrink or RemovalReason.Endangered or RemovalReason.Departed)
             };
         var isOtherChangeInProgress = isReplacing || context.IsLeaving(member) || !context.CanCancelIntent;
-        var entry = member.Entry;
-        if (isOtherChangeInProgress || entry is null)
+        var memberEntry = member.Entry;
+        if (isOtherChangeInProgress || memberEntry is null)
         {
             return null;
         }
 
-        var intent = new EtcdIntent.Remove(member.Index, entry.Id, reason)
+        var intent = new EtcdIntent.Remove(member.Index, memberEntry.Id, reason)
         {
             GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(member),
         };
         var record = RetentionRules.WithRetainedVolume(context.Record, member) with { Intent = intent };
         var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(member.Index)} {cause} and will be replaced");
-        return DecideGatedStep(context, new EtcdStep.RemoveMember(member.Index, entry.Id), announcement);
+        return DecideGatedStep(context, new EtcdStep.RemoveMember(member.Index, memberEntry.Id), announcement);
     }
 
     public static Decision<EtcdStep>? DecideHealthyVoterWait(EtcdPlanningContext context)

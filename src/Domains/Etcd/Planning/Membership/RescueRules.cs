@@ -106,7 +106,7 @@ internal static class RescueRules
     private static Decision<EtcdStep> DecideReplacementAddition(EtcdPlanningContext context)
     {
         // Members trust a new CA only after a restart, and no member restarts during a rescue.
-        if (CertificateRules.DecideNewMemberCertificateHold(context) is Progress && context.Voters.Any(context.IsOutdated))
+        if (CertificateRules.DecideCertificateWaitOrBlocker(context) is Progress && context.Voters.Any(context.IsOutdated))
         {
             return new Blocked(
                 EtcdBlockers.AuthorityUnusable,

@@ -73,7 +73,7 @@ internal static class ScalingRules
 
     public static Decision<EtcdStep> DecideMemberAddition(EtcdPlanningContext context, Addition addition)
     {
-        if (CertificateRules.DecideNewMemberCertificateHold(context) is { } refusal)
+        if (CertificateRules.DecideCertificateWaitOrBlocker(context) is { } refusal)
         {
             return refusal;
         }

@@ -29,7 +29,7 @@ internal static class AddedSettingRules
         );
     }
 
-    public static Blocked? DecideStartBlocker(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+    public static Blocked? DecideDestructiveRestartBlocker(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
         (decision as Act)?.Step switch
         {
             EtcdStep.UpdateMember restart => DecideRestartBlocker(context, restart.Index),
@@ -41,9 +41,9 @@ internal static class AddedSettingRules
             _ => null,
         };
 
-    private static Blocked? DecideRestartBlocker(EtcdPlanningContext context, int index)
+    private static Blocked? DecideRestartBlocker(EtcdPlanningContext context, int memberIndex)
     {
-        string[] memberObjects = [$"StatefulSet/{context.GetName(index)}", $"ConfigMap/{context.Names.GetBootName(index)}"];
+        string[] memberObjects = [$"StatefulSet/{context.GetName(memberIndex)}", $"ConfigMap/{context.Names.GetBootName(memberIndex)}"];
         var addition = context.Live.Drifts.FirstOrDefault(drift => memberObjects.Contains(drift.Target) && AddsDestructiveVariable(drift));
         if (addition is null)
         {
@@ -52,7 +52,7 @@ internal static class AddedSettingRules
 
         return new(
             ReconcileBlockers.DestructiveSetting,
-            $"cannot restart {context.GetName(index)}: {addition.Location} was added outside Git, and the member could lose its data",
+            $"cannot restart {context.GetName(memberIndex)}: {addition.Location} was added outside Git, and the member could lose its data",
             ReconcileBlockers.RemoveSettingRemediation
         );
     }

@@ -26,10 +26,10 @@ internal static class DriftRules
         return new(new EtcdStep.RevertDrift(objectName, owningMember?.Index));
     }
 
-    private static bool BelongsToMember(EtcdNames names, int index, string objectName) =>
-        objectName == $"StatefulSet/{names.GetMemberName(index)}"
-        || objectName == $"ConfigMap/{names.GetBootName(index)}"
-        || objectName == $"Pod/{names.GetPodName(index)}";
+    private static bool BelongsToMember(EtcdNames names, int memberIndex, string objectName) =>
+        objectName == $"StatefulSet/{names.GetMemberName(memberIndex)}"
+        || objectName == $"ConfigMap/{names.GetBootName(memberIndex)}"
+        || objectName == $"Pod/{names.GetPodName(memberIndex)}";
 
     /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>

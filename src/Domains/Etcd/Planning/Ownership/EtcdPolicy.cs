@@ -127,11 +127,12 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
             _ => null,
         };
 
-    private MemberTarget GetTarget(int index) => new(_effectiveTarget, live, index, EtcdHashes.Rendered);
+    private MemberTarget GetTarget(int memberIndex) => new(_effectiveTarget, live, memberIndex, EtcdHashes.Rendered);
 
-    private EtcdSpec GetStartingSpec(int index) => GetTarget(index).OnCreation.Spec;
+    private EtcdSpec GetStartingSpec(int memberIndex) => GetTarget(memberIndex).OnCreation.Spec;
 
-    private bool HasStatefulSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
+    private bool HasStatefulSet(int memberIndex) =>
+        live.Members.Any(member => member.Index == memberIndex && member.StatefulSet is not null);
 
     /// <summary>
     /// Returns whether the policy forbids recreating a member's missing StatefulSet from the previous manifest. This applies only while a

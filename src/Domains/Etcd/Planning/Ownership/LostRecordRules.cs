@@ -114,7 +114,7 @@ internal static class LostRecordRules
                 NextIndex = FindNextIndex(context, incarnation, members),
                 Voters = context.Voters.Length,
                 Accepted = context.Desired.Source.WithPartialSpec(RunningSpec.InferFromMembers(context, members)),
-                FitsQuota = MemberDefaults.HaveFittedQuota(context.Accepted, members, context.Hashes),
+                FitsQuota = MemberDefaults.WasAnyRenderedWithFittedQuota(context.Accepted, members, context.Hashes),
                 IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
 
                 // From now on the manifest controls authentication, even if a user enabled it manually.

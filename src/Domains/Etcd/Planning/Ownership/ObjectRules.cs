@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Creates and updates Kubernetes objects that are missing or outdated. These steps do not change membership.</summary>
 internal static class ObjectRules
 {
-    public static Decision<EtcdStep>? DecideSharedObjects(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideSharedObjectUpdate(EtcdPlanningContext context)
     {
         var liveObjects = context.Live.Shared;
         var desiredObjects = context.Hashes.Shared(context.Accepted, context.MinAvailable);
@@ -48,7 +48,7 @@ internal static class ObjectRules
             : null;
 
     /// <summary>Applies the NetworkPolicy before any member runs, so that the ports are never exposed, even briefly.</summary>
-    public static Decision<EtcdStep>? DecideNetworkPolicy(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideNetworkPolicyUpdate(EtcdPlanningContext context)
     {
         if (context.Live.NetworkPolicy is not { } policy)
         {
@@ -110,12 +110,12 @@ internal static class ObjectRules
     public static Decision<EtcdStep>? DecideObjectDeletion(
         EtcdPlanningContext context,
         MemberLive member,
-        bool withClaim,
+        bool shouldDeleteClaim,
         string podDescription
     )
     {
         var hasLiveStatefulSet = member.StatefulSet is { Terminating: false };
-        if (hasLiveStatefulSet && !withClaim && AddedSettingRules.DecideStopBlocker(context, member) is { } blocker)
+        if (hasLiveStatefulSet && !shouldDeleteClaim && AddedSettingRules.DecideStopBlocker(context, member) is { } blocker)
         {
             return blocker;
         }
@@ -131,7 +131,7 @@ internal static class ObjectRules
             return DecideUntilPodIsGone(context, member, podDescription);
         }
 
-        var mustClaimDisappear = withClaim || member.Claim is { Terminating: true };
+        var mustClaimDisappear = shouldDeleteClaim || member.Claim is { Terminating: true };
         return mustClaimDisappear ? DecideClaimDeletion(context, member.Index, member.Claim) : null;
     }
 
@@ -175,14 +175,14 @@ internal static class ObjectRules
     public static Decision<EtcdStep>? DecideObjectDeletion(
         EtcdPlanningContext context,
         IEnumerable<MemberLive> members,
-        bool withClaims,
+        bool shouldDeleteClaims,
         string podDescription = "is still running"
     ) =>
         members
-            .Select(member => DecideObjectDeletion(context, member, withClaims, podDescription))
+            .Select(member => DecideObjectDeletion(context, member, shouldDeleteClaims, podDescription))
             .FirstOrDefault(decision => decision is not null);
 
-    public static Act? DecideClientLabels(EtcdPlanningContext context)
+    public static Act? DecideVoterLabelUpdate(EtcdPlanningContext context)
     {
         if (context.Voters.Where(CanServeClients).FirstOrDefault(LacksVoterLabel) is { } unlabeledVoter)
         {

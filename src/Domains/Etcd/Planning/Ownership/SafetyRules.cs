@@ -216,7 +216,7 @@ internal static class SafetyRules
         }
 
         var mayRemove = context.Desired.Mode == DriftMode.Correct && context.Record.ClusterId is not null;
-        if (mayRemove && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstartedEntry)
+        if (mayRemove && unknownEntries.FirstOrDefault(memberEntry => !memberEntry.Started) is { } unstartedEntry)
         {
             return DecideGatedStep(context, new EtcdStep.RemoveUnknownMember(unstartedEntry.Id, unstartedEntry.PeerUrl));
         }
@@ -224,7 +224,7 @@ internal static class SafetyRules
         return new Blocked(
             EtcdBlockers.UnknownMembers,
             "etcd lists unknown members at addresses that the operator did not assign: "
-                + $"{string.Join(", ", unknownEntries.Select(entry => entry.PeerUrl))}",
+                + $"{string.Join(", ", unknownEntries.Select(memberEntry => memberEntry.PeerUrl))}",
             "If you do not need these members, remove them with etcdctl member remove"
         );
     }

@@ -17,7 +17,7 @@ internal static class HistoryChoice
     internal sealed record Side(ImmutableArray<MemberLive> KeptMembers, DiscardedHistory DiscardedHistory);
 
     /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
-    public static ImmutableArray<Side> ListSides(EtcdLive live)
+    public static ImmutableArray<Side> ListSidesOfSplit(EtcdLive live)
     {
         var groups = live
             .Members.Where(member => GetMemberList(live, member) is not null)
@@ -30,7 +30,7 @@ internal static class HistoryChoice
     /// responding members were started with <c>--force-new-cluster</c>. The option contains no member IDs, because the unresponsive members
     /// cannot report their etcd member list.
     /// </summary>
-    public static Side CreateUnresponsiveSide(EtcdLive live)
+    public static Side CreateSideOfUnlistedMembers(EtcdLive live)
     {
         var unlistedMembers = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
         var respondingMembers = live.Members.Where(member => GetMemberList(live, member) is not null);
@@ -41,7 +41,7 @@ internal static class HistoryChoice
     /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
     /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
-    public static DiscardedHistory? FindDiscardedHistory(EtcdDesired desired, EtcdRecord? record)
+    public static DiscardedHistory? FindHistoryApprovedForDiscard(EtcdDesired desired, EtcdRecord? record)
     {
         if (record?.Discarded is not { } discardedHistory)
         {
@@ -58,7 +58,8 @@ internal static class HistoryChoice
     }
 
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
-        FindDiscardedHistory(desired, record) is { } discardedHistory && discardedHistory.Members.Any(volume => volume.BelongsTo(member));
+        FindHistoryApprovedForDiscard(desired, record) is { } discardedHistory
+        && discardedHistory.Members.Any(volume => volume.BelongsTo(member));
 
     public static EtcdLive MaskDiscardedMembers(EtcdDesired desired, EtcdLive live)
     {
@@ -93,7 +94,7 @@ internal static class HistoryChoice
     private static Side CreateSide(EtcdLive live, ImmutableArray<MemberLive> keptMembers)
     {
         var membership = GetMemberList(live, keptMembers[0])!;
-        var keptIds = membership.Entries.Select(entry => entry.Id).Order();
+        var keptIds = membership.Entries.Select(memberEntry => memberEntry.Id).Order();
         var divergedMembers = live.Members.Where(member => !keptMembers.Contains(member) && HasDivergedFrom(live, member, membership));
         return new(keptMembers, new DiscardedHistory([.. keptIds], [.. divergedMembers.Select(GetVolume)]));
     }
@@ -106,7 +107,7 @@ internal static class HistoryChoice
         }
 
         var reportsOwnList = GetMemberList(live, outsider) is not null;
-        return reportsOwnList || membership.Entries.All(entry => entry.Id != status.MemberId);
+        return reportsOwnList || membership.Entries.All(memberEntry => memberEntry.Id != status.MemberId);
     }
 
     /// <summary>

@@ -51,7 +51,7 @@ internal static class HistoryRules
             );
         }
 
-        var sides = HistoryChoice.ListSides(context.Live).Where(side => side.DiscardedHistory.Members.Count > 0).ToArray();
+        var sides = HistoryChoice.ListSidesOfSplit(context.Live).Where(side => side.DiscardedHistory.Members.Count > 0).ToArray();
         if (sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide)
         {
             return DecideChoiceRecording(context, chosenSide);
@@ -69,7 +69,7 @@ internal static class HistoryRules
 
     private static bool RespondsWhileUnlisted(EtcdPlanningContext context, MemberLive member, MembershipLive membership) =>
         MemberHealth.GetStatus(member) is { MemberId: var id }
-        && membership.Entries.All(entry => entry.Id != id)
+        && membership.Entries.All(memberEntry => memberEntry.Id != id)
         && !IsBeingRemoved(context, id);
 
     private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides)
@@ -84,15 +84,15 @@ internal static class HistoryRules
     }
 
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.KeptMembers)}{DescribeLoss(context, side)}";
+        $"{CreateApprovalToKeepSide(context, side)} to keep the history of {context.JoinNames(side.KeptMembers)}{FormatDataLossNote(context, side)}";
 
-    public static BlockerFix CreateApproval(EtcdPlanningContext context, HistoryChoice.Side side) =>
+    public static BlockerFix CreateApprovalToKeepSide(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new BlockerFix.Approve(ComputeDigest(context, side))
         {
             Members = [.. side.DiscardedHistory.Members.Select(volume => context.GetName(volume.Index))],
         };
 
-    public static string DescribeLoss(EtcdPlanningContext context, HistoryChoice.Side side)
+    public static string FormatDataLossNote(EtcdPlanningContext context, HistoryChoice.Side side)
     {
         var discardedNames = side.DiscardedHistory.Members.Select(volume => context.GetName(volume.Index));
         return $" (the data on {string.Join(", ", discardedNames)} will be deleted)";
@@ -112,7 +112,8 @@ internal static class HistoryRules
             LastLogPosition = null,
             Intent = shouldCancelIntent ? null : context.Intent,
         };
-        var reason = $"a user approved keeping the Raft history of {context.JoinNames(side.KeptMembers)}{DescribeLoss(context, side)}";
+        var reason =
+            $"a user approved keeping the Raft history of {context.JoinNames(side.KeptMembers)}{FormatDataLossNote(context, side)}";
         return DecideRecordWrite(context, record, reason);
     }
 
@@ -123,7 +124,7 @@ internal static class HistoryRules
     /// </summary>
     public static Decision<EtcdStep>? DecideHistoryDiscard(EtcdPlanningContext context)
     {
-        if (HistoryChoice.FindDiscardedHistory(context.Desired, context.Record) is not { } discardedHistory)
+        if (HistoryChoice.FindHistoryApprovedForDiscard(context.Desired, context.Record) is not { } discardedHistory)
         {
             return null;
         }
@@ -136,7 +137,7 @@ internal static class HistoryRules
         var discardedMembers = context
             .Live.Members.Where(candidate => discardedHistory.Members.Any(volume => volume.BelongsTo(candidate)))
             .ToArray();
-        if (ObjectRules.DecideObjectDeletion(context, discardedMembers, withClaims: false, PodDescription) is { } deletion)
+        if (ObjectRules.DecideObjectDeletion(context, discardedMembers, shouldDeleteClaims: false, PodDescription) is { } deletion)
         {
             return deletion;
         }
@@ -158,7 +159,7 @@ internal static class HistoryRules
         {
             return discardedMembers.Any(context.IsLeaving)
                 ? null
-                : ObjectRules.DecideObjectDeletion(context, discardedMembers[0], withClaim: true, PodDescription);
+                : ObjectRules.DecideObjectDeletion(context, discardedMembers[0], shouldDeleteClaim: true, PodDescription);
         }
 
         if (context.IsLeaving(member) || !context.CanCancelIntent)
@@ -277,10 +278,10 @@ internal static class HistoryRules
 
     private static string JoinMemberNames(EtcdPlanningContext context, MembershipLive membership)
     {
-        var names = membership.Entries.Select(entry => GetNameOrPeerUrl(context, entry));
+        var names = membership.Entries.Select(memberEntry => GetNameOrPeerUrl(context, memberEntry));
         return string.Join(", ", names.Order(StringComparer.Ordinal));
     }
 
-    private static string GetNameOrPeerUrl(EtcdPlanningContext context, MemberEntry entry) =>
-        context.Names.ParsePeerIndex(entry.PeerUrl) is { } index ? context.GetName(index) : entry.PeerUrl;
+    private static string GetNameOrPeerUrl(EtcdPlanningContext context, MemberEntry memberEntry) =>
+        context.Names.ParsePeerIndex(memberEntry.PeerUrl) is { } index ? context.GetName(index) : memberEntry.PeerUrl;
 }

@@ -137,7 +137,7 @@ internal static class LossRules
     {
         // The general approval also applies with spec.restore, so that one commit can add both the snapshot and the approval.
         var generalDigest = context.Digests.HashLostClusterReset(uid);
-        var digest = context.Desired.Spec.Restore is { } source ? context.Digests.HashLostClusterRestore(uid, source) : generalDigest;
+        var digest = context.Desired.Spec.Restore is { } restore ? context.Digests.HashLostClusterRestore(uid, restore) : generalDigest;
         if (context.IsApproved(digest) || context.IsApproved(generalDigest))
         {
             return BootstrapRules.DecideBootstrapStart(context, "creating a new cluster because the previous cluster was lost");
@@ -166,7 +166,7 @@ internal static class LossRules
 
     /// <summary>A new cluster always starts from <c>spec.restore</c>, even if the field remains from an earlier restore.</summary>
     private static string DescribeReplacement(EtcdPlanningContext context) =>
-        context.Desired.Spec.Restore is { } source
-            ? $"a new cluster from {source.Describe(context.Names.SnapshotClaim)} (spec.restore)"
+        context.Desired.Spec.Restore is { } restore
+            ? $"a new cluster from {restore.Describe(context.Names.SnapshotClaim)} (spec.restore)"
             : "a new, empty cluster";
 }

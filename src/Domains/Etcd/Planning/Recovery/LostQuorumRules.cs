@@ -34,7 +34,7 @@ internal static class LostQuorumRules
     }
 
     private static Decision<EtcdStep>? DecideVolumeGrowth(EtcdPlanningContext context) =>
-        VolumeRules.DecideVolumeExpansion(context) ?? VolumeRules.DecideClaimTemplateUpdate(context);
+        VolumeRules.DecideVolumeExpansion(context) ?? VolumeRules.DecideForChangedClaimTemplate(context);
 
     private static Decision<EtcdStep>? DecideForDataLoss(EtcdPlanningContext context) =>
         context.Live.Members.IsEmpty ? LossRules.DecideForLostMembers(context) : LossRules.DecideForLostData(context);

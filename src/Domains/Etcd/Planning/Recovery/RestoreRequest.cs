@@ -16,10 +16,10 @@ internal static class RestoreRequest
     /// </summary>
     public static EtcdRestore? GetRequestedRestore(EtcdPlanningContext context)
     {
-        var source = context.Desired.Spec.Restore;
+        var restore = context.Desired.Spec.Restore;
         var clusterExists = context.Record is { ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } };
-        var isNewSource = source is not null && context.Record.Accepted is { } accepted && !source.IsSameDataAs(accepted.Spec.Restore);
-        return clusterExists && isNewSource && context.Desired.Spec.Storage is MemberStorage.Persistent ? source : null;
+        var isNewSource = restore is not null && context.Record.Accepted is { } accepted && !restore.IsSameDataAs(accepted.Spec.Restore);
+        return clusterExists && isNewSource && context.Desired.Spec.Storage is MemberStorage.Persistent ? restore : null;
     }
 
     /// <summary>
@@ -28,17 +28,17 @@ internal static class RestoreRequest
     /// </summary>
     public static Refused? DecideRestoreRefusal(EtcdPlanningContext context)
     {
-        if (GetRequestedRestore(context) is not { } source)
+        if (GetRequestedRestore(context) is not { } restore)
         {
             return null;
         }
 
-        if (FindBlocker(context, source) is { } blocker)
+        if (FindPreconditionBlocker(context, restore) is { } blocker)
         {
             return new(blocker);
         }
 
-        var digest = ComputeDigest(context, source);
+        var digest = ComputeApprovalDigest(context, restore);
         if (context.IsApproved(digest))
         {
             return null;
@@ -47,8 +47,8 @@ internal static class RestoreRequest
         return new(
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
-                $"spec.restore would replace all data in this cluster with {DescribeSource(context, source)}. Any newer data would be "
-                    + $"lost{FormatUnlistedFileWarning(context, source)}. No changes from this commit are applied",
+                $"spec.restore would replace all data in this cluster with {DescribeSource(context, restore)}. Any newer data would be "
+                    + $"lost{FormatUnlistedFileWarning(context, restore)}. No changes from this commit are applied",
                 $"To approve the restore, {DescribeApproval(context, digest)}. The operator then "
                     + $"restores the snapshot, stops "
                     + $"the cluster and restarts it with the restored data. The current volumes are kept. To cancel the restore, remove "
@@ -65,9 +65,9 @@ internal static class RestoreRequest
     /// does not list it. The restore is still allowed, because a user may have copied the file to the PVC. The caller appends the warning
     /// to a message.
     /// </summary>
-    private static string FormatUnlistedFileWarning(EtcdPlanningContext context, EtcdRestore source)
+    private static string FormatUnlistedFileWarning(EtcdPlanningContext context, EtcdRestore restore)
     {
-        if (!IsOnOwnClaim(context, source) || KeptSnapshots.FindRecordedSnapshot(context, source) is not null)
+        if (!IsOnOwnClaim(context, restore) || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null)
         {
             return "";
         }
@@ -76,14 +76,14 @@ internal static class RestoreRequest
             .ListAll(context.Record)
             .Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim))
             .Select(snapshot => snapshot.File);
-        return $". The operator has no record of {source.File} on that PVC "
+        return $". The operator has no record of {restore.File} on that PVC "
             + $"(known snapshots: {string.Join(", ", knownFiles.DefaultIfEmpty("none"))})";
     }
 
-    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore source)
+    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore restore)
     {
-        var isOnClaim = source is { Store: null, Etcd: null };
-        var namesOtherClaim = source.Claim is not null && source.Claim != context.Names.SnapshotClaim;
+        var isOnClaim = restore is { Store: null, Etcd: null };
+        var namesOtherClaim = restore.Claim is not null && restore.Claim != context.Names.SnapshotClaim;
         return isOnClaim && !namesOtherClaim;
     }
 
@@ -91,7 +91,7 @@ internal static class RestoreRequest
     /// Returns a blocker if the restored cluster could not start or would reject clients. Otherwise returns null. The check must run before
     /// the restore, because the current members are stopped before the restored cluster starts.
     /// </summary>
-    public static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
+    public static Blocker? FindPreconditionBlocker(EtcdPlanningContext context, EtcdRestore restore)
     {
         var previousSpec = context.Accepted.Spec;
         var desiredSpec = context.Desired.Spec;
@@ -124,15 +124,15 @@ internal static class RestoreRequest
             );
         }
 
-        return FindSnapshotVersionBlocker(context, source, desiredSpec)
+        return FindSnapshotVersionBlocker(context, restore, desiredSpec)
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)?.Cause
-            ?? QuotaCheck.FindRestoreBlocker(context, source, desiredSpec)
+            ?? QuotaCheck.FindRestoreBlocker(context, restore, desiredSpec)
             ?? context.Live.PodCheck?.Rejection;
     }
 
-    private static Blocker? FindSnapshotVersionBlocker(EtcdPlanningContext context, EtcdRestore source, EtcdSpec desiredSpec)
+    private static Blocker? FindSnapshotVersionBlocker(EtcdPlanningContext context, EtcdRestore restore, EtcdSpec desiredSpec)
     {
-        if (KeptSnapshots.FindRecordedSnapshot(context, source) is not { } snapshot)
+        if (KeptSnapshots.FindRecordedSnapshot(context, restore) is not { } snapshot)
         {
             return null;
         }
@@ -143,7 +143,7 @@ internal static class RestoreRequest
         }
 
         var reason =
-            $"{DescribeSource(context, source)} was created by etcd {snapshot.Version}, but spec.version is {desiredSpec.Version}: "
+            $"{DescribeSource(context, restore)} was created by etcd {snapshot.Version}, but spec.version is {desiredSpec.Version}: "
             + $"{blocker.Reason}. No changes from this commit are applied";
         return blocker with { Reason = reason };
     }
@@ -151,18 +151,18 @@ internal static class RestoreRequest
     public static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    public static string DescribeSource(EtcdPlanningContext context, EtcdRestore source) =>
-        source.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.FindRecordedSnapshot(context, source) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
+    public static string DescribeSource(EtcdPlanningContext context, EtcdRestore restore) =>
+        restore.Describe(context.Names.SnapshotClaim)
+        + (KeptSnapshots.FindRecordedSnapshot(context, restore) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
 
     /// <summary>
     /// Returns the approval digest for a restore. Snapshot rotation reuses file names on the PVC, so the digest includes the purpose and
     /// time of the snapshot. These details are not needed for an object store, where names are never reused.
     /// </summary>
-    public static string ComputeDigest(EtcdPlanningContext context, EtcdRestore source) =>
+    public static string ComputeApprovalDigest(EtcdPlanningContext context, EtcdRestore restore) =>
         context.Digests.HashRestore(
             context.Record.Incarnation,
-            source,
-            source.Store is null ? KeptSnapshots.FindRecordedSnapshot(context, source) : null
+            restore,
+            restore.Store is null ? KeptSnapshots.FindRecordedSnapshot(context, restore) : null
         );
 }

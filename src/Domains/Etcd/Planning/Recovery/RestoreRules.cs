@@ -17,18 +17,18 @@ internal static class RestoreRules
         EtcdPlanningContext context,
         int seedIndex,
         string incarnation,
-        EtcdRestore source,
+        EtcdRestore restore,
         string alternativeFix,
         Decision<EtcdStep> decisionOnceRestored
     )
     {
         var pod = ToolPod.ForRestore(context);
         var claim = context.FindMember(seedIndex)?.Claim;
-        var description = source.Describe(context.Names.SnapshotClaim);
-        var restoreStep = new EtcdStep.RestoreSnapshot(seedIndex, incarnation, source);
+        var description = restore.Describe(context.Names.SnapshotClaim);
+        var restoreStep = new EtcdStep.RestoreSnapshot(seedIndex, incarnation, restore);
         if (pod.State == ToolPodState.Absent)
         {
-            if (FindBlocker(context, source) is { } blocker)
+            if (FindBlocker(context, restore) is { } blocker)
             {
                 return CreateBlockerWithAlternativeFix(
                     blocker with
@@ -43,13 +43,13 @@ internal static class RestoreRules
             return DecideClaimDeletion(context, seedIndex, claim) ?? new Act(restoreStep);
         }
 
-        if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seedIndex, source))
+        if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seedIndex, restore))
         {
             return pod.DecideDeletionAndWait()!;
         }
 
         if (
-            QuotaCheck.FindRestoreBlocker(context, source, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is
+            QuotaCheck.FindRestoreBlocker(context, restore, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is
             { } quotaBlocker
         )
         {
@@ -80,7 +80,7 @@ internal static class RestoreRules
         new(cause with { Remediation = $"{cause.Remediation}, {alternativeFix}" });
 
     /// <summary>Returns whether the existing restore pod must be replaced, because its snapshot or manifest is no longer current.</summary>
-    private static bool IsPodObsolete(EtcdPlanningContext context, int seedIndex, EtcdRestore source)
+    private static bool IsPodObsolete(EtcdPlanningContext context, int seedIndex, EtcdRestore restore)
     {
         var pod = context.Live.Restore!;
         var restoringManifest = GetRestoringManifest(context);
@@ -91,18 +91,19 @@ internal static class RestoreRules
         var hasOtherImage = pod.RestoreImage is { } image && image != restoringManifest.Spec.Image;
         // Retry with a newer manifest, which may specify a different node, volume or credential.
         var isRetryDue = pod.Commit is { } commit && commit != restoringManifest.Commit && isStalled;
-        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seedIndex, source) || hasOtherImage || isRetryDue;
+        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seedIndex, restore) || hasOtherImage || isRetryDue;
     }
 
-    private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
+    private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore restore)
     {
-        if (KeptSnapshots.FindRecordedSnapshot(context, source) is not { } snapshot)
+        if (KeptSnapshots.FindRecordedSnapshot(context, restore) is not { } snapshot)
         {
             return null;
         }
 
         var spec = GetRestoringManifest(context).Spec;
-        return EtcdVersionRules.FindSnapshotBlocker(snapshot.Version, spec.Version) ?? QuotaCheck.FindRestoreBlocker(context, source, spec);
+        return EtcdVersionRules.FindSnapshotBlocker(snapshot.Version, spec.Version)
+            ?? QuotaCheck.FindRestoreBlocker(context, restore, spec);
     }
 
     private static AcceptedSpec GetRestoringManifest(EtcdPlanningContext context) =>

@@ -25,8 +25,8 @@ internal static class SuccessionRules
     {
         if (context.Record.Successor is not { } successor)
         {
-            return RestoreRequest.GetRequestedRestore(context) is { } source && RestoreRequest.DecideRestoreRefusal(context) is null
-                ? DecideRestoreStart(context, source)
+            return RestoreRequest.GetRequestedRestore(context) is { } restore && RestoreRequest.DecideRestoreRefusal(context) is null
+                ? DecideRestoreStart(context, restore)
                 : null;
         }
 
@@ -52,7 +52,7 @@ internal static class SuccessionRules
             .ToArray();
         return ToolPod.ForRestore(context).DecideDeletionAndWait()
             ?? ToolPod.ForSnapshot(context).DecideDeletion()
-            ?? ObjectRules.DecideObjectDeletion(context, oldMembers, withClaims: false)
+            ?? ObjectRules.DecideObjectDeletion(context, oldMembers, shouldDeleteClaims: false)
             ?? DecideSuccessorBootstrap(context, successor, oldMembers);
     }
 
@@ -62,19 +62,19 @@ internal static class SuccessionRules
     /// </summary>
     private static Decision<EtcdStep>? DecideNewerManifestAcceptance(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        var source = successor.From;
-        if (source is null || !context.Desired.IsFromGit || RestoreRequest.FindBlocker(context, source) is not null)
+        var restore = successor.From;
+        if (restore is null || !context.Desired.IsFromGit || RestoreRequest.FindPreconditionBlocker(context, restore) is not null)
         {
             return null;
         }
 
         var previousSpec = successor.Accepted.Spec;
         var newestManifest = context.Desired.Source;
-        var isSameSource = source.IsSameDataAs(newestManifest.Spec.Restore);
+        var isSameSource = restore.IsSameDataAs(newestManifest.Spec.Restore);
 
         // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.FindBlocker does that,
         // but only for snapshots that the cluster record lists.
-        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, source) is not null;
+        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
         var spec = isVersionChecked ? newestManifest.Spec : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
@@ -93,16 +93,20 @@ internal static class SuccessionRules
         }
 
         var acceptedManifest = spec == newestManifest.Spec ? newestManifest : newestManifest.WithPartialSpec(spec);
-        var correctedSuccessor = successor with { Accepted = acceptedManifest, From = isSameSource ? newestManifest.Spec.Restore : source };
+        var correctedSuccessor = successor with
+        {
+            Accepted = acceptedManifest,
+            From = isSameSource ? newestManifest.Spec.Restore : restore,
+        };
         var reason =
-            $"the restore from {RestoreRequest.DescribeSource(context, source)} will use commit "
+            $"the restore from {RestoreRequest.DescribeSource(context, restore)} will use commit "
             + PlanText.ShortenCommit(newestManifest.Commit);
         return DecideRecordWrite(context, context.Record with { Successor = correctedSuccessor }, reason);
     }
 
     private static Decision<EtcdStep> DecideDataRestore(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        if (successor.From is not { } source)
+        if (successor.From is not { } restore)
         {
             return DecideSurvivorSnapshot(context, successor, successor.Survivor!.Value);
         }
@@ -112,9 +116,9 @@ internal static class SuccessionRules
             context,
             successor.Seed,
             successor.Incarnation,
-            source,
+            restore,
             AlternativeFix,
-            DecideRestoreCompletion(context, successor, source)
+            DecideRestoreCompletion(context, successor, restore)
         );
 
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
@@ -130,7 +134,7 @@ internal static class SuccessionRules
         return decision;
     }
 
-    private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)
+    private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore restore)
     {
         var blocker =
             CertificateRules.DecideRestoredClusterBlocker(context, successor.Accepted.Spec)
@@ -141,21 +145,21 @@ internal static class SuccessionRules
         }
 
         // The source etcd cluster has kept accepting writes while the restore was waiting, so copy the data again.
-        if (source.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var podUid })
+        if (restore.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var podUid })
         {
             return new Act(new EtcdStep.EndRestore(podUid) { PrecedesDisruption = true });
         }
 
-        var reason = $"{source.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
+        var reason = $"{restore.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
         var record = context.Record with { Successor = successor with { IsRestored = true } };
         return DecideRecordWrite(context, record, reason, RecordPurpose.Restore);
     }
 
-    private static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, EtcdRestore source)
+    private static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, EtcdRestore restore)
     {
-        var digest = RestoreRequest.ComputeDigest(context, source);
+        var digest = RestoreRequest.ComputeApprovalDigest(context, restore);
         var successor = new SuccessorCluster(context.Desired.NewIncarnation, context.Record.NextIndex, digest, context.Desired.Source);
-        return DecideRestoreStart(context, successor with { From = source }, RestoreRequest.DescribeSource(context, source));
+        return DecideRestoreStart(context, successor with { From = restore }, RestoreRequest.DescribeSource(context, restore));
     }
 
     public static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, SuccessorCluster successor, string description)
@@ -194,19 +198,19 @@ internal static class SuccessionRules
     /// </summary>
     private static bool IsNoLongerRequested(EtcdPlanningContext context, SuccessorCluster successor) =>
         context.Desired.IsFromGit
-        && successor is { OnlyWithoutQuorum: false, From: { } source }
-        && !source.IsSameDataAs(context.Desired.Spec.Restore);
+        && successor is { OnlyWithoutQuorum: false, From: { } restore }
+        && !restore.IsSameDataAs(context.Desired.Spec.Restore);
 
     /// <summary>
     /// Returns whether the snapshot file was overwritten after the restore was approved. This can happen if the file belongs to another
     /// cluster that keeps taking snapshots. If the snapshot's time was not recorded, the result is false.
     /// </summary>
     private static bool IsFileOverwritten(EtcdPlanningContext context, SuccessorCluster successor) =>
-        successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } source }
-        && KeptSnapshots.FindRecordedSnapshot(context, source) is { TakenAt: not null }
-        && successor.Approval != RestoreRequest.ComputeDigest(context, source)
+        successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } restore }
+        && KeptSnapshots.FindRecordedSnapshot(context, restore) is { TakenAt: not null }
+        && successor.Approval != RestoreRequest.ComputeApprovalDigest(context, restore)
         // Also accept an approval from an earlier operator release, which identified the file only by name.
-        && successor.Approval != context.Digests.HashRestore(context.Record.Incarnation, source, snapshot: null);
+        && successor.Approval != context.Digests.HashRestore(context.Record.Incarnation, restore, snapshot: null);
 
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
@@ -231,8 +235,8 @@ internal static class SuccessionRules
 
     private static EtcdRecord WithNewestSnapshotAsSource(EtcdRecord record, SuccessorCluster successor)
     {
-        var source = new EtcdRestore(Claim: null, record.Snapshot!.File);
-        return record with { Successor = successor with { From = source } };
+        var restore = new EtcdRestore(Claim: null, record.Snapshot!.File);
+        return record with { Successor = successor with { From = restore } };
     }
 
     private static Decision<EtcdStep> DecideSuccessorBootstrap(

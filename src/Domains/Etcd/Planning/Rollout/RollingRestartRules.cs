@@ -30,7 +30,7 @@ internal static class RollingRestartRules
             return null;
         }
 
-        var awaitsScaleUp = MustScaleUpFirst(context) && CertificateRules.DecideNewMemberCertificateHold(context) is not Progress;
+        var awaitsScaleUp = MustScaleUpFirst(context) && CertificateRules.DecideCertificateWaitOrBlocker(context) is not Progress;
         if (awaitsScaleUp)
         {
             return null;
@@ -73,7 +73,7 @@ internal static class RollingRestartRules
     /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
     private static Decision<EtcdStep>? DecideQuotaIncrease(EtcdPlanningContext context)
     {
-        var canClearAlarm = PendingRepairs.CanClearAlarm(context.Live, context.Accepted);
+        var canClearAlarm = PendingRepairs.CanRaisedQuotaClearNoSpaceAlarm(context.Live, context.Accepted);
         var repairableVoters = canClearAlarm ? context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() : [];
         if (repairableVoters.Length == 0)
         {
@@ -250,9 +250,9 @@ internal static class RollingRestartRules
         IEnumerable<MemberLive> candidates
     )
     {
-        if (context.ChooseNextLeader(candidates) is { Entry: { } entry } successor)
+        if (context.ChooseNextLeader(candidates) is { Entry: { } memberEntry } successor)
         {
-            return DecideGatedStep(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, entry.Id));
+            return DecideGatedStep(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, memberEntry.Id));
         }
 
         return context.Voters.Length == 1 && context.ForeignVoters.FirstOrDefault(member => member.IsHealthy) is { } nextLeader

@@ -15,24 +15,24 @@ internal static class VersionChangeRules
     /// </summary>
     public static Refused? DecideManifestRefusal(EtcdPlanningContext context)
     {
-        var previous = context.Accepted.Spec;
+        var previousSpec = context.Accepted.Spec;
         var desired = context.Desired.Spec;
         return RestoreRequest.DecideRestoreRefusal(context)
             ?? ImportRules.DecideExistingClusterRefusal(context)
-            ?? VolumeRules.DecideStorageChangeRefusal(context, previous.Storage, desired.Storage)
-            ?? DecideVersionRefusal(context, previous.Version, desired.Version)
+            ?? VolumeRules.DecideStorageChangeRefusal(context, previousSpec.Storage, desired.Storage)
+            ?? DecideVersionRefusal(context, previousSpec.Version, desired.Version)
             ?? AlarmRules.DecideQuotaReductionRefusal(context)
-            ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
-            ?? AuthenticationRules.DecideLockoutRefusal(context, previous, desired)
-            ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previous, desired))
-            ?? DecidePodRefusal(context, previous, desired);
+            ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previousSpec), GetClientTlsMode(desired))
+            ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desired)
+            ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desired))
+            ?? DecidePodRefusal(context, previousSpec, desired);
     }
 
     private static Refused? DecideVersionRefusal(EtcdPlanningContext context, EtcdVersion previous, EtcdVersion desired) =>
         previous == desired ? null : ToCommitRefusal(FindVersionBlocker(context, desired));
 
-    private static Refused? DecidePodRefusal(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired) =>
-        previous == desired ? null : ToCommitRefusal(context.Live.PodCheck?.Rejection);
+    private static Refused? DecidePodRefusal(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired) =>
+        previousSpec == desired ? null : ToCommitRefusal(context.Live.PodCheck?.Rejection);
 
     private static Refused? ToCommitRefusal(Blocker? blocker) =>
         blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
@@ -41,15 +41,15 @@ internal static class VersionChangeRules
     /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
     /// keeps its current settings, and repairs continue.
     /// </summary>
-    private static Blocker? FindUnmanagedFeatureBlocker(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
+    private static Blocker? FindUnmanagedFeatureBlocker(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired)
     {
-        var addsTls = previous.Tls is null && desired.Tls is not null;
+        var addsTls = previousSpec.Tls is null && desired.Tls is not null;
         if (addsTls && context.Live.Certificates is null)
         {
             return CertificateRules.CreateUnmanagedSecretsBlocker();
         }
 
-        var addsNetworkPolicy = previous.Clients is null && desired.Clients is not null;
+        var addsNetworkPolicy = previousSpec.Clients is null && desired.Clients is not null;
         return addsNetworkPolicy && context.Live.NetworkPolicy is null ? ObjectRules.CreateUnmanagedPolicyBlocker() : null;
     }
 
@@ -136,15 +136,15 @@ internal static class VersionChangeRules
 
     public static EtcdVersion[] ListDataVersions(EtcdPlanningContext context)
     {
-        if (context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source })
+        if (context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } restore })
         {
-            var snapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => IsRestoreSource(snapshot, source));
+            var snapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => IsRestoreSource(snapshot, restore));
             return [.. snapshots.Select(snapshot => snapshot.Version)];
         }
 
         return [.. ListKnownVoters(context).Select(member => context.GetTarget(member).DataVersion).OfType<EtcdVersion>()];
     }
 
-    private static bool IsRestoreSource(KeptSnapshot snapshot, EtcdRestore source) =>
-        source.Store is not null ? snapshot.Object == source.File : source.Claim is null && snapshot.File == source.File;
+    private static bool IsRestoreSource(KeptSnapshot snapshot, EtcdRestore restore) =>
+        restore.Store is not null ? snapshot.Object == restore.File : restore.Claim is null && snapshot.File == restore.File;
 }

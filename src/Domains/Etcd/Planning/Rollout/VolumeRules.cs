@@ -33,7 +33,7 @@ internal static class VolumeRules
     /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
     /// volume, this rule cancels the member's pending restart so that the member is replaced instead.
     /// </summary>
-    public static Decision<EtcdStep>? DecideClaimTemplateUpdate(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForChangedClaimTemplate(EtcdPlanningContext context)
     {
         if (
             context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }

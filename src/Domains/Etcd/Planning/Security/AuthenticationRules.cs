@@ -47,9 +47,9 @@ internal static class AuthenticationRules
     /// contain this information, so the operator must query etcd.
     /// </summary>
     public static bool MayBeEnabled(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap) =>
-        bootstrap.From is { } source
+        bootstrap.From is { } restore
         && EtcdReleases.Find(context.Accepted.Spec.Version) is { FirstWithAuth: not null }
-        && KeptSnapshots.FindRecordedSnapshot(context, source) is not { HasAuth: false };
+        && KeptSnapshots.FindRecordedSnapshot(context, restore) is not { HasAuth: false };
 
     /// <summary>
     /// Applies user and role changes as soon as the manifest is accepted, because clients keep a revoked permission until etcd is updated.
@@ -138,15 +138,15 @@ internal static class AuthenticationRules
     /// Rejects a manifest that would lock out applications that use the shared client certificate. The etcd user for that certificate must
     /// keep at least one permission until the applications have their own certificates.
     /// </summary>
-    public static Refused? DecideLockoutRefusal(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
+    public static Refused? DecideLockoutRefusal(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired)
     {
         var auth = desired.Auth;
-        if (context.Record.ClusterId is null || previous.Auth is not null || auth is null)
+        if (context.Record.ClusterId is null || previousSpec.Auth is not null || auth is null)
         {
             return null;
         }
 
-        if (previous.Tls?.Certificates is not null)
+        if (previousSpec.Tls?.Certificates is not null)
         {
             return new(
                 ReconcileBlockers.ClientsCutOff,

@@ -42,7 +42,7 @@ internal static class AuthorityRules
     /// Stops trusting a previous CA. This happens once all certificates from that CA have been replaced and the overlap period for the old
     /// and new CAs has ended. Removing the CA earlier would disconnect any member that still presents a certificate from that CA.
     /// </summary>
-    public static Decision<EtcdStep>? DecideRetirement(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecidePreviousAuthorityRetirement(EtcdPlanningContext context)
     {
         var needs = context.Accepted.Spec.Tls is null ? null : CertificateNeeds.FromContext(context);
         if (needs is null || needs.Authority.Error is not null)
@@ -72,7 +72,7 @@ internal static class AuthorityRules
     /// Reports that a required certificate cannot be issued. This rule runs after the rules that change members, so that member changes are
     /// not blocked.
     /// </summary>
-    public static Blocked? DecideUnusableAuthorityBlocker(EtcdPlanningContext context)
+    public static Blocked? DecideUnissuableCertificateBlocker(EtcdPlanningContext context)
     {
         if (context.Accepted.Spec.Tls is not { } tls)
         {
@@ -97,7 +97,7 @@ internal static class AuthorityRules
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
-    public static Blocked? DecideBrokenAuthorityBlocker(EtcdPlanningContext context)
+    public static Blocked? DecideUnusableManagedAuthorityBlocker(EtcdPlanningContext context)
     {
         var isOperatorManaged = context.Accepted is { Transport.TrustBundle: not null, Spec.Tls.ExternalSecret: null };
         var authority = context.Live.Certificates?.Authority;

@@ -90,15 +90,18 @@ internal static class CertificateRules
     /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, the operator postpones
     /// adding the member, so that other changes can proceed.
     /// </summary>
-    private static Decision<EtcdStep> DecideForMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
-        context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == index && context.CanCancelIntent
-            ? DecideIntentRemoval(context, $"{context.GetName(index)} will join once it has a certificate that the other members trust")
+    private static Decision<EtcdStep> DecideForMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int memberIndex) =>
+        context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == memberIndex && context.CanCancelIntent
+            ? DecideIntentRemoval(
+                context,
+                $"{context.GetName(memberIndex)} will join once it has a certificate that the other members trust"
+            )
             : AuthorityRules.CreateUnusableAuthorityBlocker(context, authority);
 
     /// <summary>
     /// Returns a decision to wait or block if a new member cannot get a certificate that the other members accept. Otherwise returns null.
     /// </summary>
-    public static Decision<EtcdStep>? DecideNewMemberCertificateHold(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideCertificateWaitOrBlocker(EtcdPlanningContext context)
     {
         if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
@@ -186,8 +189,8 @@ internal static class CertificateRules
         return null;
     }
 
-    private static bool CanReloadCertificate(EtcdPlanningContext context, int index) =>
-        context.FindMember(index) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
+    private static bool CanReloadCertificate(EtcdPlanningContext context, int memberIndex) =>
+        context.FindMember(memberIndex) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
 
     public static Blocker CreateUnmanagedSecretsBlocker() =>
         new(

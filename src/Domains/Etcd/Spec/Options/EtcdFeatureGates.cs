@@ -49,7 +49,7 @@ internal static class EtcdFeatureGates
     }
 
     /// <param name="flagValue">The value of the Boolean flag. Null counts as true.</param>
-    public static string? FindGateSettingForFlag(string flag, string? flagValue, EtcdVersion version)
+    public static string? SuggestGateToReplaceFlag(string flag, string? flagValue, EtcdVersion version)
     {
         var replacementGate = Gates.FirstOrDefault(gate => gate.LegacyFlag is not null && IsSameFlag(flag, gate.LegacyFlag));
         if (replacementGate is null || replacementGate.FirstMinor > version.Minor)

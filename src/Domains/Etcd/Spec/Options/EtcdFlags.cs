@@ -40,7 +40,7 @@ internal static partial class EtcdFlags
             return $". Use {successorName}, which is the flag's name in this version";
         }
 
-        return EtcdFeatureGates.FindGateSettingForFlag(flagName, value, version) is { } gateSetting
+        return EtcdFeatureGates.SuggestGateToReplaceFlag(flagName, value, version) is { } gateSetting
             ? $" and would fail to start. The flag was replaced by a feature gate. Use {gateSetting}"
             : null;
     }

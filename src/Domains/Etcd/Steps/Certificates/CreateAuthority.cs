@@ -17,12 +17,12 @@ public abstract partial record EtcdStep
         /// <summary>True if the step replaces an existing CA because that CA is unusable or not yet in use.</summary>
         public bool ReplacesExistingCa { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).Authority,
-                Sentence = $"create a CA in Secret {GetNames(before).Authority}",
+                Subject = GetNames(liveBefore).Authority,
+                Sentence = $"create a CA in Secret {GetNames(liveBefore).Authority}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "not needed, because the Secret is deleted with the cluster",
@@ -51,6 +51,6 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.WithNewAuthority(live, model.GetAccepted(live).Spec.Tls, formerKeyId: null);
+            EtcdModel.WithNewAuthority(live, model.GetAccepted(live).Spec.Tls, previousSignerKeyId: null);
     }
 }

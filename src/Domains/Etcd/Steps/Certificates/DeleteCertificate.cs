@@ -7,9 +7,9 @@ public abstract partial record EtcdStep
 {
     public sealed record DeleteCertificate(CertificateHolder Holder) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before)
+        public override StepDescription Describe(EtcdLive liveBefore)
         {
-            var names = GetNames(before);
+            var names = GetNames(liveBefore);
             var secretName = Holder.GetSecretName(names);
             var reason = Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git";
             return new()

@@ -28,32 +28,34 @@ public abstract partial record EtcdStep
         /// <summary>Whether the step updates only the holder's trust bundle and keeps the certificate.</summary>
         public bool UpdatesOnlyTrustBundle { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Holder.GetSecretName(GetNames(before)),
-                Sentence = DescribeAction(GetNames(before)),
-                ClientImpact = ChangesServerAuthority(before) ? "clients that have not reloaded ca.crt cannot open new connections" : "",
-                Risk = ChangesServerAuthority(before) ? RiskClass.Outage : RiskClass.None,
+                Subject = Holder.GetSecretName(GetNames(liveBefore)),
+                Sentence = DescribeAction(GetNames(liveBefore)),
+                ClientImpact = ChangesServerAuthority(liveBefore)
+                    ? "clients that have not reloaded ca.crt cannot open new connections"
+                    : "",
+                Risk = ChangesServerAuthority(liveBefore) ? RiskClass.Outage : RiskClass.None,
                 Undo = "issue a new certificate",
-                IsMinor = !ChangesServerAuthority(before),
+                IsMinor = !ChangesServerAuthority(liveBefore),
                 IsDisruptive = false,
             };
 
-        private bool ChangesServerAuthority(EtcdLive before)
+        private bool ChangesServerAuthority(EtcdLive liveBefore)
         {
             if (Holder is not CertificateHolder.Member || IsSignedByPreviousCa)
             {
                 return false;
             }
 
-            if (before.Certificates is not { Authority: { } authority } certificates)
+            if (liveBefore.Certificates is not { Authority: { } authority } certificates)
             {
                 return false;
             }
 
-            var servesTls = before.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Disabled });
+            var servesTls = liveBefore.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Disabled });
             var newIssuer = certificates.ProvidedForMembers?.Issuer ?? authority.KeyId;
             return servesTls
                 && authority is { ReplacedAtByKeyId.IsEmpty: false }

@@ -15,11 +15,11 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record RetireAuthority(TrustSet Authorities) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).Authority,
+                Subject = GetNames(liveBefore).Authority,
                 Sentence = "stop trusting the previous CA",
                 ClientImpact = "clients that still use a certificate from the previous CA are rejected",
                 Risk = RiskClass.None,

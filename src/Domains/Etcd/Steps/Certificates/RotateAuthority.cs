@@ -15,12 +15,12 @@ public abstract partial record EtcdStep
     /// <param name="KeyId">The key ID of the CA that is replaced.</param>
     public sealed record RotateAuthority(string KeyId) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).Authority,
-                Sentence = $"create a new CA in Secret {GetNames(before).Authority} and keep trusting the previous CA",
+                Subject = GetNames(liveBefore).Authority,
+                Sentence = $"create a new CA in Secret {GetNames(liveBefore).Authority} and keep trusting the previous CA",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
                 Undo = "rotate the CA again",

@@ -37,7 +37,7 @@ internal sealed record EtcdExecution(
             $"{Live.Cluster}: cannot start a member without the operator's record (ConfigMap), which holds the cluster token"
         );
 
-    public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
+    public MemberLive? FindMember(int memberIndex) => Live.Members.FirstOrDefault(member => member.Index == memberIndex);
 
     /// <summary>The name of the Secret with the CA that signs the cluster's certificates.</summary>
     public string SigningCaSecretName => Accepted.Spec.Tls?.Issuer ?? Names.Authority;
@@ -53,7 +53,7 @@ internal sealed record EtcdExecution(
 
     public ObjectKey GetKey(string name) => new(Live.Cluster.Namespace, name);
 
-    public IEtcdEndpoint GetEndpoint(int index) => Endpoints.GetEndpoint(Names.GetClientUrl(index));
+    public IEtcdEndpoint GetEndpoint(int memberIndex) => Endpoints.GetEndpoint(Names.GetClientUrl(memberIndex));
 
     /// <summary>
     /// Returns a voter that served a linearizable read in the last observation, preferring the leader. Returns null if no voter did.
@@ -81,7 +81,7 @@ internal sealed record EtcdExecution(
     /// Returns true if the cluster record has not changed after the operator last read it. To check this, the method rewrites the record
     /// with the resource version from that read.
     /// </summary>
-    public async Task<bool> TryConfirmRecordAsync(CancellationToken cancellationToken)
+    public async Task<bool> TryConfirmRecordIsUnchangedAsync(CancellationToken cancellationToken)
     {
         EnsureFresh();
         if (Live.Record is not { } record)
@@ -101,11 +101,11 @@ internal sealed record EtcdExecution(
     }
 
     /// <summary>Queries a member's current status, ignoring the last observation. Returns null if the member does not respond.</summary>
-    public async Task<EndpointStatus?> QueryStatusAsync(int index, CancellationToken cancellationToken)
+    public async Task<EndpointStatus?> QueryStatusAsync(int memberIndex, CancellationToken cancellationToken)
     {
         try
         {
-            return await GetEndpoint(index).GetStatusAsync(cancellationToken);
+            return await GetEndpoint(memberIndex).GetStatusAsync(cancellationToken);
         }
         catch (EtcdCallException)
         {
@@ -118,41 +118,45 @@ internal sealed record EtcdExecution(
     /// Checks whether a member is alive now, ignoring the last observation. A member is alive if it responds or if its pod is ready. A
     /// ready pod that does not respond indicates a network problem between the operator and the member.
     /// </summary>
-    public async Task<bool> IsAliveAsync(int index, CancellationToken cancellationToken)
+    public async Task<bool> IsAliveAsync(int memberIndex, CancellationToken cancellationToken)
     {
-        if (await QueryStatusAsync(index, cancellationToken) is not null)
+        if (await QueryStatusAsync(memberIndex, cancellationToken) is not null)
         {
             return true;
         }
 
-        var pod = await OwnedObjects.FindAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), cancellationToken);
+        var pod = await OwnedObjects.FindAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(memberIndex)), cancellationToken);
         return pod is not null && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
     }
 
-    public MemberTarget GetTarget(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
+    public MemberTarget GetTarget(int memberIndex) => new(Accepted, Live, memberIndex, EtcdHashes.Rendered);
 
-    public async Task StartMemberAsync(int index, V1ConfigMap boot, int? replacedIndex, CancellationToken cancellationToken)
+    public async Task StartMemberAsync(int memberIndex, V1ConfigMap boot, int? replacedIndex, CancellationToken cancellationToken)
     {
         EnsureFresh();
         await Objects.ApplyAsync(Objects.Kinds.ConfigMaps, boot, cancellationToken);
-        await ApplyFirstStatefulSetAsync(index, replacedIndex, cancellationToken);
+        await ApplyFirstStatefulSetAsync(memberIndex, replacedIndex, cancellationToken);
     }
 
     /// <summary>
     /// Applies the StatefulSet of a new member without the voter label, so that the member receives no client traffic yet.
     /// </summary>
-    public Task ApplyFirstStatefulSetAsync(int index, int? replacedIndex, CancellationToken cancellationToken)
+    public Task ApplyFirstStatefulSetAsync(int memberIndex, int? replacedIndex, CancellationToken cancellationToken)
     {
         var remainingVoters = Live
             .Voters.Where(voter => replacedIndex is not null && voter.Index != replacedIndex)
             .Select(voter => Names.GetMemberName(voter.Index));
-        var statefulSet = EtcdRendering.RenderStatefulSet(GetTarget(index).OnCreation, index, voter: false);
-        return Objects.ApplyAsync(Objects.Kinds.StatefulSets, PlacementHint.Add(statefulSet, [.. remainingVoters]), cancellationToken);
+        var statefulSet = EtcdRendering.RenderStatefulSet(GetTarget(memberIndex).OnCreation, memberIndex, isVoter: false);
+        return Objects.ApplyAsync(
+            Objects.Kinds.StatefulSets,
+            PlacementHint.AddPreferredAntiAffinity(statefulSet, [.. remainingVoters]),
+            cancellationToken
+        );
     }
 
     /// <summary>Seals a member's boot ConfigMap, so that the member can start only from its existing data.</summary>
-    public Task SealBootAsync(int index, string incarnation, CancellationToken cancellationToken) =>
-        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.RenderSealedBoot(Accepted, index, incarnation), cancellationToken);
+    public Task SealBootAsync(int memberIndex, string incarnation, CancellationToken cancellationToken) =>
+        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.RenderSealedBoot(Accepted, memberIndex, incarnation), cancellationToken);
 
     public async Task RemoveMemberAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)
     {
@@ -172,18 +176,18 @@ internal sealed record EtcdExecution(
     /// introduce unrelated changes. The template is patched first, so that any pod created between the two patches gets the new label.
     /// </summary>
     /// <param name="role">The label's value, or null to remove the label.</param>
-    public async Task SetVoterRoleAsync(int index, string? role, CancellationToken cancellationToken)
+    public async Task SetVoterRoleAsync(int memberIndex, string? role, CancellationToken cancellationToken)
     {
         var label = new Dictionary<string, string?> { [ObjectLabels.Role] = role };
         var statefulSetPatch = new { spec = new { template = new { metadata = new { labels = label } } } };
         await Objects.PatchAsync(
             Objects.Kinds.StatefulSets,
-            GetKey(Names.GetMemberName(index)),
+            GetKey(Names.GetMemberName(memberIndex)),
             Owner,
             statefulSetPatch,
             cancellationToken
         );
         var podPatch = new { metadata = new { labels = label } };
-        await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), Owner, podPatch, cancellationToken);
+        await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(memberIndex)), Owner, podPatch, cancellationToken);
     }
 }

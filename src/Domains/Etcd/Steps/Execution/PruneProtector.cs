@@ -92,7 +92,7 @@ internal sealed partial class PruneProtector(
         {
             var clusterName = resource.GetLabel(ObjectLabels.Cluster) ?? resource.GetLabel(ObjectLabels.Instance) ?? "";
             var request = new StepRequest(new("etcd", resource.Metadata.NamespaceProperty, clusterName), Disruptive: false, Urgent: false);
-            var isPermitted = changeControl.FindDenial(request) is null;
+            var isPermitted = changeControl.ReserveSlotOrDeny(request) is null;
             if (isPermitted && !_patchTimesByUid.ContainsKey(resource.Metadata.Uid))
             {
                 _patchTimesByUid[resource.Metadata.Uid] = time.GetTimestamp();
@@ -108,14 +108,14 @@ internal sealed partial class PruneProtector(
     private bool IsUnprotected(IKubernetesObject<V1ObjectMeta> resource) =>
         resource.Metadata.DeletionTimestamp is null
         && resource.GetLabel(ObjectLabels.Application) is EtcdLabels.Application or EtcdLabels.ToolApplication
-        && PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations).Count > 0
+        && PruneProtection.BuildAnnotationUpdates(resource.Metadata.Annotations).Count > 0
         && Ownership.IsOwned(resource.Metadata, owner);
 
     private async Task AddMissingAnnotationsAsync<T>(WritableKind<T> kind, T resource, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(resource);
-        var annotations = PruneProtection.FindMissingAnnotations(resource.Metadata.Annotations);
+        var annotations = PruneProtection.BuildAnnotationUpdates(resource.Metadata.Annotations);
         try
         {
             await objects.PatchAsync(kind, key, owner, new { metadata = new { annotations } }, cancellationToken);

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <param name="refusals">The cluster's recorded rejections. Null if the cluster is no longer observed.</param>
 internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, RefusalCache? refusals)
 {
-    public async Task<StepOutcome> ExecuteAsync(EtcdStep step, Func<Task<StepOutcome>> execute)
+    public async Task<StepOutcome> ExecuteAndRecordRefusalsAsync(EtcdStep step, Func<Task<StepOutcome>> execute)
     {
         try
         {
@@ -67,11 +67,11 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
                 return new(message);
             case EtcdStep.ApplyShared shared:
                 var hashes = EtcdRendering.HashSharedObjects(desired.GetEffectiveTarget(live), shared.MinAvailable);
-                refusals?.RecordServiceRefusal(hashes.ClientServiceHash!, blocker);
+                refusals?.ReplaceServiceRefusal(hashes.ClientServiceHash!, blocker);
                 return null;
             case EtcdStep.RestoreMember restore:
                 // The operator's next attempt to recreate the StatefulSet uses the latest manifest in Git.
-                refusals?.RecordSetRefusal(restore.Index);
+                refusals?.RecordStatefulSetRefusal(restore.Index);
                 return null;
             default:
                 return null;

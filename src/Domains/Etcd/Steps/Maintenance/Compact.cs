@@ -11,11 +11,11 @@ public abstract partial record EtcdStep
     {
         TimeSpan? IStep<EtcdLive>.TimeLimit => EtcdEndpoint.LongStepLimit;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = "compact the key history, keeping only the current value of each key",
                 ClientImpact = "clients that watch from a compacted revision must read their keys again",
                 Risk = RiskClass.Data,

@@ -16,18 +16,18 @@ public abstract partial record EtcdStep
         // The member is unresponsive during defragmentation, so the quorum safety checks treat this step as a restart.
         GatedEffect IGatedStep.Effect => GatedEffect.Restarts;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"defragment {GetNames(before).GetMemberName(Index)} to reclaim unused disk space",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"defragment {GetNames(liveBefore).GetMemberName(Index)} to reclaim unused disk space",
                 ClientImpact = "the member is unavailable for a few seconds per gigabyte of data",
-                Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
+                Risk = liveBefore.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
                 Undo = "not needed, because defragmentation frees only unused space",
                 IsMinor = false,
                 // The manifest's maintenance schedule counts as a maintenance window.
-                IsDisruptive = before.MaintenanceDueAt is null,
+                IsDisruptive = liveBefore.MaintenanceDueAt is null,
             };
 
         /// <remarks>

@@ -12,12 +12,12 @@ public abstract partial record EtcdStep
     /// <param name="Index">The index of the affected member. Null if that member has left or is unknown.</param>
     public sealed record DisarmAlarm(MemberAlarm Alarm, int? Index) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Index is { } index ? GetNames(before).GetMemberName(index) : before.Cluster.Name,
-                Sentence = $"disarm the {Alarm.Name} alarm {DescribeTarget(before)}",
+                Subject = Index is { } index ? GetNames(liveBefore).GetMemberName(index) : liveBefore.Cluster.Name,
+                Sentence = $"disarm the {Alarm.Name} alarm {DescribeTarget(liveBefore)}",
                 ClientImpact = "etcd accepts writes again",
                 Risk = RiskClass.None,
                 Undo = "not needed, because etcd raises the alarm again if the cause persists",
@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private string DescribeTarget(EtcdLive before)
+        private string DescribeTarget(EtcdLive liveBefore)
         {
             if (Alarm == MemberAlarm.CorruptSomewhere)
             {
@@ -33,7 +33,7 @@ public abstract partial record EtcdStep
             }
 
             return Index is { } index
-                ? $"on {GetNames(before).GetMemberName(index)}"
+                ? $"on {GetNames(liveBefore).GetMemberName(index)}"
                 : string.Create(CultureInfo.InvariantCulture, $"on former member {Alarm.MemberId:x}");
         }
 

@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.AddsLearner;
 
-        public override StepDescription Describe(EtcdLive before)
+        public override StepDescription Describe(EtcdLive liveBefore)
         {
-            var memberName = GetNames(before).GetMemberName(Index);
-            var purpose = IsReplacement(before) ? " to replace a lost member" : "";
+            var memberName = GetNames(liveBefore).GetMemberName(Index);
+            var purpose = IsReplacement(liveBefore) ? " to replace a lost member" : "";
             return new()
             {
                 Symbol = StepSymbol.Add,
@@ -33,9 +33,9 @@ public abstract partial record EtcdStep
             };
         }
 
-        private static bool IsReplacement(EtcdLive before) =>
-            before is { Record.Voters: var voterCount, Membership: { } members }
-            && members.Entries.Count(entry => !entry.IsLearner) < voterCount;
+        private static bool IsReplacement(EtcdLive liveBefore) =>
+            liveBefore is { Record.Voters: var voterCount, Membership: { } members }
+            && members.Entries.Count(memberEntry => !memberEntry.IsLearner) < voterCount;
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
@@ -46,7 +46,7 @@ public abstract partial record EtcdStep
 
             var peerUrl = execution.Names.GetPeerUrl(Index, execution.Accepted.Transport.IsEncrypted(Index));
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.Any(entry => execution.Names.ParsePeerIndex(entry.PeerUrl) == Index))
+            if (membership.Entries.Any(memberEntry => execution.Names.ParsePeerIndex(memberEntry.PeerUrl) == Index))
             {
                 return Done;
             }

@@ -11,12 +11,12 @@ public abstract partial record EtcdStep
     /// <remarks>A pod gets the label only after its member is promoted, so that clients never connect to a learner.</remarks>
     public sealed record AddToClientService(int Index) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"route client traffic to {GetNames(before).GetMemberName(Index)}",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"route client traffic to {GetNames(liveBefore).GetMemberName(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

@@ -15,11 +15,11 @@ public abstract partial record EtcdStep
     /// </param>
     public sealed record CancelDowngrade(EtcdVersion To, string Reason) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = $"cancel the downgrade to etcd {To.MinorRelease}, {Reason}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,

@@ -11,12 +11,12 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record DeleteMember(int Index, string? StatefulSetUid) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"delete the StatefulSet and boot ConfigMap for {GetNames(before).GetMemberName(Index)}",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"delete the StatefulSet and boot ConfigMap for {GetNames(liveBefore).GetMemberName(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

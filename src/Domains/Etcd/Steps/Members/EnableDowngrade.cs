@@ -14,11 +14,11 @@ public abstract partial record EtcdStep
     /// <param name="From">The version that the members currently run.</param>
     public sealed record EnableDowngrade(EtcdVersion From, EtcdVersion To) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = $"enable the downgrade to etcd {To.MinorRelease}, which converts each member's data to the older format",
                 ClientImpact = $"features introduced in etcd {From.MinorRelease} become unavailable",
                 Risk = RiskClass.None,

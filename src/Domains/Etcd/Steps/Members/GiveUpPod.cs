@@ -12,12 +12,12 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record GiveUpPod(int Index, string PodUid) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"force-delete pod {GetNames(before).GetPodName(Index)}, whose node is permanently lost (approved)",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"force-delete pod {GetNames(liveBefore).GetPodName(Index)}, whose node is permanently lost (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = null,

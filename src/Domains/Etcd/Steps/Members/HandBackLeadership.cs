@@ -15,10 +15,10 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             DescribeLeadershipMove(
-                GetNames(before).GetMemberName(FromIndex),
-                $"from {GetNames(before).GetMemberName(FromIndex)} back to {To.Name}"
+                GetNames(liveBefore).GetMemberName(FromIndex),
+                $"from {GetNames(liveBefore).GetMemberName(FromIndex)} back to {To.Name}"
             );
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)

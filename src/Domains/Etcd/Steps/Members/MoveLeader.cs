@@ -14,10 +14,10 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             DescribeLeadershipMove(
-                GetNames(before).GetMemberName(FromIndex),
-                $"from {GetNames(before).GetMemberName(FromIndex)} to {GetNames(before).GetMemberName(ToIndex)}"
+                GetNames(liveBefore).GetMemberName(FromIndex),
+                $"from {GetNames(liveBefore).GetMemberName(FromIndex)} to {GetNames(liveBefore).GetMemberName(ToIndex)}"
             ) with
             {
                 // The manifest's maintenance schedule counts as a maintenance window, as it does for the defragmentation itself.

@@ -12,12 +12,12 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.Promotes;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"promote {GetNames(before).GetMemberName(Index)} to a voting member",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"promote {GetNames(liveBefore).GetMemberName(Index)} to a voting member",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.Availability,
                 Undo = "remove the member",

@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
 
         ulong? IGatedStep.ForeignSubject => Member.Id;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.All(entry => entry.Id != Member.Id))
+            if (membership.Entries.All(memberEntry => memberEntry.Id != Member.Id))
             {
                 return Done;
             }

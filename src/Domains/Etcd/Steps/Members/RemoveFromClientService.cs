@@ -8,12 +8,12 @@ public abstract partial record EtcdStep
     /// <summary>Removes the voter label from the pod and its template, so that the member receives no new client connections.</summary>
     public sealed record RemoveFromClientService(int Index) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"stop routing new client connections to {GetNames(before).GetMemberName(Index)}",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"stop routing new client connections to {GetNames(liveBefore).GetMemberName(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

@@ -12,12 +12,12 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.Removes;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"remove member {GetNames(before).GetMemberName(Index)}",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"remove member {GetNames(liveBefore).GetMemberName(Index)}",
                 ClientImpact = ClientImpact.NoneBecause(
                     "the member no longer receives new connections, and open connections move to other members"
                 ),
@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
                 Undo = "add a new member. The removed member's data is not reused",
                 IsMinor = false,
                 // A learner serves no clients, so its removal is not disruptive.
-                IsDisruptive = !before.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),
+                IsDisruptive = !liveBefore.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),
             };
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId) is not { } memberEntry)
+            if (membership.Entries.FirstOrDefault(memberEntry => memberEntry.Id == MemberId) is not { } memberEntry)
             {
                 return Done;
             }

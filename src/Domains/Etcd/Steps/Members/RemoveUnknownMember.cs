@@ -16,7 +16,7 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.RemovesUnknown;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            var unknownMember = membership.Entries.FirstOrDefault(entry => entry.Id == MemberId);
+            var unknownMember = membership.Entries.FirstOrDefault(memberEntry => memberEntry.Id == MemberId);
             if (unknownMember is null)
             {
                 return Done;
@@ -49,7 +49,7 @@ public abstract partial record EtcdStep
             }
 
             var mayBeFromOtherOperator = execution.Names.ParsePeerIndex(PeerUrl) is not null;
-            if (mayBeFromOtherOperator && !await execution.TryConfirmRecordAsync(cancellationToken))
+            if (mayBeFromOtherOperator && !await execution.TryConfirmRecordIsUnchangedAsync(cancellationToken))
             {
                 return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
@@ -61,7 +61,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with
             {
-                UnknownEntries = live.UnknownEntries.RemoveAll(entry => entry.Id == MemberId),
+                UnknownEntries = live.UnknownEntries.RemoveAll(memberEntry => memberEntry.Id == MemberId),
                 Membership = live.Membership?.WithoutMember(MemberId),
                 IsSettled = false,
             };

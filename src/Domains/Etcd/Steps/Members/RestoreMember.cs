@@ -16,12 +16,12 @@ public abstract partial record EtcdStep
         /// <summary>The cluster's UID, for use when the cluster record is missing. Null if the record provides the UID.</summary>
         public string? Incarnation { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"recreate the Kubernetes objects for {GetNames(before).GetMemberName(Index)}, keeping its data",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"recreate the Kubernetes objects for {GetNames(liveBefore).GetMemberName(Index)}, keeping its data",
                 ClientImpact = "the member is unavailable until it starts",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

@@ -11,12 +11,12 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record SealMember(int Index) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"seal {GetNames(before).GetMemberName(Index)} so that it can start only from its existing data",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"seal {GetNames(liveBefore).GetMemberName(Index)} so that it can start only from its existing data",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

@@ -22,14 +22,14 @@ public abstract partial record EtcdStep
         public int? Replaces { get; init; }
 
         /// <summary>Whether the members use peer TLS and therefore need to resolve the new member's DNS name.</summary>
-        internal bool NeedsDnsName => InitialCluster.Any(entry => EtcdNames.IsEncrypted(entry.PeerUrl));
+        internal bool NeedsDnsName => InitialCluster.Any(memberEntry => EtcdNames.IsEncrypted(memberEntry.PeerUrl));
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"start {GetNames(before).GetMemberName(Index)}",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"start {GetNames(liveBefore).GetMemberName(Index)}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -93,6 +93,6 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            model.StartMember(live, Index, string.Join(',', InitialCluster.Select(entry => entry.PeerUrl)));
+            model.StartMember(live, Index, string.Join(',', InitialCluster.Select(memberEntry => memberEntry.PeerUrl)));
     }
 }

@@ -18,13 +18,13 @@ public abstract partial record EtcdStep
         /// </summary>
         public bool IsRestored { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).GetMemberName(Index),
+                Subject = GetNames(liveBefore).GetMemberName(Index),
                 Sentence =
-                    $"start {GetNames(before).GetMemberName(Index)} as the seed of a new cluster"
+                    $"start {GetNames(liveBefore).GetMemberName(Index)} as the seed of a new cluster"
                     + (IsRestored ? ", using the restored data" : ""),
                 ClientImpact = "",
                 Risk = RiskClass.None,

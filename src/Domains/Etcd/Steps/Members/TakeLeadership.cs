@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             DescribeLeadershipMove(
-                GetNames(before).GetMemberName(ToIndex),
-                $"from {From.Name} to {GetNames(before).GetMemberName(ToIndex)}"
+                GetNames(liveBefore).GetMemberName(ToIndex),
+                $"from {From.Name} to {GetNames(liveBefore).GetMemberName(ToIndex)}"
             );
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)

@@ -33,28 +33,28 @@ public abstract partial record EtcdStep
 
         GatedEffect IGatedStep.Effect => GatedEffect.Restarts;
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
+                Subject = GetNames(liveBefore).GetMemberName(Index),
                 Sentence =
-                    DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))
-                    + DescribeClusterVersionChange(before),
-                ClientImpact = before.Voters.Count() switch
+                    DescribeAction(GetNames(liveBefore).GetMemberName(Index), From ?? FindPodVersion(liveBefore))
+                    + DescribeClusterVersionChange(liveBefore),
+                ClientImpact = liveBefore.Voters.Count() switch
                 {
                     1 => "reads and writes fail until the cluster's only member has restarted",
                     2 => "writes fail until the member has restarted, because a two-member cluster needs both members for quorum",
                     _ => "open connections move to other members",
                 },
-                Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
-                Undo = IsIrreversible ? null : DescribeUndo(before),
+                Risk = liveBefore.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
+                Undo = IsIrreversible ? null : DescribeUndo(liveBefore),
                 IsMinor = false,
                 IsDisruptive = true,
             };
 
-        private string DescribeUndo(EtcdLive before) =>
-            EndsDowngrade(before) ? "upgrade etcd again" : "revert the change in Git, which restarts the member again";
+        private string DescribeUndo(EtcdLive liveBefore) =>
+            EndsDowngrade(liveBefore) ? "upgrade etcd again" : "revert the change in Git, which restarts the member again";
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
@@ -71,7 +71,7 @@ public abstract partial record EtcdStep
             execution.EnsureFresh();
             var desiredTarget = SelectTarget(execution.GetTarget(Index));
             var switchesPeerUrl = !IsRepair && desiredTarget != execution.Accepted;
-            if (switchesPeerUrl && member.Entry is { } entry)
+            if (switchesPeerUrl && member.Entry is { } memberEntry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
@@ -81,7 +81,7 @@ public abstract partial record EtcdStep
                     return NoVoter;
                 }
 
-                await SwitchPeerUrlAsync(voter, entry.Id, desiredTarget, execution, cancellationToken);
+                await SwitchPeerUrlAsync(voter, memberEntry.Id, desiredTarget, execution, cancellationToken);
             }
 
             return await ApplyStatefulSetAndRestartAsync(member, statefulSet, desiredTarget, execution, cancellationToken);
@@ -203,7 +203,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        private static int CountVoters(EtcdLive live) => live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
+        private static int CountVoters(EtcdLive live) => live.Membership?.Entries.Count(memberEntry => !memberEntry.IsLearner) ?? 0;
 
         /// <summary>
         /// Checks whether the member's PVC has been deleted, so that only the pod preserves the data. The PVC is read from the API server,
@@ -286,8 +286,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>Returns the version of the member's pod, which is known even if the member does not respond.</summary>
-        private EtcdVersion? FindPodVersion(EtcdLive before) =>
-            before.Members.FirstOrDefault(member => member.Index == Index)?.Pod?.Image is { } image
+        private EtcdVersion? FindPodVersion(EtcdLive liveBefore) =>
+            liveBefore.Members.FirstOrDefault(member => member.Index == Index)?.Pod?.Image is { } image
                 ? EtcdImage.ParseImageVersion(image)
                 : null;
 
@@ -301,27 +301,27 @@ public abstract partial record EtcdStep
                 _ => $"restart {name} with {To}",
             };
 
-        private string DescribeClusterVersionChange(EtcdLive before)
+        private string DescribeClusterVersionChange(EtcdLive liveBefore)
         {
-            if (EndsDowngrade(before))
+            if (EndsDowngrade(liveBefore))
             {
                 return $", which completes the downgrade (after this step, returning to {From?.MinorRelease} requires an upgrade)";
             }
 
             var isMinorUpgrade = From is { } from && To.HasNewerMinorThan(from);
-            return !IsIrreversible && isMinorUpgrade && IsLastOfItsMinor(before)
+            return !IsIrreversible && isMinorUpgrade && IsLastOfItsMinor(liveBefore)
                 ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }
 
-        private bool EndsDowngrade(EtcdLive before) =>
+        private bool EndsDowngrade(EtcdLive liveBefore) =>
             From is { } runningVersion
             && runningVersion.HasNewerMinorThan(To)
-            && IsLastOfItsMinor(before)
-            && before.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
+            && IsLastOfItsMinor(liveBefore)
+            && liveBefore.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
 
         /// <summary>Returns whether all other voters already run the target minor version.</summary>
-        private bool IsLastOfItsMinor(EtcdLive before) =>
-            before.Voters.All(voter => voter.Index == Index || MemberHealth.GetVersion(voter)?.FirstOfMinor == To.FirstOfMinor);
+        private bool IsLastOfItsMinor(EtcdLive liveBefore) =>
+            liveBefore.Voters.All(voter => voter.Index == Index || MemberHealth.GetVersion(voter)?.FirstOfMinor == To.FirstOfMinor);
     }
 }

@@ -53,7 +53,7 @@ public sealed partial record EtcdModel
             !advancedState.Members.SequenceEqual(live.Members)
             || !advancedState.ForeignVoters.SequenceEqual(live.ForeignVoters)
             || !ReferenceEquals(advancedState.Certificates, live.Certificates);
-        advancedState = AdvanceSnapshot(advancedState);
+        advancedState = AdvanceSnapshotOrRestore(advancedState);
         if (hasChanged)
         {
             return advancedState with { IsSettled = false };
@@ -69,7 +69,7 @@ public sealed partial record EtcdModel
     /// <summary>
     /// Advances the snapshot or restore pod by one step. Returns the input state if no snapshot or restore is in progress.
     /// </summary>
-    internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
+    internal static EtcdLive AdvanceSnapshotOrRestore(EtcdLive live) =>
         live switch
         {
             { Restore: { State: SnapshotState.InProgress } pod } => live with { Restore = pod with { State = SnapshotState.Verified } },
@@ -80,33 +80,33 @@ public sealed partial record EtcdModel
         };
 
     /// <summary>Advances one member by one step. Returns the input state if the member is idle.</summary>
-    internal EtcdLive AdvanceMember(EtcdLive live, int index)
+    internal EtcdLive AdvanceMember(EtcdLive live, int memberIndex)
     {
-        var member = live.Members.First(candidate => candidate.Index == index);
+        var member = live.Members.First(candidate => candidate.Index == memberIndex);
         if (AdvanceKubernetesObjects(live, member) is { } changedMember)
         {
-            return ChangeMember(live, index, _ => changedMember);
+            return ChangeMember(live, memberIndex, _ => changedMember);
         }
 
-        if (IsStarting(live, member) && MayRun(live, member))
+        if (IsStarting(live, member) && IsListedOrBootstrapping(live, member))
         {
             return SimulateStartup(live, member);
         }
 
         // A new member responds shortly before its name appears in the etcd member list.
-        if (member is { Entry: { Started: false } entry, Endpoint: EndpointLive.Reachable })
+        if (member is { Entry: { Started: false } memberEntry, Endpoint: EndpointLive.Reachable })
         {
-            return WithMemberEntry(live, entry with { Name = GetNames(live).GetMemberName(index) });
+            return WithMemberEntry(live, memberEntry with { Name = GetNames(live).GetMemberName(memberIndex) });
         }
 
         if (AdvanceEtcdStatus(live, member) is { } newStatus)
         {
-            return ChangeMember(live, index, current => current with { Endpoint = new EndpointLive.Reachable(newStatus) });
+            return ChangeMember(live, memberIndex, current => current with { Endpoint = new EndpointLive.Reachable(newStatus) });
         }
 
         if (member.Claim is { ExpansionError: null } claim && claim.Capacity < claim.Size)
         {
-            return ChangeMember(live, index, current => current with { Claim = claim with { Capacity = claim.Size } });
+            return ChangeMember(live, memberIndex, current => current with { Claim = claim with { Capacity = claim.Size } });
         }
 
         return live;
@@ -189,9 +189,9 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>Returns the UID for a new pod. The UID must differ from the UID of the member's previous pod.</summary>
-    private static string CreatePodUid(EtcdLive live, int index)
+    private static string CreatePodUid(EtcdLive live, int memberIndex)
     {
-        var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{index}");
+        var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{memberIndex}");
         return live.Record?.Intent is EtcdIntent.Update { Pod: { } oldUid } && oldUid == uid ? $"{uid}-again" : uid;
     }
 
@@ -211,29 +211,31 @@ public sealed partial record EtcdModel
         member is { Boot: not null, Pod: { IsDataLost: false, NodeNotReadyReason: null } }
         && MemberHealth.IsUnresponsive(member)
         && !MemberHealth.IsUnresponsiveForLong(member)
-        && MayStart(live, member);
+        && IsVersionAllowedToStart(live, member);
 
-    private static bool MayRun(EtcdLive live, MemberLive member) => member.Entry is not null || live.Record is { ClusterId: null };
+    private static bool IsListedOrBootstrapping(EtcdLive live, MemberLive member) =>
+        member.Entry is not null || live.Record is { ClusterId: null };
 
     private EtcdLive SimulateStartup(EtcdLive live, MemberLive member)
     {
         var name = GetNames(live).GetMemberName(member.Index);
-        var entry = member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
-        var isNewLearner = entry.IsLearner && !entry.Started;
+        var memberEntry =
+            member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
+        var isNewLearner = memberEntry.IsLearner && !memberEntry.Started;
         var logIndex = isNewLearner ? 0 : GetCommitIndex(live);
         var isListedAsStarted = member.Entry is { Started: true };
-        var withEntry = isListedAsStarted ? live : WithMemberEntry(live, entry with { Name = name });
+        var withEntry = isListedAsStarted ? live : WithMemberEntry(live, memberEntry with { Name = name });
 
-        var runningPod = member.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null };
+        var runningPod = member.Pod! with { Ready = !memberEntry.IsLearner, Problem = null, WaitingReason = null };
         var version = GetImageVersion(live, runningPod.Image);
         var status = new EndpointStatus(
             withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
-            entry.Id,
+            memberEntry.Id,
             LeaderId: 0,
             GetRaftTerm(live),
             logIndex,
             logIndex,
-            entry.IsLearner,
+            memberEntry.IsLearner,
             ServesLinearizableReads: false,
             version.ToString(),
             DbSizeBytes: 0,

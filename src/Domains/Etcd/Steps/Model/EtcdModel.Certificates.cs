@@ -11,8 +11,8 @@ public sealed partial record EtcdModel
 
     internal static AuthorityLive CreateFirstCa() => new(FirstKey, new([FirstKey]), CreatePlaceholderPem(FirstKey));
 
-    /// <param name="formerKeyId">The key ID of the previous CA, or null if no previous CA can sign.</param>
-    internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? formerKeyId)
+    /// <param name="previousSignerKeyId">The key ID of the previous CA, or null if no previous CA can sign.</param>
+    internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? previousSignerKeyId)
     {
         var certificates = live.Certificates ?? new();
         var newCa = CreateUniqueCa(certificates) with { Rotation = tls?.Rotate };
@@ -20,7 +20,7 @@ public sealed partial record EtcdModel
         {
             Certificates = certificates with
             {
-                Authority = WithSigner(certificates.Authority, newCa, tls, formerKeyId),
+                Authority = WithSigner(certificates.Authority, newCa, tls, previousSignerKeyId),
                 GeneratedAuthority = newCa,
             },
         };
@@ -74,7 +74,7 @@ public sealed partial record EtcdModel
 
         if (certificates.GeneratedAuthority is { } storedCa)
         {
-            return WithSigner(authority, storedCa, tls, formerKeyId: null);
+            return WithSigner(authority, storedCa, tls, previousSignerKeyId: null);
         }
 
         return authority with
@@ -87,7 +87,12 @@ public sealed partial record EtcdModel
         };
     }
 
-    private static AuthorityLive WithSigner(AuthorityLive? previousAuthority, StoredAuthority signer, EtcdTls? tls, string? formerKeyId)
+    private static AuthorityLive WithSigner(
+        AuthorityLive? previousAuthority,
+        StoredAuthority signer,
+        EtcdTls? tls,
+        string? previousSignerKeyId
+    )
     {
         var otherCas = previousAuthority?.WithoutTrustedKeys([signer.KeyId]);
         var otherKeyIds = otherCas?.TrustedKeys.Keys ?? [];
@@ -98,7 +103,7 @@ public sealed partial record EtcdModel
                 key => key,
                 key => previousAuthority!.ReplacedAtByKeyId.GetValueOrDefault(key)
             ),
-            PreviousSignerKeyId = formerKeyId == signer.KeyId ? null : formerKeyId,
+            PreviousSignerKeyId = previousSignerKeyId == signer.KeyId ? null : previousSignerKeyId,
             MustLeavePreviousSigner = tls?.Certificates is not null,
             KeysPastOverlap = previousAuthority?.KeysPastOverlap ?? TrustSet.Empty,
         };

@@ -121,7 +121,7 @@ public sealed partial record EtcdModel
             return member;
         }
 
-        ulong? voterId = member.Entry is { IsLearner: false } entry ? entry.Id : null;
+        ulong? voterId = member.Entry is { IsLearner: false } memberEntry ? memberEntry.Id : null;
         var newStatus = change(oldStatus, voterId);
         return newStatus == oldStatus ? member : member with { Endpoint = new EndpointLive.Reachable(newStatus) };
     }

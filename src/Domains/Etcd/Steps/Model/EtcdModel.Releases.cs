@@ -9,18 +9,18 @@ public sealed partial record EtcdModel
     /// <summary>The first etcd 3.x minor version that reports its storage version and can convert its data for a downgrade.</summary>
     private const int FirstMinorWithDowngrade = 6;
 
-    /// <param name="target">The target version, or null to cancel the downgrade.</param>
-    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
+    /// <param name="targetVersion">The target version, or null to cancel the downgrade.</param>
+    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? targetVersion) =>
         live with
         {
-            Members = [.. live.Members.Select(member => WithDowngradeTargetIfSupported(member, target))],
+            Members = [.. live.Members.Select(member => WithDowngradeTargetIfSupported(member, targetVersion))],
         };
 
-    private static MemberLive WithDowngradeTargetIfSupported(MemberLive member, EtcdVersion? target)
+    private static MemberLive WithDowngradeTargetIfSupported(MemberLive member, EtcdVersion? targetVersion)
     {
         if (MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstMinorWithDowngrade })
         {
-            return member with { Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }) };
+            return member with { Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = targetVersion?.FirstOfMinor }) };
         }
 
         return member;
@@ -39,7 +39,9 @@ public sealed partial record EtcdModel
     }
 
     private static EtcdVersion? FindDowngradeTarget(EtcdLive live) =>
-        live.Members.Select(member => MemberHealth.GetStatus(member)?.DowngradeTarget).FirstOrDefault(target => target is not null);
+        live
+            .Members.Select(member => MemberHealth.GetStatus(member)?.DowngradeTarget)
+            .FirstOrDefault(targetVersion => targetVersion is not null);
 
     private static EtcdVersion? FindMaxStorageVersion(EtcdLive live) =>
         live.Members.Max(member => MemberHealth.GetStatus(member)?.StorageVersion);
@@ -48,7 +50,7 @@ public sealed partial record EtcdModel
     /// Returns whether the member can start. etcd cannot start on data from a newer minor version, and a new member cannot join during a
     /// downgrade (allowedVersionRange in server/etcdserver/cluster_util.go).
     /// </summary>
-    private bool MayStart(EtcdLive live, MemberLive member)
+    private bool IsVersionAllowedToStart(EtcdLive live, MemberLive member)
     {
         if (FindMaxStorageVersion(live) is not { } storageVersion)
         {

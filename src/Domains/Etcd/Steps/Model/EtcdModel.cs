@@ -19,19 +19,19 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
     internal static EtcdNames GetNames(EtcdLive live) => new(live.Cluster);
 
-    internal static ulong CreateMemberId(int index) => 0x1000 + (ulong)index;
+    internal static ulong CreateMemberId(int memberIndex) => 0x1000 + (ulong)memberIndex;
 
     internal EtcdTarget GetAccepted(EtcdLive live) => Desired.GetEffectiveTarget(live);
 
-    internal MemberTarget GetTarget(EtcdLive live, int index) => new(GetAccepted(live), live, index, Hashes);
+    internal MemberTarget GetTarget(EtcdLive live, int memberIndex) => new(GetAccepted(live), live, memberIndex, Hashes);
 
-    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int index, bool voter) =>
-        CreateStatefulSet(GetTarget(live, index).OnCreation, index, voter);
+    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int memberIndex, bool voter) =>
+        CreateStatefulSet(GetTarget(live, memberIndex).OnCreation, memberIndex, voter);
 
-    internal StatefulSetLive CreateStatefulSet(EtcdTarget desired, int index, bool voter) =>
-        new($"set-{index}", Hashes.StatefulSet(desired, index), voter, Terminating: false)
+    internal StatefulSetLive CreateStatefulSet(EtcdTarget desired, int memberIndex, bool voter) =>
+        new($"set-{memberIndex}", Hashes.StatefulSet(desired, memberIndex), voter, Terminating: false)
         {
-            DesiredHash = Hashes.Desired(desired, index),
+            DesiredHash = Hashes.Desired(desired, memberIndex),
             ClaimSize = (desired.Spec.Storage as MemberStorage.Persistent)?.Size,
             StorageClass = (desired.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
             Image = desired.Spec.Image,
@@ -42,57 +42,57 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             TrustBundle = desired.Transport.TrustBundle,
         };
 
-    internal BootLive CreateSealedBoot(EtcdLive live, int index) =>
-        new(IsSealed: true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
+    internal BootLive CreateSealedBoot(EtcdLive live, int memberIndex) =>
+        new(IsSealed: true, $"{GetNames(live).GetMemberName(memberIndex)}={GetPeerUrl(live, memberIndex)}");
 
-    internal string GetPeerUrl(EtcdLive live, int index) =>
-        GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.IsEncrypted(index));
+    internal string GetPeerUrl(EtcdLive live, int memberIndex) =>
+        GetNames(live).GetPeerUrl(memberIndex, GetAccepted(live).Transport.IsEncrypted(memberIndex));
 
     /// <summary>Updates a member's peer URL if the member is switching between plaintext and TLS.</summary>
-    internal EtcdLive UpdatePeerUrl(EtcdLive live, int index)
+    internal EtcdLive UpdatePeerUrl(EtcdLive live, int memberIndex)
     {
         var transport = GetAccepted(live).Transport;
-        var isSwitchingTls = transport.IndexesToSwitch.Contains(index);
-        var entry = live.Members.FirstOrDefault(member => member.Index == index)?.Entry;
-        if (!isSwitchingTls || entry is null)
+        var isSwitchingTls = transport.IndexesToSwitch.Contains(memberIndex);
+        var memberEntry = live.Members.FirstOrDefault(member => member.Index == memberIndex)?.Entry;
+        if (!isSwitchingTls || memberEntry is null)
         {
             return live;
         }
 
-        var peerUrl = GetNames(live).GetPeerUrl(index, transport.WithSwitchedPeerUrl(index).IsEncrypted(index));
-        return WithMemberEntry(live, entry with { PeerUrl = peerUrl });
+        var peerUrl = GetNames(live).GetPeerUrl(memberIndex, transport.WithSwitchedPeerUrl(memberIndex).IsEncrypted(memberIndex));
+        return WithMemberEntry(live, memberEntry with { PeerUrl = peerUrl });
     }
 
-    internal EtcdLive StartMember(EtcdLive live, int index, string initialCluster) =>
+    internal EtcdLive StartMember(EtcdLive live, int memberIndex, string initialCluster) =>
         ChangeMember(
             live,
-            index,
+            memberIndex,
             member =>
                 member with
                 {
                     Boot = new BootLive(IsSealed: false, initialCluster),
-                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, index, voter: false),
+                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, voter: false),
                 }
         );
 
-    internal static EtcdLive WithMemberEntry(EtcdLive live, MemberEntry entry)
+    internal static EtcdLive WithMemberEntry(EtcdLive live, MemberEntry memberEntry)
     {
         var membership = live.Membership ?? new MembershipLive(NewClusterId, []);
         var index =
-            GetNames(live).ParsePeerIndex(entry.PeerUrl)
-            ?? throw new InvalidOperationException($"{entry.PeerUrl} is not a peer URL of {live.Cluster}");
-        var entries = membership.Entries.RemoveAll(existing => GetNames(live).ParsePeerIndex(existing.PeerUrl) == index).Add(entry);
-        return ChangeMember(live, index, member => member with { Entry = entry }) with
+            GetNames(live).ParsePeerIndex(memberEntry.PeerUrl)
+            ?? throw new InvalidOperationException($"{memberEntry.PeerUrl} is not a peer URL of {live.Cluster}");
+        var entries = membership.Entries.RemoveAll(existing => GetNames(live).ParsePeerIndex(existing.PeerUrl) == index).Add(memberEntry);
+        return ChangeMember(live, index, member => member with { Entry = memberEntry }) with
         {
             Membership = membership with { Entries = entries },
             IsSettled = false,
         };
     }
 
-    internal static EtcdLive WithVoterLabel(EtcdLive live, int index, bool voter) =>
+    internal static EtcdLive WithVoterLabel(EtcdLive live, int memberIndex, bool voter) =>
         ChangeMember(
             live,
-            index,
+            memberIndex,
             member =>
                 member with
                 {
@@ -114,7 +114,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     internal static EtcdLive ExpireGracePeriods(EtcdLive live) =>
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && !MemberHealth.IsUnresponsiveForLong(member))
-            .Aggregate(live, (before, member) => ChangeMember(before, member.Index, UnresponsiveMember.MakeUnresponsiveForLong));
+            .Aggregate(live, (liveBefore, member) => ChangeMember(liveBefore, member.Index, UnresponsiveMember.MakeUnresponsiveForLong));
 
     /// <summary>
     /// Marks the deleted pods on failed nodes as stuck, because only a running kubelet can confirm that a pod has stopped. Returns the
@@ -124,7 +124,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         live
             .Members.Where(member => member.Pod is { OutageId: not null, Node: not null, StuckOnNode: null })
             .Where(member => member is { Pod.Terminating: true } or { StatefulSet.Terminating: true })
-            .Aggregate(live, (before, member) => ChangeMember(before, member.Index, MarkPodStuck));
+            .Aggregate(live, (liveBefore, member) => ChangeMember(liveBefore, member.Index, MarkPodStuck));
 
     private static MemberLive MarkPodStuck(MemberLive member) =>
         member with
@@ -136,7 +136,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// Restarts the grace period of all members if none of them has a StatefulSet or a pod, as in a hibernating cluster. The time during
     /// which the members were stopped does not show whether they can start.
     /// </summary>
-    internal static EtcdLive ResetTimersIfStopped(EtcdLive live)
+    internal static EtcdLive RestartGracePeriodsIfAllStopped(EtcdLive live)
     {
         var areAllMembersStopped = live.Members.All(member => member is { StatefulSet: null, Pod: null, IsSetRefused: false });
         if (!areAllMembersStopped)
@@ -150,11 +150,11 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         };
     }
 
-    internal static EtcdLive ChangeMember(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
+    internal static EtcdLive ChangeMember(EtcdLive live, int memberIndex, Func<MemberLive, MemberLive> change)
     {
-        var oldMember = live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
+        var oldMember = live.Members.FirstOrDefault(member => member.Index == memberIndex) ?? new MemberLive(memberIndex);
         var newMember = change(oldMember);
-        var otherMembers = live.Members.Where(member => member.Index != index);
+        var otherMembers = live.Members.Where(member => member.Index != memberIndex);
         // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
         var exists = newMember.Entry is not null || MemberHealth.HasObjects(newMember);
         var members = exists ? otherMembers.Append(newMember) : otherMembers;

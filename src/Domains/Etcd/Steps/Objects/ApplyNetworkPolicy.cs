@@ -8,16 +8,16 @@ public abstract partial record EtcdStep
 {
     public sealed record ApplyNetworkPolicy : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
-                Sentence = $"apply NetworkPolicy {GetNames(before).NetworkPolicy}",
+                Subject = liveBefore.Cluster.Name,
+                Sentence = $"apply NetworkPolicy {GetNames(liveBefore).NetworkPolicy}",
                 ClientImpact = "only clients that the NetworkPolicy allows can open connections",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes object",
-                IsMinor = before.NetworkPolicy?.Hash is null,
+                IsMinor = liveBefore.NetworkPolicy?.Hash is null,
                 IsDisruptive = false,
             };
 

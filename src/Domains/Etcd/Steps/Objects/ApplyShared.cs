@@ -18,12 +18,12 @@ public abstract partial record EtcdStep
         /// <summary>Whether the step skips the client Service because the repository's policy forbids that Service.</summary>
         internal bool SkipsClientService { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
-                Sentence = DescribeAction(before),
+                Subject = liveBefore.Cluster.Name,
+                Sentence = DescribeAction(liveBefore),
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -31,11 +31,11 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private string DescribeAction(EtcdLive before)
+        private string DescribeAction(EtcdLive liveBefore)
         {
             if (ClientServiceType is { } type)
             {
-                return $"update Service {GetNames(before).ClientService} (type {type})";
+                return $"update Service {GetNames(liveBefore).ClientService} (type {type})";
             }
 
             return MinAvailable is { } minAvailable

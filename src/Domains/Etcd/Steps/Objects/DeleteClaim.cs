@@ -11,15 +11,15 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record DeleteClaim(int Index, string ClaimUid) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"delete {GetNames(before).GetMemberName(Index)}'s PVC",
+                Subject = GetNames(liveBefore).GetMemberName(Index),
+                Sentence = $"delete {GetNames(liveBefore).GetMemberName(Index)}'s PVC",
                 ClientImpact = "",
-                Risk = IsClaimUnused(before) || IsReplicated(before) ? RiskClass.None : RiskClass.Data,
-                Undo = IsClaimUnused(before) || IsReplicated(before) ? "add a member with a new PVC" : null,
+                Risk = IsClaimUnused(liveBefore) || IsReplicated(liveBefore) ? RiskClass.None : RiskClass.Data,
+                Undo = IsClaimUnused(liveBefore) || IsReplicated(liveBefore) ? "add a member with a new PVC" : null,
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -28,8 +28,8 @@ public abstract partial record EtcdStep
         /// Returns whether the PVC belongs to a new cluster's first member and that member never started. Such a PVC is empty or holds only
         /// data that can be restored again.
         /// </summary>
-        private bool IsClaimUnused(EtcdLive before) =>
-            before.Record switch
+        private bool IsClaimUnused(EtcdLive liveBefore) =>
+            liveBefore.Record switch
             {
                 { Successor: { Seed: var seed } } => seed == Index,
                 { ClusterId: null, Intent: EtcdIntent.Bootstrap { From: not null, IsRestored: false, Index: var seed } } => seed == Index,
@@ -38,18 +38,18 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>Returns whether a healthy quorum keeps the data. A diverged member or an earlier cluster can have other data.</summary>
-        private bool IsReplicated(EtcdLive before)
+        private bool IsReplicated(EtcdLive liveBefore)
         {
-            if (before is not { Membership: not null, Record: { Deleted: null } record })
+            if (liveBefore is not { Membership: not null, Record: { Deleted: null } record })
             {
                 return false;
             }
 
             var isRemovingDivergedMember = record.Intent is EtcdIntent.Remove { Reason: RemovalReason.Discarded or RemovalReason.Corrupt };
             var isDiscarded = record.Discarded is { } discarded && discarded.Members.Any(volume => volume.Index == Index);
-            var isFromEarlierCluster = before.FormerVolumes.Any(volume => volume.Index == Index);
+            var isFromEarlierCluster = liveBefore.FormerVolumes.Any(volume => volume.Index == Index);
             var mayHaveOtherData = isRemovingDivergedMember || isDiscarded || isFromEarlierCluster;
-            return EtcdModel.HasQuorum(before) && !mayHaveOtherData;
+            return EtcdModel.HasQuorum(liveBefore) && !mayHaveOtherData;
         }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)

@@ -12,14 +12,14 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record DeleteShared(bool DeletesPeerObjects) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = DeletesPeerObjects
-                    ? $"delete Service {GetNames(before).PeerService}"
-                    : $"delete Service {GetNames(before).ClientService} and the PodDisruptionBudget to stop client traffic",
+                    ? $"delete Service {GetNames(liveBefore).PeerService}"
+                    : $"delete Service {GetNames(liveBefore).ClientService} and the PodDisruptionBudget to stop client traffic",
                 ClientImpact = DeletesPeerObjects ? "" : "clients can no longer reach the cluster",
                 Risk = DeletesPeerObjects ? RiskClass.None : RiskClass.Outage,
                 Undo = "reapply the previous Kubernetes objects",

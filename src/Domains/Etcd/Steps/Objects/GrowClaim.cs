@@ -8,8 +8,8 @@ public abstract partial record EtcdStep
     /// <summary>Increases the requested size of a member's PVC. Most storage classes can expand the volume while it is in use.</summary>
     public sealed record GrowClaim(int Index, string ClaimUid, Quantity From, Quantity To) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
-            CommonSteps.DescribeExpansion(GetNames(before).GetMemberName(Index), From, To);
+        public override StepDescription Describe(EtcdLive liveBefore) =>
+            CommonSteps.DescribeExpansion(GetNames(liveBefore).GetMemberName(Index), From, To);
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -14,8 +14,8 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record OrphanStatefulSet(int Index, string Uid) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
-            CommonSteps.DescribeOrphaning(GetNames(before).GetMemberName(Index)) with
+        public override StepDescription Describe(EtcdLive liveBefore) =>
+            CommonSteps.DescribeOrphaning(GetNames(liveBefore).GetMemberName(Index)) with
             {
                 IsMinor = true,
             };

@@ -13,7 +13,7 @@ public abstract partial record EtcdStep
     /// <param name="Index">The index of the member that the object belongs to. Null for a shared object.</param>
     public sealed record RevertDrift(string Target, int? Index) : EtcdStep, IRevertStep
     {
-        public override StepDescription Describe(EtcdLive before) => CommonSteps.DescribeRevert(Target);
+        public override StepDescription Describe(EtcdLive liveBefore) => CommonSteps.DescribeRevert(Target);
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -17,38 +17,38 @@ public abstract partial record EtcdStep
 
         public RecordPurpose Purpose { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             Purpose switch
             {
-                RecordPurpose.Restore => DescribeRestore(before, Record.Successor!.From!),
-                RecordPurpose.Hibernation => DescribeHibernation(before),
+                RecordPurpose.Restore => DescribeRestore(liveBefore, Record.Successor!.From!),
+                RecordPurpose.Hibernation => DescribeHibernation(liveBefore),
                 _ => new()
                 {
                     Symbol = StepSymbol.Change,
-                    Subject = DescribeSubject(before),
+                    Subject = DescribeSubject(liveBefore),
                     Sentence = $"update the operator's record: {Reason}",
                     ClientImpact = "",
                     Risk = RiskClass.None,
                     Undo = "reapply the previous Kubernetes objects",
                     IsMinor = true,
                     IsDisruptive = Purpose != RecordPurpose.Bookkeeping,
-                    Warning = SnapshotFailure.FindNewFailureWarning(before.Record, Record),
+                    Warning = SnapshotFailure.FindNewFailureWarning(liveBefore.Record, Record),
                 },
             };
 
-        private string DescribeSubject(EtcdLive before) =>
+        private string DescribeSubject(EtcdLive liveBefore) =>
             Purpose == RecordPurpose.PlannedDisruption && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove
-                ? GetNames(before).GetMemberName(Record.Intent.Index)
-                : before.Cluster.Name;
+                ? GetNames(liveBefore).GetMemberName(Record.Intent.Index)
+                : liveBefore.Cluster.Name;
 
-        private static StepDescription DescribeRestore(EtcdLive before, EtcdRestore source) =>
+        private static StepDescription DescribeRestore(EtcdLive liveBefore, EtcdRestore restore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence =
                     "permanently stop the current members and replace all cluster data with "
-                    + source.Describe(GetNames(before).SnapshotClaim),
+                    + restore.Describe(GetNames(liveBefore).SnapshotClaim),
                 ClientImpact = "reads and writes fail until a new member has started from the snapshot",
                 Risk = RiskClass.Data,
                 Undo = null,
@@ -56,11 +56,11 @@ public abstract partial record EtcdStep
                 IsDisruptive = true,
             };
 
-        private static StepDescription DescribeHibernation(EtcdLive before) =>
+        private static StepDescription DescribeHibernation(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = "stop all members and keep their volumes",
                 ClientImpact = "reads and writes fail until you set hibernate: false in Git",
                 Risk = RiskClass.Outage,

@@ -8,12 +8,12 @@ public abstract partial record EtcdStep
     /// <summary>Deletes the snapshot PVC and all snapshots on it. This step requires a user's approval.</summary>
     public sealed record DeleteSnapshots(string ClaimUid) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = GetNames(before).SnapshotClaim,
-                Sentence = $"delete PVC {GetNames(before).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
+                Subject = GetNames(liveBefore).SnapshotClaim,
+                Sentence = $"delete PVC {GetNames(liveBefore).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.Data,
                 Undo = null,

@@ -15,11 +15,11 @@ public abstract partial record EtcdStep
         /// </summary>
         public bool PrecedesDisruption { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = "delete the restore pod and keep the restored data",
                 ClientImpact = "",
                 Risk = RiskClass.None,

@@ -14,12 +14,12 @@ public abstract partial record EtcdStep
         /// </summary>
         public bool IsForced { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
-                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {GetNames(before).SnapshotClaim}",
+                Subject = liveBefore.Cluster.Name,
+                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {GetNames(liveBefore).SnapshotClaim}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",

@@ -18,13 +18,13 @@ public abstract partial record EtcdStep
         /// </summary>
         public string? UnscheduledPodUid { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = GetNames(before).GetClaimName(Index),
+                Subject = GetNames(liveBefore).GetClaimName(Index),
                 Sentence =
-                    $"restore {From.Describe(GetNames(before).SnapshotClaim)} to the new PVC {GetNames(before).GetClaimName(Index)}"
+                    $"restore {From.Describe(GetNames(liveBefore).SnapshotClaim)} to the new PVC {GetNames(liveBefore).GetClaimName(Index)}"
                     + (UnscheduledPodUid is null ? "" : ", without requesting ephemeral storage for the snapshot"),
                 ClientImpact = ClientImpact.NoneBecause("this step does not affect running members"),
                 Risk = RiskClass.None,

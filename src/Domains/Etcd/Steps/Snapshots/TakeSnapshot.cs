@@ -21,14 +21,14 @@ public abstract partial record EtcdStep
         /// </summary>
         public string? ServedBy { get; init; }
 
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Add,
                 Subject = File,
                 Sentence =
-                    $"take and verify a snapshot of {GetNames(before).GetMemberName(Index)} "
-                    + $"({Location} on PVC {GetNames(before).SnapshotClaim})",
+                    $"take and verify a snapshot of {GetNames(liveBefore).GetMemberName(Index)} "
+                    + $"({Location} on PVC {GetNames(liveBefore).SnapshotClaim})",
                 ClientImpact = ClientImpact.NoneBecause("the only extra load is a full read of one member's database"),
                 Risk = RiskClass.None,
                 Undo = "not needed, because a later snapshot overwrites the file",

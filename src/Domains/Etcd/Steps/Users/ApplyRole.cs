@@ -9,14 +9,14 @@ public abstract partial record EtcdStep
     /// <summary>Creates or updates an etcd role so that it has exactly the desired permissions.</summary>
     public sealed record ApplyRole(EtcdRole Role) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before)
+        public override StepDescription Describe(EtcdLive liveBefore)
         {
-            var liveRole = before.Auth?.UsersAndRoles.Roles.FirstOrDefault(role => role.Name == Role.Name);
+            var liveRole = liveBefore.Auth?.UsersAndRoles.Roles.FirstOrDefault(role => role.Name == Role.Name);
             var revokedPermissions = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
             return new()
             {
                 Symbol = liveRole is null ? StepSymbol.Add : StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = $"grant role {Role.Name} {PermissionText}",
                 ClientImpact =
                     revokedPermissions.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(revokedPermissions)}",

@@ -14,14 +14,14 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record ApplyUser(EtcdUser User) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before)
+        public override StepDescription Describe(EtcdLive liveBefore)
         {
-            var liveUser = before.Auth?.FindUser(User.Name);
+            var liveUser = liveBefore.Auth?.FindUser(User.Name);
             return new()
             {
                 Symbol = liveUser is null ? StepSymbol.Add : StepSymbol.Change,
-                Subject = before.Cluster.Name,
-                Sentence = DescribeChange(liveUser, GetNames(before).GetUserSecretName(User.Name)),
+                Subject = liveBefore.Cluster.Name,
+                Sentence = DescribeChange(liveUser, GetNames(liveBefore).GetUserSecretName(User.Name)),
                 ClientImpact = liveUser is null ? "" : string.Join("; ", ListClientImpacts(liveUser)),
                 Risk = RiskClass.None,
                 Undo = liveUser?.Password == User.Password ? "restore the previous roles" : "restore the previous roles and password",

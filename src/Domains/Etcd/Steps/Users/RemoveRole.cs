@@ -8,11 +8,11 @@ public abstract partial record EtcdStep
     /// <summary>Deletes an etcd role that the manifest does not declare. No user in the manifest has this role.</summary>
     public sealed record RemoveRole(string Role) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = $"delete etcd role {Role}",
                 ClientImpact = "",
                 Risk = RiskClass.None,

@@ -7,11 +7,11 @@ public abstract partial record EtcdStep
 {
     public sealed record RemoveUser(string User) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = $"delete etcd user {User}",
                 ClientImpact = $"clients that connect as {User} are rejected",
                 Risk = RiskClass.None,

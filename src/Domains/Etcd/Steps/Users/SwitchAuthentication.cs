@@ -11,11 +11,11 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record SwitchAuthentication(bool IsEnabled) : EtcdStep
     {
-        public override StepDescription Describe(EtcdLive before) =>
+        public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Cluster.Name,
+                Subject = liveBefore.Cluster.Name,
                 Sentence = IsEnabled ? "enable etcd authentication" : "disable etcd authentication",
                 ClientImpact = IsEnabled
                     ? "clients without an etcd user are rejected. Clients of the HTTP gateway, such as APISIX and Patroni, need a user "

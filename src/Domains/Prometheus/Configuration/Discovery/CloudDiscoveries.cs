@@ -42,7 +42,7 @@ internal static class CloudDiscoveries
         CopyField("resourceGroup", "resource_group"),
         RefreshInterval,
         Port,
-        WarnAboutIgnoredFields("followRedirects", "enableHTTP2", "tlsConfig")
+        CreateIgnoredFieldsWarner("followRedirects", "enableHTTP2", "tlsConfig")
     );
 
     public static readonly ServiceDiscovery Gce = new(

@@ -101,7 +101,7 @@ internal static class DiscoveryBuilders
     /// Warns about fields that have no effect. The fields are valid in a manifest, but prometheus-operator does not render them for this
     /// service discovery.
     /// </summary>
-    public static DiscoveryPart WarnAboutIgnoredFields(params string[] fields) =>
+    public static DiscoveryPart CreateIgnoredFieldsWarner(params string[] fields) =>
         entry =>
         {
             foreach (var field in fields.Where(field => entry.Source[field].Exists))

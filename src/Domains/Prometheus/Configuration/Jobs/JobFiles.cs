@@ -90,7 +90,7 @@ public static class JobFiles
     private static MarkedJobs CreateMarkedFile(int index, JobText[] jobs)
     {
         var jobsYaml = string.Concat(jobs.Select(job => job.Text));
-        var digest = Digests.Combine([jobsYaml]);
+        var digest = Digests.HashParts([jobsYaml]);
         var markerJobName = PrometheusMarkers.FormatJobName(index, digest, generation: null);
         var file = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {markerJobName}\n{jobsYaml}");
         JobsByFile.Add(file, jobs);

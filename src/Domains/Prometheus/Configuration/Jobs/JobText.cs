@@ -72,7 +72,7 @@ internal sealed class JobText
         }
 
         var expandedYaml = ShardConfiguration.ExpandForShard(Text, shard: 0, spec);
-        var shardText = new ShardText(expandedYaml, Digests.Combine([expandedYaml]));
+        var shardText = new ShardText(expandedYaml, Digests.HashParts([expandedYaml]));
         _firstShardText = shardText;
         return shardText;
     }

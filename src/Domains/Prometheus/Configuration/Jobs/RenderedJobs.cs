@@ -45,7 +45,7 @@ internal sealed class RenderedJobs
         _errorsByMonitor.GetValue(monitor, uncachedMonitor => string.Join("; ", validate(uncachedMonitor)));
 
     /// <inheritdoc cref="JobFiles.Distribute"/>
-    public ImmutableArray<MarkedJobs> SplitIntoFiles(ConfigSequence jobs, int minCount)
+    public ImmutableArray<MarkedJobs> SplitIntoCachedFiles(ConfigSequence jobs, int minCount)
     {
         var previousFiles = _files.Select(GetFileOrNone).ToImmutableArray();
         var files = JobFiles.Distribute(jobs, minCount, previousFiles);

@@ -129,7 +129,7 @@ public static class RuleFile
 
     private static MarkedRules WithDigestMarker(ImmutableSortedDictionary<string, string> files)
     {
-        var digest = Digests.Combine(files.SelectMany(file => (string[])[file.Key, file.Value]));
+        var digest = Digests.HashParts(files.SelectMany(file => (string[])[file.Key, file.Value]));
         var marker = $"""
             groups:
             - name: {PrometheusMarkers.RuleGroup}

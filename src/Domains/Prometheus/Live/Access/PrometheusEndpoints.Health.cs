@@ -11,7 +11,7 @@ public sealed partial class PrometheusEndpoints
         IReadOnlyCollection<string> names,
         CancellationToken cancellationToken
     ) =>
-        _client.QueryAsync<ScrapedValues>(
+        _client.TryQueryAsync<ScrapedValues>(
             server,
             async (session, token) => await session.ReadMetricsAsync(names, token),
             cancellationToken
@@ -19,7 +19,7 @@ public sealed partial class PrometheusEndpoints
 
     /// <summary>Returns the URLs of the active Alertmanagers, or null if the request fails.</summary>
     public Task<ImmutableSortedSet<string>?> ListAlertmanagersAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryAsync<ImmutableSortedSet<string>>(
+        _client.TryQueryAsync<ImmutableSortedSet<string>>(
             server,
             async (session, token) =>
                 (await GetApiDataAsync(session, "api/v1/alertmanagers", token))
@@ -32,7 +32,7 @@ public sealed partial class PrometheusEndpoints
 
     /// <summary>Returns the result of each active target's last scrape, or null if the request fails.</summary>
     internal Task<List<TargetScrape>?> ListScrapesAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryAsync<List<TargetScrape>>(
+        _client.TryQueryAsync<List<TargetScrape>>(
             server,
             async (session, token) =>
                 (await GetApiDataAsync(session, "api/v1/targets?state=active", token))
@@ -56,7 +56,7 @@ public sealed partial class PrometheusEndpoints
         string job,
         CancellationToken cancellationToken
     ) =>
-        _client.QueryAsync<List<ILookup<string, string>>>(
+        _client.TryQueryAsync<List<ILookup<string, string>>>(
             server,
             async (session, token) =>
                 (await GetApiDataAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", token))

@@ -25,14 +25,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
     public async Task<PrometheusProcess?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var response = await _client.QueryStatusAsync<object>(
+        var response = await _client.QueryOrThrowIfDeniedAsync<object>(
             server,
             deadline: null,
             async (session, token) => await session.IsOkAsync("-/ready", token),
             cancellationToken
         );
         return response is bool isReady
-            ? await _client.QueryStatusAsync<PrometheusProcess>(
+            ? await _client.QueryOrThrowIfDeniedAsync<PrometheusProcess>(
                 server,
                 ServerClient.BusyDeadline,
                 (session, token) => GetStatusAsync(session, isReady, token),
@@ -46,7 +46,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// from the <c>up</c> series. For an agent, they come from the target list.
     /// </summary>
     public Task<ScrapedTargets?> CountTargetsAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryAsync<ScrapedTargets>(server, QueryTargetCountsAsync, cancellationToken);
+        _client.TryQueryAsync<ScrapedTargets>(server, QueryTargetCountsAsync, cancellationToken);
 
     private async Task<ScrapedTargets?> QueryTargetCountsAsync(ServerSession session, CancellationToken cancellationToken)
     {
@@ -70,7 +70,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
     public Task<HistoryLive?> GetHistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryAsync<HistoryLive>(server, ReadHistoryAsync, cancellationToken);
+        _client.TryQueryAsync<HistoryLive>(server, ReadHistoryAsync, cancellationToken);
 
     private async Task<HistoryLive?> ReadHistoryAsync(ServerSession session, CancellationToken cancellationToken)
     {
@@ -90,9 +90,9 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         return age > TimeSpan.Zero ? new(age, blockBytes) : null;
     }
 
-    /// <inheritdoc cref="ServerClient.ReloadAsync"/>
+    /// <inheritdoc cref="ServerClient.ReloadAndGetErrorAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.ReloadAsync(server, cancellationToken);
+        _client.ReloadAndGetErrorAsync(server, cancellationToken);
 
     public void Dispose() => _client.Dispose();
 

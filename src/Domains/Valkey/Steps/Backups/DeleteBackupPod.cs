@@ -5,6 +5,6 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DeleteBackupPod(string Uid) : BackupStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, index: null, $"delete pod {before.Names.BackupPod}", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, memberIndex: null, $"delete pod {liveBefore.Names.BackupPod}", isMinor: true);
 }

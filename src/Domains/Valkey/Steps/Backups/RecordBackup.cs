@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record RecordBackup(BackupHistory History) : BackupStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, index: null, "record the outcome of the backup", isMinor: true) with
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, memberIndex: null, "record the outcome of the backup", isMinor: true) with
         {
             Warning = History.Error is { } error
                 ? new(

@@ -7,6 +7,6 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <param name="Index">The member whose data the pod copies.</param>
 internal sealed record StartBackup(int Index, BackupAction.Start Attempt) : BackupStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"start a backup of {before.Names.GetMember(Index)}", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(liveBefore, Index, $"start a backup of {liveBefore.Names.GetMember(Index)}", isMinor: true);
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Outputs.Page.Charts;
 internal sealed class FigureHistory
 {
     /// <summary>The number of samples kept per series. One sample is recorded every <see cref="Interval"/>.</summary>
-    public const int MaxPoints = 360;
+    public const int MaxSamples = 360;
 
     /// <summary>The maximum number of clusters with a history. Clusters that appear after the limit is reached have no history.</summary>
     public const int MaxClusters = 2000;
@@ -24,16 +24,16 @@ internal sealed class FigureHistory
     private int _roundCount;
 
     /// <summary>Records the next sample of every cluster, and discards the history of clusters that no longer exist.</summary>
-    public void RecordSamples(IReadOnlyCollection<ClusterReport> clusters)
+    public void RecordSamples(IReadOnlyCollection<ClusterReport> reports)
     {
         lock (_lock)
         {
-            foreach (var removedCluster in _buffersByCluster.Keys.Except(clusters.Select(report => report.Cluster)).ToList())
+            foreach (var removedCluster in _buffersByCluster.Keys.Except(reports.Select(report => report.Cluster)).ToList())
             {
                 _buffersByCluster.Remove(removedCluster);
             }
 
-            foreach (var report in clusters)
+            foreach (var report in reports)
             {
                 RecordClusterSamples(report);
             }
@@ -116,33 +116,33 @@ internal sealed class FigureHistory
 
     private sealed class SampleBuffer
     {
-        private readonly float[] _samples = [.. Enumerable.Repeat(float.NaN, MaxPoints)];
+        private readonly float[] _samples = [.. Enumerable.Repeat(float.NaN, MaxSamples)];
         private int _newestPoint = -1;
 
         public double? Limit { get; set; }
 
         public void RecordSample(int point, float value)
         {
-            var firstMissedPoint = Math.Max(_newestPoint + 1, point - MaxPoints);
+            var firstMissedPoint = Math.Max(_newestPoint + 1, point - MaxSamples);
             for (var missedPoint = firstMissedPoint; missedPoint < point; missedPoint++)
             {
-                _samples[missedPoint % MaxPoints] = float.NaN;
+                _samples[missedPoint % MaxSamples] = float.NaN;
             }
 
-            _samples[point % MaxPoints] = value;
+            _samples[point % MaxSamples] = value;
             _newestPoint = point;
         }
 
         /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
         public ImmutableArray<float?> ReadSamples(int roundCount)
         {
-            var retainedCount = Math.Min(roundCount, MaxPoints);
+            var retainedCount = Math.Min(roundCount, MaxSamples);
             var retainedPoints = Enumerable.Range(roundCount - retainedCount, retainedCount);
             return [.. retainedPoints.Select(FindSample).SkipWhile(sample => sample is null)];
         }
 
         private float? FindSample(int point) =>
-            point > _newestPoint || float.IsNaN(_samples[point % MaxPoints]) ? null : _samples[point % MaxPoints];
+            point > _newestPoint || float.IsNaN(_samples[point % MaxSamples]) ? null : _samples[point % MaxSamples];
     }
 }
 

@@ -298,7 +298,7 @@ public sealed class RequestedSnapshotTests
 
             live = EtcdTestStates.Next(desired, live) is Decision<EtcdStep>.Act { Step: var step }
                 ? model.ApplyTo(live, step)
-                : EtcdModel.AdvanceSnapshot(live);
+                : EtcdModel.AdvanceSnapshotOrRestore(live);
         }
 
         throw new InvalidOperationException($"{live.RequestedSnapshot} is not taken: {EtcdTestStates.Next(desired, live)}");

@@ -140,7 +140,7 @@ public sealed class RescueTests
     public void Rescue_is_blocked_if_a_new_member_needs_a_CA_that_the_old_members_do_not_trust()
     {
         var tls = Three.Changed(spec => spec with { Tls = new() });
-        var live = EtcdModel.WithNewAuthority(EtcdTestStates.AtRestAsRendered(tls), tls.Spec.Tls, formerKeyId: null);
+        var live = EtcdModel.WithNewAuthority(EtcdTestStates.AtRestAsRendered(tls), tls.Spec.Tls, previousSignerKeyId: null);
 
         // Without a wildcard, the new member cannot reuse the certificate of another member.
         var named = live.Certificates!.Members.SetItems(

@@ -79,7 +79,7 @@ public sealed class EtcdVersionRulesTests
             var version = new EtcdVersion(release.Major, release.Minor, 99);
             var desired = EtcdTestStates.Desired(1, version: version.ToString());
             var flags = EtcdRendering
-                .RenderStatefulSet(desired.ToTarget(), 0, voter: true)
+                .RenderStatefulSet(desired.ToTarget(), 0, isVoter: true)
                 .Spec.Template.Spec.Containers[0]
                 .Args.Select(argument => argument.Split('=')[0]);
 

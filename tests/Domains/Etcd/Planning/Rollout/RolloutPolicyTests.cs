@@ -143,8 +143,8 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Rendering_difference_is_only_reported_but_a_manual_edit_is_reverted()
     {
-        var rendered = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, voter: true);
-        var older = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, isVoter: true);
+        var older = EtcdRendering.RenderStatefulSet(EtcdTestStates.Desired(3).ToTarget(), 0, isVoter: true);
         older.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = "older";
         older.Spec.Template.Spec.TerminationGracePeriodSeconds = 7;
         older.Metadata.ManagedFields =
