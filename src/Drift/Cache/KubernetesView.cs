@@ -180,14 +180,14 @@ public sealed class KubernetesView
 
     private void UpdateUnreadableObjects(IKubernetesObject<V1ObjectMeta> cachedObject)
     {
-        var id = (cachedObject.GetType(), ObjectKey.From(cachedObject));
+        var kindAndKey = (cachedObject.GetType(), ObjectKey.From(cachedObject));
         if (ObjectReading.FindError(cachedObject) is not null && IsCached(cachedObject))
         {
-            _unreadableObjects[id] = cachedObject;
+            _unreadableObjects[kindAndKey] = cachedObject;
         }
         else
         {
-            _unreadableObjects.TryRemove(id, out _);
+            _unreadableObjects.TryRemove(kindAndKey, out _);
         }
     }
 

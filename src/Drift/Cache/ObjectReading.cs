@@ -43,25 +43,25 @@ public static class ObjectReading
     {
         try
         {
-            return CreatePage(KubernetesJson.Deserialize<ListBody<T>>(body), page => page.Items);
+            return CreatePage(KubernetesJson.Deserialize<ListBody<T>>(body), listBody => listBody.Items);
         }
         catch (Exception error) when (IsDeserializationError(error))
         {
             body.Position = 0;
-            return CreatePage(KubernetesJson.Deserialize<ListBody<JsonElement>>(body), page => page.Items?.ConvertAll(Read<T>));
+            return CreatePage(KubernetesJson.Deserialize<ListBody<JsonElement>>(body), listBody => listBody.Items?.ConvertAll(Read<T>));
         }
     }
 
-    private static ApiPage<T> CreatePage<TItem, T>(ListBody<TItem>? page, Func<ListBody<TItem>, List<T>?> getItems)
+    private static ApiPage<T> CreatePage<TItem, T>(ListBody<TItem>? listBody, Func<ListBody<TItem>, List<T>?> getItems)
     {
-        if (page is null)
+        if (listBody is null)
         {
             throw new JsonException("The API server's response is null");
         }
 
-        var isLastPage = string.IsNullOrEmpty(page.Metadata?.ContinueProperty);
-        var continueToken = isLastPage ? null : page.Metadata?.ContinueProperty;
-        return new(getItems(page) ?? [], page.Metadata?.ResourceVersion, continueToken);
+        var isLastPage = string.IsNullOrEmpty(listBody.Metadata?.ContinueProperty);
+        var continueToken = isLastPage ? null : listBody.Metadata?.ContinueProperty;
+        return new(getItems(listBody) ?? [], listBody.Metadata?.ResourceVersion, continueToken);
     }
 
     private static bool HasMetadata(JsonElement json) => json.ValueKind == JsonValueKind.Object && json.TryGetProperty("metadata", out _);

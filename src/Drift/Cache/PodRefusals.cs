@@ -30,25 +30,33 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
     /// </returns>
     public async Task<string?> ReadLastErrorAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {
-        if (_errorsByUid.FindActiveBackoff(objectUid) is { } cachedError)
+        if (_errorsByUid.FindActiveBackoff(objectUid) is { } recentQuery)
         {
-            return cachedError.Reason;
+            return recentQuery.Reason;
         }
 
         var error = await QueryLastErrorAsync(@namespace, objectUid, cancellationToken);
+        CacheError(objectUid, error);
+        return error;
+    }
+
+    private void CacheError(string objectUid, string? error)
+    {
         if (_errorsByUid.Count >= MaxCachedErrors)
         {
-            _errorsByUid.KeepOnly(_ => false);
+            ClearCache();
         }
 
-        if (error != _errorsByUid.FindLastFailure(objectUid)?.Reason)
+        var hasErrorChanged = error != _errorsByUid.FindLastFailure(objectUid)?.Reason;
+        if (hasErrorChanged)
         {
             _errorsByUid.Reset(objectUid);
         }
 
         _errorsByUid.RecordFailure(objectUid, error);
-        return error;
     }
+
+    private void ClearCache() => _errorsByUid.KeepOnly(_ => false);
 
     private async Task<string?> QueryLastErrorAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {

@@ -50,13 +50,15 @@ public static class Pruning
         // If the owner label was removed, the operator's managedFields entry still shows that the operator owns the object.
         if (Ownership.HasLostOwnerLabel(metadata))
         {
-            var operatorEntries = metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager);
-            stub.Metadata.ManagedFields = operatorEntries?.Take(1).ToList();
+            stub.Metadata.ManagedFields = KeepFirstOperatorEntry(metadata.ManagedFields);
         }
 
         SharedParts.InternMetadata(stub.Metadata);
         return stub;
     }
+
+    private static List<V1ManagedFieldsEntry>? KeepFirstOperatorEntry(IList<V1ManagedFieldsEntry>? entries) =>
+        entries?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList();
 
     private static Dictionary<string, string>? SelectOperatorLabels(IDictionary<string, string>? labels)
     {

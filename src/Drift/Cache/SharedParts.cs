@@ -92,13 +92,13 @@ internal static class SharedParts
                 return pooledPart;
             }
 
-            RemoveCollectedParts();
+            RemoveCollectedPartsIfPoolIsLarge();
             Pool[digest] = new(part);
             return part;
         }
     }
 
-    private static void RemoveCollectedParts()
+    private static void RemoveCollectedPartsIfPoolIsLarge()
     {
         if (Pool.Count < _cleanupThreshold)
         {

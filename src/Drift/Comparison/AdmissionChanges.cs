@@ -64,9 +64,9 @@ public sealed class AdmissionChanges
         foreach (var difference in differences)
         {
             // Writing the whole object overwrites every declared field. Any other field may still hold another field manager's value.
-            var isOverwritten = patchedPaths is null && difference.Git is not null;
+            var wasSetByFullWrite = patchedPaths is null && difference.Git is not null;
             var path = difference.Path.ToString();
-            var isFromAdmission = isOverwritten || owners.FindOtherManager(difference.Path) is null;
+            var isFromAdmission = wasSetByFullWrite || owners.FindOtherManager(difference.Path) is null;
             if (WasWritten(path) && isFromAdmission)
             {
                 digestByPath[path] = ComputeDigest(difference);

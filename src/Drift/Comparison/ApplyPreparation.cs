@@ -19,26 +19,26 @@ public static class ApplyPreparation
     {
         var gitSpec = ObjectDrift.ToJson(rendered)["spec"];
         var liveSpec = ObjectDrift.ToJson(live)["spec"];
-        List<JsonNode> steps = [.. BuildPortReplacementSteps("/spec/ports", gitSpec?["ports"], liveSpec?["ports"])];
+        List<JsonNode> operations = [.. BuildPortReplacements("/spec/ports", gitSpec?["ports"], liveSpec?["ports"])];
         foreach (var listName in ContainerListNames)
         {
-            steps.AddRange(BuildContainerPortSteps(listName, gitSpec, liveSpec));
+            operations.AddRange(BuildContainerPortReplacements(listName, gitSpec, liveSpec));
         }
 
         if (rendered is V1Service)
         {
-            steps.AddRange(BuildSelectorSteps(gitSpec?["selector"], liveSpec?["selector"]));
+            operations.AddRange(BuildSelectorLabelRemovals(gitSpec?["selector"], liveSpec?["selector"]));
         }
 
         if (rendered is V1Service gitService && live is V1Service liveService)
         {
-            steps.AddRange(BuildLoadBalancerRemovalSteps(gitService, liveService));
+            operations.AddRange(BuildLoadBalancerRemovalOperations(gitService, liveService));
         }
 
-        return steps.Count == 0 ? null : new JsonArray([.. steps]);
+        return operations.Count == 0 ? null : new JsonArray([.. operations]);
     }
 
-    private static IEnumerable<JsonNode> BuildContainerPortSteps(string listName, JsonNode? gitSpec, JsonNode? liveSpec)
+    private static IEnumerable<JsonNode> BuildContainerPortReplacements(string listName, JsonNode? gitSpec, JsonNode? liveSpec)
     {
         var liveContainers = liveSpec?["template"]?["spec"]?[listName] as JsonArray ?? [];
         foreach (var (index, liveContainer) in liveContainers.Index())
@@ -46,15 +46,15 @@ public static class ApplyPreparation
             var gitContainers = gitSpec?["template"]?["spec"]?[listName];
             var gitContainer = FindByName(gitContainers, GetText(liveContainer, "name"));
             var portsPointer = $"/spec/template/spec/{listName}/{index}/ports";
-            foreach (var step in BuildPortReplacementSteps(portsPointer, gitContainer?["ports"], liveContainer?["ports"]))
+            foreach (var operation in BuildPortReplacements(portsPointer, gitContainer?["ports"], liveContainer?["ports"]))
             {
-                yield return step;
+                yield return operation;
             }
         }
     }
 
     /// <summary>Replaces each live port that has the same name as a rendered port but a different number or protocol.</summary>
-    private static IEnumerable<JsonNode> BuildPortReplacementSteps(string portsPointer, JsonNode? gitPorts, JsonNode? livePorts)
+    private static IEnumerable<JsonNode> BuildPortReplacements(string portsPointer, JsonNode? gitPorts, JsonNode? livePorts)
     {
         foreach (var (index, livePort) in (livePorts as JsonArray ?? []).Index())
         {
@@ -62,8 +62,8 @@ public static class ApplyPreparation
             var gitPort = portName is null ? null : FindByName(gitPorts, portName);
             if (gitPort is not null && GetPortKey(gitPort) != GetPortKey(livePort))
             {
-                yield return CreateStep("test", $"{portsPointer}/{index}/name", portName);
-                yield return CreateStep("replace", $"{portsPointer}/{index}", gitPort.DeepClone());
+                yield return CreatePatchOperation("test", $"{portsPointer}/{index}/name", portName);
+                yield return CreatePatchOperation("replace", $"{portsPointer}/{index}", gitPort.DeepClone());
             }
         }
     }
@@ -72,47 +72,47 @@ public static class ApplyPreparation
     /// Removes labels that a user added to a Service's selector. On older API servers, server-side apply would keep these labels, because
     /// it merges the selector label by label.
     /// </summary>
-    private static IEnumerable<JsonNode> BuildSelectorSteps(JsonNode? gitSelector, JsonNode? liveSelector)
+    private static IEnumerable<JsonNode> BuildSelectorLabelRemovals(JsonNode? gitSelector, JsonNode? liveSelector)
     {
         var liveLabels = liveSelector as JsonObject ?? [];
         var addedLabels = liveLabels.Where(label => gitSelector?[label.Key] is null);
-        return addedLabels.Select(label => CreateStep("remove", $"/spec/selector/{EscapeJsonPointer(label.Key)}", value: null));
+        return addedLabels.Select(label => CreatePatchOperation("remove", $"/spec/selector/{EscapeJsonPointer(label.Key)}", value: null));
     }
 
     /// <summary>
     /// Kubernetes rejects another type while a Service has source ranges. One patch changes both, so that no load balancer is left open.
     /// </summary>
-    private static JsonNode[] BuildLoadBalancerRemovalSteps(V1Service git, V1Service live)
+    private static JsonNode[] BuildLoadBalancerRemovalOperations(V1Service git, V1Service live)
     {
         const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
-        var removalSteps = new List<JsonNode>();
+        var removals = new List<JsonNode>();
         if (live.Spec?.LoadBalancerSourceRanges is not null)
         {
-            removalSteps.Add(CreateStep("remove", "/spec/loadBalancerSourceRanges", value: null));
+            removals.Add(CreatePatchOperation("remove", "/spec/loadBalancerSourceRanges", value: null));
         }
 
         if (live.GetAnnotation(SourceRangesAnnotation) is not null)
         {
-            removalSteps.Add(CreateStep("remove", $"/metadata/annotations/{EscapeJsonPointer(SourceRangesAnnotation)}", value: null));
+            removals.Add(CreatePatchOperation("remove", $"/metadata/annotations/{EscapeJsonPointer(SourceRangesAnnotation)}", value: null));
         }
 
-        if (removalSteps.Count == 0 || git.Spec.Type == "LoadBalancer")
+        if (removals.Count == 0 || git.Spec.Type == "LoadBalancer")
         {
             return [];
         }
 
-        return [CreateStep("replace", "/spec/type", git.Spec.Type ?? "ClusterIP"), .. removalSteps];
+        return [CreatePatchOperation("replace", "/spec/type", git.Spec.Type ?? "ClusterIP"), .. removals];
     }
 
-    private static JsonObject CreateStep(string operation, string pointer, JsonNode? value)
+    private static JsonObject CreatePatchOperation(string operationType, string pointer, JsonNode? value)
     {
-        var step = new JsonObject { ["op"] = operation, ["path"] = pointer };
+        var operation = new JsonObject { ["op"] = operationType, ["path"] = pointer };
         if (value is not null)
         {
-            step["value"] = value;
+            operation["value"] = value;
         }
 
-        return step;
+        return operation;
     }
 
     private static PortKey GetPortKey(JsonNode? port) =>

@@ -56,7 +56,7 @@ public sealed class FieldOwners
     /// atomic, and some maps are atomic. <c>managedFields</c> does not list the items of an atomic field separately.
     /// </summary>
     public bool IsOwnedAsWholeByOthers(FieldPath path) =>
-        _entries.Any(entry => !entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0, atomicOnly: true));
+        _entries.Any(entry => !entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0, mustOwnAsWhole: true));
 
     /// <summary>
     /// Returns the fields that other managers have set and that Git does not declare. Labels, annotations and finalizers are excluded.
@@ -75,11 +75,11 @@ public sealed class FieldOwners
     internal static bool Owns(V1ManagedFieldsEntry entry, FieldPath path) =>
         entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fieldSet && FieldSetCovers(fieldSet, path.Segments, depth: 0);
 
-    /// <param name="atomicOnly">
+    /// <param name="mustOwnAsWhole">
     /// True to count only atomic ownership of the field or one of its ancestors. An atomic field has no child fields in
     /// <c>managedFields</c>.
     /// </param>
-    private static bool FieldSetCovers(JsonElement fieldSet, ImmutableArray<FieldPath.Segment> path, int depth, bool atomicOnly = false)
+    private static bool FieldSetCovers(JsonElement fieldSet, ImmutableArray<FieldPath.Segment> path, int depth, bool mustOwnAsWhole = false)
     {
         if (IsAtomicFieldSet(fieldSet, isRoot: depth == 0))
         {
@@ -88,19 +88,19 @@ public sealed class FieldOwners
 
         if (depth == path.Length)
         {
-            return !atomicOnly;
+            return !mustOwnAsWhole;
         }
 
         var segment = path[depth];
         if (segment.Item is null)
         {
             return fieldSet.TryGetProperty(FieldPrefix + segment.Name, out var childSet)
-                && FieldSetCovers(childSet, path, depth + 1, atomicOnly);
+                && FieldSetCovers(childSet, path, depth + 1, mustOwnAsWhole);
         }
 
         foreach (var itemSet in fieldSet.EnumerateObject())
         {
-            if (MatchesKey(itemSet.Name, segment.Item) && FieldSetCovers(itemSet.Value, path, depth + 1, atomicOnly))
+            if (MatchesKey(itemSet.Name, segment.Item) && FieldSetCovers(itemSet.Value, path, depth + 1, mustOwnAsWhole))
             {
                 return true;
             }

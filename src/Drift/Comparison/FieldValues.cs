@@ -122,7 +122,7 @@ public static class FieldValues
             return AreEqualDurations(gitText, liveText);
         }
 
-        return AreNumeric(path, git, live) && AreEqualNumbers(gitText, liveText);
+        return ShouldCompareAsNumbers(path, git, live) && AreEqualNumbers(gitText, liveText);
     }
 
     private static bool AreEqualQuantities(string gitText, string liveText) =>
@@ -134,7 +134,7 @@ public static class FieldValues
     private static bool AreEqualNumbers(string gitText, string liveText) =>
         ParseNumber(gitText) is { } gitNumber && ParseNumber(liveText) == gitNumber;
 
-    private static bool AreNumeric(FieldPath path, JsonValue git, JsonValue live)
+    private static bool ShouldCompareAsNumbers(FieldPath path, JsonValue git, JsonValue live)
     {
         if (IntOrStringFields.Contains(path.Field))
         {

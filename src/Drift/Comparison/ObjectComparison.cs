@@ -15,9 +15,9 @@ public sealed class ObjectComparison
     private static readonly FrozenSet<string> SelectorNames = FrozenSet.Create("selector", "matchLabels", "labelSelector");
 
     private readonly ImmutableArray<FieldDifference>.Builder _differences = ImmutableArray.CreateBuilder<FieldDifference>();
-    private readonly Func<FieldPath, bool> _isForeignAtomic;
+    private readonly Func<FieldPath, bool> _isOwnedAsWholeByOthers;
 
-    private ObjectComparison(Func<FieldPath, bool> isOwnedAsWholeByOthers) => _isForeignAtomic = isOwnedAsWholeByOthers;
+    private ObjectComparison(Func<FieldPath, bool> isOwnedAsWholeByOthers) => _isOwnedAsWholeByOthers = isOwnedAsWholeByOthers;
 
     /// <summary>
     /// Returns whether a field is a selector. Selectors are compared as a whole, because an additional label changes which pods they
@@ -103,7 +103,7 @@ public sealed class ObjectComparison
         ListKeys.IsKeyed(field) && items.All(item => ListKeys.FindKey(field, item) is not null);
 
     private bool HasForeignAdditions(FieldPath path, JsonNode? git, JsonNode? live) =>
-        _isForeignAtomic(path) && HasAdditions(path, git, live);
+        _isOwnedAsWholeByOthers(path) && HasAdditions(path, git, live);
 
     private void CompareFields(FieldPath path, JsonObject git, JsonObject? live)
     {
@@ -126,14 +126,14 @@ public sealed class ObjectComparison
 
     private void CollectAddedFields(FieldPath path, JsonObject git, JsonObject live)
     {
-        var hasOtherManager = _isForeignAtomic(path);
+        var isOwnedByOthers = _isOwnedAsWholeByOthers(path);
         foreach (var (fieldName, liveValue) in live.Where(field => !git.ContainsKey(field.Key)))
         {
             var isAddedSelectorLabel = IsSelector(path.Field) && liveValue is JsonValue;
 
             // The API server adds a kind and a status to each PVC template.
             var isGenerated = path.Field == "volumeClaimTemplates" && IgnoredRootFields.Contains(fieldName);
-            var isForeignAddition = hasOtherManager && !isGenerated && !FieldValues.IsDefault(path.WithField(fieldName), liveValue);
+            var isForeignAddition = isOwnedByOthers && !isGenerated && !FieldValues.IsDefault(path.WithField(fieldName), liveValue);
             if (isAddedSelectorLabel || isForeignAddition)
             {
                 _differences.Add(new(path.WithField(fieldName), Git: null, liveValue));

@@ -140,9 +140,9 @@ public static class ObjectDrift
                 ? CreateAdmissionFact(target, difference)
                 : CreateClassifiedFact(target, rendered.Kind, difference, owners, isOutdated);
 
-        Func<FieldPath, bool>? isForeignAtomic = owners.HasOtherManagers ? owners.IsOwnedAsWholeByOthers : null;
+        Func<FieldPath, bool>? isOwnedAsWholeByOthers = owners.HasOtherManagers ? owners.IsOwnedAsWholeByOthers : null;
         return ObjectComparison
-            .Compare(gitJson, liveJson, isForeignAtomic)
+            .Compare(gitJson, liveJson, isOwnedAsWholeByOthers)
             .Where(difference => !IsDeferredAnnotation(difference, live))
             .Select(difference => new ClassifiedDifference(difference, CreateFact(difference)));
     }
@@ -191,9 +191,9 @@ public static class ObjectDrift
         // A removed field has no owner, even if a manager owns its parent or siblings.
         var actor = difference.Live is null ? null : owners.FindOtherManager(difference.Path);
         var isOwnedByOperator = difference.Live is not null && owners.IsOwned(difference.Path);
-        var isFromGit = actor is null && (isOutdated ?? isOwnedByOperator);
-        var classIfMutable = isFromGit ? DriftClass.Intent : DriftClass.Drift;
-        var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : classIfMutable;
+        var mayHaveChangedInGit = isOutdated ?? isOwnedByOperator;
+        var isPendingGitChange = actor is null && mayHaveChangedInGit;
+        var @class = Classify(kind, difference.Path, isPendingGitChange);
         var action = @class switch
         {
             DriftClass.Immutable => "not corrected: the field is immutable",
@@ -203,6 +203,16 @@ public static class ObjectDrift
         var gitText = ValueDisplay.Format(difference.Git, difference.Live);
         var liveText = ValueDisplay.Format(difference.Live, difference.Git);
         return new(target, path, @class, gitText, liveText, actor, Reverts: false, action);
+    }
+
+    private static DriftClass Classify(string kind, FieldPath path, bool isPendingGitChange)
+    {
+        if (IsImmutable(kind, path))
+        {
+            return DriftClass.Immutable;
+        }
+
+        return isPendingGitChange ? DriftClass.Intent : DriftClass.Drift;
     }
 
     internal static bool IsImmutable(string kind, FieldPath path) =>

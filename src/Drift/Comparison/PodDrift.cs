@@ -31,20 +31,20 @@ public sealed class PodDrift(
     private string Target => $"Pod/{_pod.Name()}";
 
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
-    private bool HasChangedSince(DateTimeOffset time)
+    private bool HasChangedSince(DateTimeOffset cutoff)
     {
         var operatorApplyEntries = (revision.Workload.Metadata.ManagedFields ?? []).Where(RestoredObject.IsOperatorApplyEntry);
-        return _pod.CreationTimestamp() >= time.UtcDateTime
-            || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
-            || operatorApplyEntries.Any(entry => entry.Time >= time.UtcDateTime);
+        return _pod.CreationTimestamp() >= cutoff.UtcDateTime
+            || FindImageEdits().Any(imageEdit => _owners.FindOtherManager(imageEdit.Path)?.Time >= cutoff)
+            || operatorApplyEntries.Any(entry => entry.Time >= cutoff.UtcDateTime);
     }
 
-    /// <param name="startedAt">Edits from before this time are only reported.</param>
+    /// <param name="restartCutoff">Edits from before this time are only reported.</param>
     /// <param name="mayRestart">False if a restart would delete data.</param>
-    public IEnumerable<DriftFact> FindDrift(DateTimeOffset startedAt, bool mayRestart = true)
+    public IEnumerable<DriftFact> FindDrift(DateTimeOffset restartCutoff, bool mayRestart = true)
     {
         var workloadKind = revision.Workload is V1StatefulSet ? V1StatefulSet.KubeKind : V1DaemonSet.KubeKind;
-        var shouldRestartForEdits = mayRestart && HasChangedSince(startedAt);
+        var shouldRestartForEdits = mayRestart && HasChangedSince(restartCutoff);
         return FindEdits(shouldRestartForEdits)
             .Concat(FindEditAwaitingTemplateRevert(mayRestart))
             .DistinctBy(fact => fact.Path)
@@ -67,15 +67,15 @@ public sealed class PodDrift(
 
     private IEnumerable<DriftFact> FindEdits(bool mayRestart)
     {
-        var imageEdits = FindEditedImages().Select(image => CreateFact(image, _owners.FindOtherManager(image.Path), mayRestart));
+        var imageEdits = FindImageEdits().Select(edit => CreateFact(edit, _owners.FindOtherManager(edit.Path), mayRestart));
         if (revision.IsCurrent || revision.Name is null)
         {
             return imageEdits;
         }
 
-        if (originalTemplate.Spec is { } sourceTemplate)
+        if (originalTemplate.Spec is { } originalSpec)
         {
-            var templateEdits = FindTemplateEdits(sourceTemplate).Select(difference => CreateFact(difference, actor: null, mayRestart));
+            var templateEdits = FindTemplateEdits(originalSpec).Select(difference => CreateFact(difference, actor: null, mayRestart));
             return imageEdits.Concat(templateEdits);
         }
 
@@ -151,7 +151,7 @@ public sealed class PodDrift(
     private static JsonObject ToJson(V1PodSpec spec) => ObjectDrift.ToJson(new V1Pod { Spec = spec });
 
     /// <summary>The pod's creator owns each container's name, and also an image that admission has replaced.</summary>
-    private IEnumerable<FieldDifference> FindEditedImages()
+    private IEnumerable<FieldDifference> FindImageEdits()
     {
         var containersWithTemplateImage = _pod.Spec.Containers.Join(
             revision.LiveTemplate.Spec.Containers,
@@ -185,13 +185,13 @@ public sealed class PodDrift(
             .ListForeignFields(expected, podJson)
             .Where(field => !IsDerivedField(field.Path) && ChangesBehavior(field.Path, field.Live))
             .Select(field => new FieldDifference(field.Path, Git: null, Live: "set"));
-        return ObjectComparison.Compare(expected, podJson).Concat(additions).Where(difference => !IsGeneratedByKubernetes(difference));
+        return ObjectComparison.Compare(expected, podJson).Concat(additions).Where(difference => !IsCausedByKubernetes(difference));
     }
 
     private static bool IsDerivedField(FieldPath path) => path.Segments.Any(segment => DerivedFields.Contains(segment.Name));
 
     /// <summary>Admission appends tolerations, and the DaemonSet controller also sets the affinity.</summary>
-    private bool IsGeneratedByKubernetes(FieldDifference difference)
+    private bool IsCausedByKubernetes(FieldDifference difference)
     {
         var specFieldName = difference.Path.Segments[1].Name;
         return specFieldName switch

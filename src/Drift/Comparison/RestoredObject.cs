@@ -57,16 +57,16 @@ public static class RestoredObject
 
         // The time of the operator's last write is unknown. With the time of the restore, older pods would count as outdated.
         var appliedAt = operatorEntry?.Time ?? DateTime.UnixEpoch;
-        var managers = entries.Where(entry => entry != backupToolEntry && entry != operatorEntry).ToList();
-        managers.Add(CreateEntry(ObjectLabels.FieldManager, "Apply", appliedAt, operatorFields, backupToolEntry));
+        var originalEntries = entries.Where(entry => entry != backupToolEntry && entry != operatorEntry).ToList();
+        originalEntries.Add(CreateEntry(ObjectLabels.FieldManager, "Apply", appliedAt, operatorFields, backupToolEntry));
         if (userFields.Count > 0)
         {
-            managers.Add(
+            originalEntries.Add(
                 CreateEntry(backupToolEntry.Manager, backupToolEntry.Operation, backupToolEntry.Time, userFields, backupToolEntry)
             );
         }
 
-        return managers;
+        return originalEntries;
     }
 
     private static V1ManagedFieldsEntry CreateEntry(
@@ -110,8 +110,8 @@ public static class RestoredObject
             return otherLabelWriter;
         }
 
-        var wroteBeforeOperator = otherLabelWriter is { Operation: "Update" } && FieldOwners.Owns(operatorEntry, OwnerLabelPath);
-        return wroteBeforeOperator ? otherLabelWriter : null;
+        var wasLabeledBeforeOperator = otherLabelWriter is { Operation: "Update" } && FieldOwners.Owns(operatorEntry, OwnerLabelPath);
+        return wasLabeledBeforeOperator ? otherLabelWriter : null;
     }
 
     /// <summary>Pods and PVCs get the owner label from the controllers that create them.</summary>

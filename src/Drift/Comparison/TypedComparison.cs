@@ -60,7 +60,7 @@ internal static class TypedComparison
             (IntOrString gitValue, IntOrString liveValue) => gitValue.Value == liveValue.Value,
             (ResourceQuantity gitQuantity, ResourceQuantity liveQuantity) => gitQuantity.ToString() == liveQuantity.ToString(),
             (byte[] gitBytes, byte[] liveBytes) => gitBytes.AsSpan().SequenceEqual(liveBytes),
-            (IDictionary gitMap, IDictionary liveMap) => HasAllEntries(fieldName, gitMap, liveMap),
+            (IDictionary gitMap, IDictionary liveMap) => IsSameMap(fieldName, gitMap, liveMap),
             (IList gitItems, IList liveItems) => HasSameItems(fieldName, gitItems, liveItems),
             _ => IsSameKubernetesModel(git, live),
         };
@@ -70,9 +70,11 @@ internal static class TypedComparison
         && git.GetType().Namespace == typeof(V1Pod).Namespace
         && Array.TrueForAll(GetProperties(git.GetType()), property => HasSameProperty(property, git, live));
 
-    private static bool HasAllEntries(string field, IDictionary git, IDictionary live)
+    private static bool IsSameMap(string field, IDictionary git, IDictionary live)
     {
-        if (git.Count != live.Count && ObjectComparison.IsSelector(JsonNamingPolicy.CamelCase.ConvertName(field)))
+        var isSelectorOfDifferentSize =
+            git.Count != live.Count && ObjectComparison.IsSelector(JsonNamingPolicy.CamelCase.ConvertName(field));
+        if (isSelectorOfDifferentSize)
         {
             return false;
         }

@@ -18,12 +18,12 @@ public static class ValueDisplay
 
         if (value is JsonArray items && other is JsonArray otherItems)
         {
-            // Lists that differ only in their order have no distinct items.
-            var distinctItemsText = SerializeDistinctItems(items, otherItems);
-            var otherDistinctItemsText = SerializeDistinctItems(otherItems, items);
-            if (distinctItemsText != otherDistinctItemsText)
+            // Lists that differ only in their order share all items.
+            var unsharedItemsText = SerializeUnsharedItems(items, otherItems);
+            var otherUnsharedItemsText = SerializeUnsharedItems(otherItems, items);
+            if (unsharedItemsText != otherUnsharedItemsText)
             {
-                return TruncateAroundFirstDifference(distinctItemsText, otherDistinctItemsText);
+                return TruncateAroundFirstDifference(unsharedItemsText, otherUnsharedItemsText);
             }
         }
 
@@ -38,7 +38,7 @@ public static class ValueDisplay
         return excerpt.Length <= DriftFact.MaxValueLength ? excerpt : excerpt[..DriftFact.MaxValueLength] + "…";
     }
 
-    private static string SerializeDistinctItems(JsonArray items, JsonArray otherItems)
+    private static string SerializeUnsharedItems(JsonArray items, JsonArray otherItems)
     {
         var itemTexts = new List<string>();
         foreach (var item in items)

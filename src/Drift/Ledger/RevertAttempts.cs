@@ -81,9 +81,9 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <param name="maxRevertCount">The highest number of recent reverts among the fields that currently differ.</param>
     private void StartBackoffIfConflicting(string target, int maxRevertCount)
     {
-        var isNew = _conflicts.FindLastFailure(target) is null && maxRevertCount >= options.ConflictLimit;
-        var isRecurring = _retriedTargets.Contains(target) && maxRevertCount > 0;
-        if (isNew || isRecurring)
+        var isNewConflict = _conflicts.FindLastFailure(target) is null && maxRevertCount >= options.ConflictLimit;
+        var isRecurringConflict = _retriedTargets.Contains(target) && maxRevertCount > 0;
+        if (isNewConflict || isRecurringConflict)
         {
             _conflicts.RecordFailure(target, maxRevertCount);
             _retriedTargets.Remove(target);

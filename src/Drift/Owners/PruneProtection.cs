@@ -43,7 +43,7 @@ public static class PruneProtection
     /// </summary>
     public static Dictionary<string, string> BuildAnnotationUpdates(IDictionary<string, string>? annotations)
     {
-        var missingAnnotations = new Dictionary<string, string>();
+        var annotationUpdates = new Dictionary<string, string>();
         foreach (var (key, requiredOptions) in RequiredOptionsByAnnotation)
         {
             var optionsText = annotations is not null && annotations.TryGetValue(key, out var annotationValue) ? annotationValue : "";
@@ -51,11 +51,11 @@ public static class PruneProtection
             var missingOptions = requiredOptions.ExceptBy(currentOptions.Select(GetOptionName), GetOptionName).ToArray();
             if (missingOptions.Length > 0)
             {
-                missingAnnotations[key] = string.Join(',', currentOptions.Concat(missingOptions));
+                annotationUpdates[key] = string.Join(',', currentOptions.Concat(missingOptions));
             }
         }
 
-        return missingAnnotations;
+        return annotationUpdates;
     }
 
     private static string GetOptionName(string option) => option.Split('=')[0];

@@ -73,8 +73,9 @@ public static partial class RepositoryUrl
             return url;
         }
 
-        var isUserOrganization = uri.UserInfo.Length > 0 && uri.AbsolutePath.StartsWith($"/{uri.UserInfo}/", StringComparison.Ordinal);
-        return isUserOrganization ? url.Replace($"{uri.UserInfo}@", "", StringComparison.Ordinal) : url;
+        var isUsernameTheOrganization =
+            uri.UserInfo.Length > 0 && uri.AbsolutePath.StartsWith($"/{uri.UserInfo}/", StringComparison.Ordinal);
+        return isUsernameTheOrganization ? url.Replace($"{uri.UserInfo}@", "", StringComparison.Ordinal) : url;
     }
 
     /// <summary>

@@ -43,11 +43,11 @@ internal static class SyncErrors
                 + $"signed with a key from {options.KeysFile ?? options.OpenPgpKeysFile}. If ref is a tag, you can sign the tag instead."
         );
 
-    private static string FormatMessage(string failure, SyncErrorKind kind, string reason, RepositoryOptions options, string reference)
+    private static string FormatMessage(string failure, SyncErrorKind kind, string reason, RepositoryOptions options, string refOrCommit)
     {
         var cause = reason.Length == 0 ? "" : $" ({reason.TrimEnd('.')})";
         var timeoutReason = reason.Length == 0 ? "the operation timed out" : reason;
-        var refKind = RefSelector.IsCommit(reference) ? "commit" : "branch or tag";
+        var refKind = RefSelector.IsCommit(refOrCommit) ? "commit" : "branch or tag";
         return kind switch
         {
             SyncErrorKind.Unreachable =>
@@ -72,7 +72,7 @@ internal static class SyncErrors
                     + "The path in an SSH URL is treated as absolute. To use the remote user's home directory, start the path with ~/.",
             SyncErrorKind.NotFound => $"{failure}: repository not found{cause}. "
                 + "Check that the URL is correct and that the credentials have access to the repository.",
-            SyncErrorKind.RefMissing => $"{failure}: {refKind} '{reference}' does not exist. "
+            SyncErrorKind.RefMissing => $"{failure}: {refKind} '{refOrCommit}' does not exist. "
                 + "No changes are applied. Push the missing ref, or correct the ref setting.",
             SyncErrorKind.Refused =>
                 $"{failure}: the server rejected the request{cause}. If the server redirects to another host, configure the final URL. "
@@ -88,7 +88,7 @@ internal static class SyncErrors
             SyncErrorKind.OtherCluster =>
                 $"{failure}: the branch is in use by another shard or by an operator in another Kubernetes cluster{cause}. Configure a "
                     + "separate statusBranch for each operator. If the other Kubernetes cluster no longer exists, delete the branch: "
-                    + $"git push {options.Url} --delete {reference}",
+                    + $"git push {options.Url} --delete {refOrCommit}",
             SyncErrorKind.Contended =>
                 $"{failure}: another client keeps pushing to the branch{cause}. The operator retries at the next sync. "
                     + "Check that no other operator has the same operator ID.",

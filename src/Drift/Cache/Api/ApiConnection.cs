@@ -10,7 +10,7 @@ public sealed class ApiConnection : IDisposable
 {
     private const int StreamWindowBytes = 4 * 1024 * 1024;
 
-    private static readonly TimeSpan MinPingDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinDelayOrTimeout = TimeSpan.FromSeconds(1);
 
     private ApiConnection(Kubernetes client, string? serverName, ApiLiveness liveness) =>
         (Client, Liveness, Reader) = (client, liveness, new(client, serverName, liveness));
@@ -43,9 +43,9 @@ public sealed class ApiConnection : IDisposable
     )
     {
         var liveness = new ApiLiveness(time);
-        var limitHandler = new BoundedCalls(time, liveness);
-        var client = new Kubernetes(configuration, [.. handlers, limitHandler, .. innerHandlers]);
-        var innermostHandler = innerHandlers.LastOrDefault() ?? limitHandler;
+        var timeAndSizeLimiter = new BoundedCalls(time, liveness);
+        var client = new Kubernetes(configuration, [.. handlers, timeAndSizeLimiter, .. innerHandlers]);
+        var innermostHandler = innerHandlers.LastOrDefault() ?? timeAndSizeLimiter;
         if (innermostHandler.InnerHandler is SocketsHttpHandler socketsHandler)
         {
             ConfigureSocketsHandler(socketsHandler, configuration, maxAge);
@@ -60,9 +60,9 @@ public sealed class ApiConnection : IDisposable
         // on a dead connection are therefore closed before the cache becomes stale.
         var pingDelay = maxAge / 3;
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
-        handler.KeepAlivePingDelay = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
+        handler.KeepAlivePingDelay = pingDelay > MinDelayOrTimeout ? pingDelay : MinDelayOrTimeout;
         handler.KeepAlivePingTimeout = handler.KeepAlivePingDelay;
-        handler.ConnectTimeout = maxAge > MinPingDelay ? maxAge : MinPingDelay;
+        handler.ConnectTimeout = maxAge > MinDelayOrTimeout ? maxAge : MinDelayOrTimeout;
 
         // Like kubectl, ignore the system's CAs if the client configuration has its own.
         if (configuration is { SkipTlsVerify: false, SslCaCerts: { Count: > 0 } caCertificates })

@@ -109,13 +109,12 @@ public sealed class JoinedSource<T> : IObjectSource
             // The metadata watch does not have the object, but the full watch might. If the full watch's copy is newer than the metadata
             // watch's resource version, the object was just created. Otherwise, the object was deleted.
             _bodyReader.Forget(key);
-            var wasJustCreated = ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, metadataSnapshot.Version);
+            var wasJustCreated = IsNewerThan(fullObject, metadataSnapshot.Version);
             return wasJustCreated ? fullObject : null;
         }
 
         var isOwned = metadataOnlyObject.GetLabel(ObjectLabels.Owner) == _ownerLabel;
-        var prefersFullObject =
-            isOwned || ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, metadataOnlyObject.Metadata.ResourceVersion);
+        var prefersFullObject = isOwned || IsNewerThan(fullObject, metadataOnlyObject.Metadata.ResourceVersion);
         if (prefersFullObject && fullObject is not null)
         {
             _bodyReader.Forget(key);
@@ -137,6 +136,9 @@ public sealed class JoinedSource<T> : IObjectSource
         _bodyReader.Forget(key);
         return metadataOnlyObject;
     }
+
+    private static bool IsNewerThan(T? cachedObject, string? version) =>
+        ObjectVersion.IsNewer(cachedObject?.Metadata.ResourceVersion, version);
 
     private bool NeedsIndividualFetch(V1ObjectMeta metadata)
     {

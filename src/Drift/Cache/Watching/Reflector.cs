@@ -68,11 +68,7 @@ public sealed partial class Reflector<T>(
         {
             _hasReceivedEvent = false;
 
-            // List again after a long outage. A resumed watch would replay the missed changes without signaling when it has caught up.
-            if (_freshness.Current.Age >= maxAge)
-            {
-                _resumeVersion = null;
-            }
+            RequireListIfStale();
 
             try
             {
@@ -115,9 +111,7 @@ public sealed partial class Reflector<T>(
             }
             catch (Exception exception) when (ApiErrors.IsExpired(exception))
             {
-                LogExpired(collection, _resumeVersion);
-                _freshness.RecordClosed("the watch expired");
-                _resumeVersion = null;
+                RecordExpiryAndRequireList();
                 await BackOffAsync(failureCount, cancellationToken);
                 failureCount++;
             }
@@ -131,6 +125,22 @@ public sealed partial class Reflector<T>(
     }
 
     private bool NeedsList => _resumeVersion is null;
+
+    private void RequireListIfStale()
+    {
+        // List again after a long outage. A resumed watch would replay the missed changes without signaling when it has caught up.
+        if (_freshness.Current.Age >= maxAge)
+        {
+            _resumeVersion = null;
+        }
+    }
+
+    private void RecordExpiryAndRequireList()
+    {
+        LogExpired(collection, _resumeVersion);
+        _freshness.RecordClosed("the watch expired");
+        _resumeVersion = null;
+    }
 
     /// <summary>
     /// A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an empty list,
@@ -168,10 +178,11 @@ public sealed partial class Reflector<T>(
     private void MarkKindMissing()
     {
         // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
-        var wasMissing = !_isKindServed;
+        var wasAlreadyMissing = !_isKindServed;
         // Set the flag before the collection is marked as synced, because waiting tasks read the flag as soon as they resume.
         _isKindServed = false;
-        if (wasMissing || _snapshot.Objects.IsEmpty)
+        var mayDiscardObjects = wasAlreadyMissing || _snapshot.Objects.IsEmpty;
+        if (mayDiscardObjects)
         {
             ReplaceSnapshot(new(ImmutableDictionary<ObjectKey, T>.Empty, Version: null));
         }

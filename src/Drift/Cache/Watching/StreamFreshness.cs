@@ -71,7 +71,14 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 
     private TimeSpan ComputeAge()
     {
-        var idleTime = time.GetElapsedTime(_lastResponseAt);
-        return _isOpen && _hasPings ? TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks)) : idleTime;
+        var watchIdleTime = time.GetElapsedTime(_lastResponseAt);
+        var isVerifiedByPings = _isOpen && _hasPings;
+        if (!isVerifiedByPings)
+        {
+            return watchIdleTime;
+        }
+
+        var serverIdleTime = liveness.TimeSinceResponse;
+        return serverIdleTime < watchIdleTime ? serverIdleTime : watchIdleTime;
     }
 }

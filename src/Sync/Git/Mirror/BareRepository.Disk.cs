@@ -41,10 +41,10 @@ internal sealed partial class BareRepository
     /// </summary>
     private bool CanClearingFreeEnoughSpace =>
         _options.Share!.Disk.LongTermAvailableBytes <= _availableBytesAtLastShortage
-        && EstimateDispensableBytes() > _availableBytesAtLastShortage / 4;
+        && EstimateBytesFreedByClearing() > _availableBytesAtLastShortage / 4;
 
     /// <summary>Excludes the history of the configured ref, because it would be fetched again after the mirror is cleared.</summary>
-    private long EstimateDispensableBytes()
+    private long EstimateBytesFreedByClearing()
     {
         if (_trackedFetch.IsShallow)
         {

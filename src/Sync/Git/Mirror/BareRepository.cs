@@ -109,19 +109,23 @@ internal sealed partial class BareRepository : IDisposable
     /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
     public async Task<T> RunWithRebuildOnCorruptionAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
-        var corruption = _corruption;
-        if (corruption is null || !_rebuildBackoff.IsOver)
+        if (_corruption is { } knownCorruption && MayRebuild)
         {
-            try
-            {
-                return await work();
-            }
-            catch (CorruptMirrorException exception) when (_rebuildBackoff.IsOver)
-            {
-                corruption = exception;
-            }
+            return await RebuildAndRunAsync(knownCorruption, work, cancellationToken);
         }
 
+        try
+        {
+            return await work();
+        }
+        catch (CorruptMirrorException exception) when (MayRebuild)
+        {
+            return await RebuildAndRunAsync(exception, work, cancellationToken);
+        }
+    }
+
+    private async Task<T> RebuildAndRunAsync<T>(CorruptMirrorException corruption, Func<Task<T>> work, CancellationToken cancellationToken)
+    {
         WasJustRebuilt = await TryRebuildAsync(corruption, cancellationToken);
         try
         {
@@ -147,7 +151,7 @@ internal sealed partial class BareRepository : IDisposable
         {
             var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
             hasSucceeded = reply.Error is null;
-            var isCorruptionSuspected = !hasSucceeded && reply.MayBeCorruption && !isMirrorEmpty;
+            var isCorruptionSuspected = reply is { Error: not null, MayBeCorruption: true } && !isMirrorEmpty;
             if (isCorruptionSuspected && _rebuildBackoff.IsOver)
             {
                 throw new CorruptMirrorException(reply.Message);
@@ -224,7 +228,7 @@ internal sealed partial class BareRepository : IDisposable
     /// <returns>True if the mirror was replaced.</returns>
     private async Task<bool> TryRebuildAsync(CorruptMirrorException corruption, CancellationToken cancellationToken)
     {
-        var isLocalCorruption = _corruption is not null;
+        var wasDetectedByLocalRead = _corruption is not null;
         var newFolder = _directory + ".new";
         var reply = await CloneAsync(newFolder, cancellationToken);
 
@@ -238,7 +242,7 @@ internal sealed partial class BareRepository : IDisposable
             return true;
         }
 
-        if (!isLocalCorruption)
+        if (!wasDetectedByLocalRead)
         {
             // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
             // that retry reports the error.

@@ -214,25 +214,35 @@ public sealed partial class GitMirror : IDisposable
             return new PollResult.Unchanged(commit.Sha);
         }
 
-        var isForcePush = previousRevision is not null && IsForcePush(repository, previousRevision, commit, remoteRef);
-        if (isForcePush && !Options.AllowRewrite && !ConfirmsForcePush(commit, previousRevision!))
+        var isForcePush = false;
+        if (previousRevision is not null)
         {
-            return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, previousRevision!, commit.Sha));
+            var previousCommit = FindAcceptedCommitOrThrowIfCorrupt(repository, previousRevision);
+            isForcePush = IsForcePush(repository, previousCommit, commit, remoteRef);
+            if (isForcePush && !IsForcePushAllowed(commit, previousRevision))
+            {
+                return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, previousRevision, commit.Sha));
+            }
         }
 
         UpdateAcceptedRef(repository, commit);
         return new PollResult.Advanced(previousRevision, commit.Sha, isForcePush);
     }
 
-    private static bool IsForcePush(Repository repository, string previousRevision, Commit newTip, string remoteRef)
+    private static Commit? FindAcceptedCommitOrThrowIfCorrupt(Repository repository, string revision)
     {
-        var previousCommit = repository.Lookup<Commit>(previousRevision);
-        var isAcceptedRefDangling = previousCommit is null && repository.Refs[AcceptedRef]?.TargetIdentifier == previousRevision;
+        var commit = repository.Lookup<Commit>(revision);
+        var isAcceptedRefDangling = commit is null && repository.Refs[AcceptedRef]?.TargetIdentifier == revision;
         if (isAcceptedRefDangling)
         {
-            throw CreateMissingRevisionError(repository, previousRevision);
+            throw CreateMissingRevisionError(repository, revision);
         }
 
+        return commit;
+    }
+
+    private static bool IsForcePush(Repository repository, Commit? previousCommit, Commit newTip, string remoteRef)
+    {
         // Check only branches for force pushes, because a tag or commit ID selects one exact revision.
         var isBranch = remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal);
         if (!isBranch)
@@ -244,6 +254,9 @@ public sealed partial class GitMirror : IDisposable
         // have been force-pushed.
         return previousCommit is null || repository.ObjectDatabase.FindMergeBase(previousCommit, newTip)?.Id != previousCommit.Id;
     }
+
+    private bool IsForcePushAllowed(Commit tip, string previousRevision) =>
+        Options.AllowRewrite || ConfirmsForcePush(tip, previousRevision);
 
     private static bool ConfirmsForcePush(Commit tip, string previousRevision)
     {

@@ -161,9 +161,13 @@ internal sealed class LastChanges(int maxCommits)
 
         private void EnqueueCommit(Commit commit, List<ManifestFiles> manifests, long priority)
         {
-            if (!_pendingManifestsByCommit.TryAdd(commit.Sha, manifests))
+            if (_pendingManifestsByCommit.TryGetValue(commit.Sha, out var pendingManifests))
             {
-                _pendingManifestsByCommit[commit.Sha].AddRange(manifests);
+                pendingManifests.AddRange(manifests);
+            }
+            else
+            {
+                _pendingManifestsByCommit.Add(commit.Sha, manifests);
             }
 
             _commitQueue.Enqueue(commit, priority);

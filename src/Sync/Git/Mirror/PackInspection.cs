@@ -37,7 +37,7 @@ internal sealed class PackInspection
                 if (FindOversizedObjectError(directory, indexFile) is { } sizeError)
                 {
                     removalReason = sizeError;
-                    RemovePack(directory, indexFile);
+                    RemovePackAndDanglingRefs(directory, indexFile);
                 }
             }
         }
@@ -88,7 +88,7 @@ internal sealed class PackInspection
     }
 
     /// <summary>Removes a pack and any refs that pointed to its objects.</summary>
-    private static void RemovePack(string directory, string indexFile)
+    private static void RemovePackAndDanglingRefs(string directory, string indexFile)
     {
         File.Delete(indexFile);
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(indexFile)!, $"{Path.GetFileNameWithoutExtension(indexFile)}.*"))

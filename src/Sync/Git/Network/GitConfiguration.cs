@@ -29,7 +29,7 @@ internal static class GitConfiguration
     /// the size of the fetch. Git does not follow redirects. <see cref="HttpListing"/> resolves redirects beforehand and allows only
     /// redirects to the same host.
     /// </summary>
-    private const string Remote = """
+    private const string NetworkSettings = """
         [fetch]
         	unpackLimit = 1
         [protocol]
@@ -44,7 +44,7 @@ internal static class GitConfiguration
     /// <param name="proxy">The proxy, or null for a direct connection.</param>
     public static string Render(RepositoryOptions options, string? authorizationHeader, Uri? proxy)
     {
-        var configuration = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
+        var configuration = new StringBuilder(Local).Append(NetworkSettings).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
         if (FindCaFile(options) is { } caFile)
         {
             // The path must be absolute, because Git runs in the repository's folder.

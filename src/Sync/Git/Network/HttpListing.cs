@@ -160,10 +160,12 @@ internal sealed class HttpListing : IDisposable
             return firstLine;
         }
 
-        // Skip the flush packet that ends the header.
-        await lines.ReadAsync(cancellationToken);
+        await SkipFlushPacketAsync(lines, cancellationToken);
         return await lines.ReadAsync(cancellationToken);
     }
+
+    private static async Task SkipFlushPacketAsync(PacketLines lines, CancellationToken cancellationToken) =>
+        await lines.ReadAsync(cancellationToken);
 
     private static async Task<bool> AdvertisesSha256Async(PacketLines capabilities, CancellationToken cancellationToken)
     {

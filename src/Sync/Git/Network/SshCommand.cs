@@ -31,7 +31,7 @@ internal static partial class SshCommand
         var port = url.IsDefaultPort || url.Port < 0 ? "22" : $"{url.Port}";
         var destination = $"{url.UserInfo}@{url.Host}";
         // The remote shell parses these two arguments as one command line.
-        string[] remoteCommand = ["%S", $"'{RemoteAddress.Escape(GetPath(options.Url))}'"];
+        string[] remoteCommand = ["%S", $"'{RemoteAddress.Escape(GetRemoteRepositoryPath(options.Url))}'"];
         return ["ssh", "-F", "/dev/null", "-i", options.SshKeyFile!, .. settingFlags, "-p", port, destination, .. remoteCommand];
     }
 
@@ -39,7 +39,7 @@ internal static partial class SshCommand
     /// Returns the URL's path without decoding it, because Azure DevOps decodes <c>%20</c> on the server. Removes the leading slash from a
     /// path that starts with <c>/~</c>.
     /// </summary>
-    private static string GetPath(string url)
+    private static string GetRemoteRepositoryPath(string url)
     {
         var path = url[url.IndexOf('/', "ssh://".Length)..];
         return path.StartsWith("/~", StringComparison.Ordinal) ? path[1..] : path;

@@ -45,7 +45,7 @@ internal sealed record GitSignature(string Text, string Payload)
     public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;
-        var signatureStart = Math.Max(FindHeaderIndex(message, SshHeader), FindHeaderIndex(message, OpenPgpHeader));
+        var signatureStart = Math.Max(FindSignatureStart(message, SshHeader), FindSignatureStart(message, OpenPgpHeader));
         if (signatureStart < 0 || tag.Tagger is null)
         {
             return null;
@@ -61,14 +61,14 @@ internal sealed record GitSignature(string Text, string Payload)
         return new(message[signatureStart..], payload);
     }
 
-    private static int FindHeaderIndex(string message, string header)
+    private static int FindSignatureStart(string message, string header)
     {
         if (message.StartsWith(header, StringComparison.Ordinal))
         {
             return 0;
         }
 
-        var lineBreak = message.LastIndexOf("\n" + header, StringComparison.Ordinal);
-        return lineBreak < 0 ? -1 : lineBreak + 1;
+        var lineBreakIndex = message.LastIndexOf("\n" + header, StringComparison.Ordinal);
+        return lineBreakIndex < 0 ? -1 : lineBreakIndex + 1;
     }
 }

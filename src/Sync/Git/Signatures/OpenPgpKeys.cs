@@ -79,18 +79,22 @@ internal sealed class OpenPgpKeys
 
         var signingKey = keyRing.GetPublicKey(signature.KeyId);
         var primaryKey = keyRing.GetPublicKey();
-        var keyError = FindPrimaryKeyError(primaryKey);
-        if (keyError is null && !signingKey.IsMasterKey)
-        {
-            keyError = FindSubkeyError(signingKey, primaryKey);
-        }
-
-        if (keyError is not null)
+        if (FindSigningKeyError(signingKey, primaryKey) is { } keyError)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} {keyError}";
         }
 
         return FindVerificationError(signature, signingKey, payload);
+    }
+
+    private string? FindSigningKeyError(PgpPublicKey signingKey, PgpPublicKey primaryKey)
+    {
+        if (FindPrimaryKeyError(primaryKey) is { } primaryKeyError)
+        {
+            return primaryKeyError;
+        }
+
+        return signingKey.IsMasterKey ? null : FindSubkeyError(signingKey, primaryKey);
     }
 
     private string? FindVerificationError(PgpSignature signature, PgpPublicKey key, string payload)

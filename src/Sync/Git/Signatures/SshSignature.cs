@@ -10,8 +10,8 @@ internal sealed class SshSignature(string signatureFile, string payload)
     public async Task<bool> IsTrustedAsync(string keysFile, CancellationToken cancellationToken)
     {
         // The verify command requires a principal, so first look up the principals that match the signature's key.
-        var principals = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
-        foreach (var principal in principals.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        var principalLookup = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
+        foreach (var principal in principalLookup.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             string[] arguments = ["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", principal];
             var keygenResult = await RunKeygenAsync(arguments, cancellationToken);

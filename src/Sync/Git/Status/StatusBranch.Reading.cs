@@ -65,23 +65,23 @@ public sealed partial class StatusBranch
             return false;
         }
 
-        var tip = repository.Refs[FetchedRef]?.TargetIdentifier;
+        var tipId = repository.Refs[FetchedRef]?.TargetIdentifier;
         if (_repository.WasJustRebuilt)
         {
-            _unusableTip = tip;
+            _unusableTip = tipId;
         }
 
-        return tip is not null && tip == _unusableTip;
+        return tipId is not null && tipId == _unusableTip;
     }
 
     private static Commit? FindTip(Repository repository)
     {
-        if (repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip)
+        if (repository.Refs[FetchedRef]?.TargetIdentifier is not { } tipId)
         {
             return null;
         }
 
-        return repository.Lookup<Commit>(tip)
-            ?? throw new CorruptMirrorException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
+        return repository.Lookup<Commit>(tipId)
+            ?? throw new CorruptMirrorException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tipId} is missing.");
     }
 }

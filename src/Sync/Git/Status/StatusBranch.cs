@@ -239,7 +239,7 @@ public sealed partial class StatusBranch : IDisposable
         }
 
         _tipConfirmedAt = null;
-        return (bytesBefore, 0);
+        return (Before: bytesBefore, After: 0);
     }
 
     public void Dispose() => _repository.Dispose();
@@ -310,10 +310,11 @@ public sealed partial class StatusBranch : IDisposable
     private Draft BuildOnTip(Repository repository, StatusCommit status)
     {
         var tip = FindTip(repository);
-        var tipStatus = _lastWrittenStatus?.Tip == tip?.Sha ? _lastWrittenStatus?.Status : null;
+        var isTipLastWrite = _lastWrittenStatus?.Tip == tip?.Sha;
+        var tipStatus = isTipLastWrite ? _lastWrittenStatus?.Status : null;
         if (tipStatus is not null && status.HasSameFiles(tipStatus))
         {
-            return new(tip!.Sha, Commit: null);
+            return new(tip?.Sha, Commit: null);
         }
 
         if (StatusCommitBuilder.FindOtherClusterId(repository, tip, status) is { } otherClusterId)

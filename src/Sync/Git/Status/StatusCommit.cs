@@ -67,7 +67,8 @@ public sealed record StatusCommit
         }
 
         return Files.Count == other.Files.Count
-            && Files.Zip(other.Files).All(files => files.First.Key == files.Second.Key && files.First.Value == files.Second.Value);
+            && Files.Keys.SequenceEqual(other.Files.Keys)
+            && Files.Values.SequenceEqual(other.Files.Values);
     }
 
     internal void ThrowIfInvalid()

@@ -80,11 +80,7 @@ internal static class StatusCommitBuilder
     private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? tipStatus)
     {
         var definition = tip is null ? new TreeDefinition() : TreeDefinition.From(tip.Tree);
-        var tipFiles = ImmutableSortedDictionary<string, string>.Empty;
-        if (tipStatus is not null && tipStatus.OwnedFolders.SequenceEqual(status.OwnedFolders))
-        {
-            tipFiles = tipStatus.Files;
-        }
+        var tipFiles = GetReusableTipFiles(status, tipStatus);
 
         foreach (var stalePath in FindPathsToRemove(status, tipFiles))
         {
@@ -106,6 +102,11 @@ internal static class StatusCommitBuilder
 
         return repository.ObjectDatabase.CreateTree(definition);
     }
+
+    private static ImmutableSortedDictionary<string, string> GetReusableTipFiles(StatusCommit status, StatusCommit? tipStatus) =>
+        tipStatus is not null && tipStatus.OwnedFolders.SequenceEqual(status.OwnedFolders)
+            ? tipStatus.Files
+            : ImmutableSortedDictionary<string, string>.Empty;
 
     private static ObjectId WriteBlob(Repository repository, string content) =>
         repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content));
