@@ -91,18 +91,18 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         LoadIgnoreFile(root, "");
-        for (var slash = path.IndexOf('/', 1); slash >= 0; slash = path.IndexOf('/', slash + 1))
+        for (var slashIndex = path.IndexOf('/', 1); slashIndex >= 0; slashIndex = path.IndexOf('/', slashIndex + 1))
         {
-            if (root.Find(path[..slash]) is { } folder)
+            if (root.Find(path[..slashIndex]) is { } folder)
             {
-                LoadIgnoreFile(folder, path[..slash]);
+                LoadIgnoreFile(folder, path[..slashIndex]);
             }
         }
     }
 
-    private void LoadIgnoreFile(SourceEntry parent, string folder)
+    private void LoadIgnoreFile(SourceEntry folder, string folderPath)
     {
-        if (parent.FindChild(IgnoreFiles.FileName) is not { Kind: SourceEntryKind.File, Size: { } size } file)
+        if (folder.FindChild(IgnoreFiles.FileName) is not { Kind: SourceEntryKind.File, Size: { } size } file)
         {
             return;
         }
@@ -110,7 +110,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         if (size > IgnoreFiles.MaxBytes)
         {
             RefuseEntry(
-                JoinPath(folder, file.Name),
+                JoinPath(folderPath, file.Name),
                 RepositoryLimits.FileTooLargeRule,
                 $"the file is too large ({size} bytes). The limit is {IgnoreFiles.MaxBytes} bytes"
             );
@@ -118,7 +118,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         chargeBytes?.Invoke(size);
-        _ignoreFiles.AddPatterns(folder, file.Read().Content);
+        _ignoreFiles.AddPatterns(folderPath, file.Read().Content);
     }
 
     private void ReadFolder(SourceEntry folder, string path, int depth)
@@ -270,7 +270,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
                 return true;
             }
 
-            return size <= limits.MaxFileBytes && KeepsJson(text);
+            var isWithinSizeLimit = size <= limits.MaxFileBytes;
+            return isWithinSizeLimit && KeepsJson(text);
         }
 
         var message = $"skipped this JSON file because it is too large to check for manifests ({size} bytes). Add it to .gitopsignore";

@@ -84,8 +84,10 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
 
         const long EndOfYear9999 = 253_402_300_800;
         var isExhausted = ReadRateLimitHeader(response, "remaining") == 0;
-        var resetTime = isExhausted ? ReadRateLimitHeader(response, "reset") : null;
-        return resetTime is > 0 and < EndOfYear9999 ? DateTimeOffset.FromUnixTimeSeconds(resetTime.Value) - time.GetUtcNow() : null;
+        var resetUnixSeconds = isExhausted ? ReadRateLimitHeader(response, "reset") : null;
+        return resetUnixSeconds is > 0 and < EndOfYear9999
+            ? DateTimeOffset.FromUnixTimeSeconds(resetUnixSeconds.Value) - time.GetUtcNow()
+            : null;
     }
 
     private long? ReadRateLimitHeader(HttpResponseMessage response, string nameSuffix)

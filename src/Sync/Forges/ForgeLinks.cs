@@ -19,12 +19,12 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
 
         var path = url.AbsolutePath.Trim('/');
         path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
-        if (ForgeFactory.Kinds.FirstOrDefault(forge => forge.PublicHosts.Contains(url.Host)) is { } publicKind)
+        if (ForgeFactory.Kinds.FirstOrDefault(forgeKind => forgeKind.PublicHosts.Contains(url.Host)) is { } publicKind)
         {
             return new($"https://{url.Host}/{path}", publicKind.Pages);
         }
 
-        var configuredKind = ForgeFactory.Kinds.FirstOrDefault(forge => forge.Name == kind);
+        var configuredKind = ForgeFactory.Kinds.FirstOrDefault(forgeKind => forgeKind.Name == kind);
         var isWebUrl = url.Scheme is "https" or "http";
         return isWebUrl && configuredKind is not null ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages) : null;
     }

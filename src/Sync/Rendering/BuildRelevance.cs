@@ -36,7 +36,9 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     private bool IsRelevant(FileSummary summary) =>
         summary.MentionsOwnKind
         || summary.MayContainDelivery
-        || summary.DataNames.Any(name => VariableSourceNames.Any(sourceName => sourceName.Contains(name, StringComparison.Ordinal)));
+        || summary.ConfigMapOrSecretNames.Any(name =>
+            VariableSourceNames.Any(sourceName => sourceName.Contains(name, StringComparison.Ordinal))
+        );
 
     private FileSummary Summarize(string file)
     {
@@ -47,16 +49,17 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
         var text = tree.ReadText(file);
         var isDamaged = !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0;
-        string[] dataNames = DefinesDataPattern().IsMatch(text)
+        string[] configMapOrSecretNames = DefinesDataPattern().IsMatch(text)
             ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
             : [];
-        _summariesByFile[file] = new(
+        summary = new(
             tree.Filter.MentionsOwnKind(text),
             DeliveryManifests.MayContain(text, tree.Filter),
             isDamaged,
-            dataNames
+            configMapOrSecretNames
         );
-        return _summariesByFile[file];
+        _summariesByFile[file] = summary;
+        return summary;
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]
@@ -69,8 +72,8 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     /// True if the file is not empty but contains no Kubernetes manifest. An example is a Git LFS pointer, which may stand in for a file
     /// with manifests for this operator.
     /// </param>
-    /// <param name="DataNames">
+    /// <param name="ConfigMapOrSecretNames">
     /// The values of all <c>name</c> fields in the file. The array is empty unless the file may define ConfigMaps or Secrets.
     /// </param>
-    private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] DataNames);
+    private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] ConfigMapOrSecretNames);
 }

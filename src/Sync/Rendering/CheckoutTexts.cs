@@ -39,12 +39,14 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
             return;
         }
 
+        bool IsChangedAndEmpty() => changedPaths.Contains(path) && !entry.Entries.Any();
+
         switch (entry.Kind)
         {
             case SourceEntryKind.File:
                 AddFile(path, entry);
                 break;
-            case SourceEntryKind.Folder when !changedPaths.Contains(path) || entry.Entries.Any():
+            case SourceEntryKind.Folder when !IsChangedAndEmpty():
                 entry.Entries.ToList().ForEach(child => CollectTexts(TreePath.GetChild(path, child.Name), child));
                 break;
             case SourceEntryKind.SymbolicLink when tree.Resolve("", path, []) is (PathKind.File or PathKind.Folder, var target):
@@ -62,7 +64,8 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
     {
         var isConfiguration = ConfigurationExtensions.Contains(Path.GetExtension(path));
         var isSpecifiedPath = _visitedPaths.Count == 1;
-        if (!isConfiguration && !isSpecifiedPath && !changedPaths.Contains(path))
+        var isRelevant = isConfiguration || isSpecifiedPath || changedPaths.Contains(path);
+        if (!isRelevant)
         {
             return;
         }

@@ -44,10 +44,10 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
 
     private static Commit FindMergeBase(Repository checkout, string baseRef)
     {
-        var target =
+        var baseCommit =
             (checkout.Lookup(baseRef) ?? checkout.Lookup($"origin/{baseRef}"))?.Peel<Commit>()
             ?? throw new IOException($"cannot find the base '{baseRef}'. Set --base to the branch that you will merge into, and fetch it");
-        return checkout.ObjectDatabase.FindMergeBase(target, checkout.Head.Tip ?? target)
+        return checkout.ObjectDatabase.FindMergeBase(baseCommit, checkout.Head.Tip ?? baseCommit)
             ?? throw new IOException($"HEAD and '{baseRef}' have no common commit. In a shallow clone, run: git fetch --unshallow");
     }
 
@@ -70,15 +70,15 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
         var trackedPaths = checkout.Index.SelectMany(entry => TreePath.ListFromRoot(entry.Path)).ToHashSet();
         return new(
             new DiskEntry(new DirectoryInfo(root), isRoot: true),
-            isHidden: entry => !trackedPaths.Contains(entry.TrimEnd('/')) && checkout.Ignore.IsPathIgnored(entry)
+            isHidden: entryPath => !trackedPaths.Contains(entryPath.TrimEnd('/')) && checkout.Ignore.IsPathIgnored(entryPath)
         );
     }
 
     private FolderVersion Read(SourceEntry rootEntry, string name, string scratch, HashSet<string> changedPaths)
     {
         using var repository = new Repository(Repository.Init(scratch, isBare: true));
-        var withoutCharts = new FilteredEntry(rootEntry, isHidden: entry => IsChartTemplates(rootEntry, entry));
-        var renderResult = renderer.Render(CreateTree(withoutCharts), repository, new(name, path, mode, identity));
+        var rootWithoutCharts = new FilteredEntry(rootEntry, isHidden: entryPath => IsChartTemplates(rootEntry, entryPath));
+        var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
         var renderedFiles = renderResult as RevisionFiles.Read;
         var hasSkippedSource = renderedFiles is not null && renderedFiles.Findings.Any(SkipsSource);
         var hasUnknownInputs = renderResult is RevisionFiles.BuildFailed || hasSkippedSource;

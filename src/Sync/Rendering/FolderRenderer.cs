@@ -57,14 +57,11 @@ internal sealed class FolderRenderer(
             var fileEntries = files.Where(file => IsVisible(file.Path)).Select(RenderFile);
             var buildEntries = buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild);
             var (walk, directSources, isStable) = RunPass([.. fileEntries, .. buildEntries], previousWalk);
-            if (isStable && walk.Failure is { } failure)
-            {
-                return new RevisionFiles.BuildFailed(failure);
-            }
-
             if (isStable)
             {
-                return CombineRenderedFiles(plainFiles, [.. directSources, .. walk.FollowedSources.Values], walk);
+                return walk.Failure is { } failure
+                    ? new RevisionFiles.BuildFailed(failure)
+                    : CombineRenderedFiles(plainFiles, [.. directSources, .. walk.FollowedSources.Values], walk);
             }
 
             previousWalk = walk;
@@ -85,7 +82,7 @@ internal sealed class FolderRenderer(
         walk.FollowAllSources(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
 
         var hasNewVariableSources = sourceRenderer.AddVariableSources(walk.Catalog.VariableSourceNames);
-        var hasChangedIncludedFiles = UpdateIncludedFiles(walk, entryPoints.Select(entryPoint => entryPoint.Path));
+        var hasChangedIncludedFiles = UpdateIncludedFilesAndDetectChange(walk, entryPoints.Select(entryPoint => entryPoint.Path));
         var hasNewClaims = _claims.Count != previousClaimCount;
         var followsSameSources = walk
             .FollowedSources.Keys.ToHashSet()
@@ -132,7 +129,7 @@ internal sealed class FolderRenderer(
             candidate.Kustomization is null || builds.Contains(candidate.Kustomization)
         );
         var topLevelCandidates = nonComponentCandidates.Where(candidate => !includedFolders.Contains(candidate.Folder));
-        return ([.. topLevelCandidates.Select(build => build.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
+        return ([.. topLevelCandidates.Select(candidate => candidate.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
     }
 
     private EntryPoint RenderFile(SourceFile file)
@@ -152,7 +149,7 @@ internal sealed class FolderRenderer(
     }
 
     /// <returns>True if <c>_includedFiles</c> has changed.</returns>
-    private bool UpdateIncludedFiles(SourceWalk walk, IEnumerable<string> entryFiles)
+    private bool UpdateIncludedFilesAndDetectChange(SourceWalk walk, IEnumerable<string> entryFiles)
     {
         var followedInputs = walk.FollowedSources.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
         _alwaysReadFiles.UnionWith(_includedFiles.Where(file => !followedInputs.Contains(file)));

@@ -42,11 +42,13 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         );
 
     /// <summary>Argo CD does not build the kustomizations in the subfolders of a directory source.</summary>
-    public FolderScan ScanForArgo(string folder, DirectorySelection selection) =>
-        new(
-            Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.GetRelative(folder, file)), _ => selection.IsRecursive),
-            []
-        );
+    public FolderScan ScanForArgo(string folder, DirectorySelection selection)
+    {
+        bool IsSelected(string file) => IsYamlOrJson(file) && selection.Includes(TreePath.GetRelative(folder, file));
+
+        var files = Read(folder, readsFile: IsSelected, readsFolder: _ => selection.IsRecursive);
+        return new(files, BuildFolders: []);
+    }
 
     /// <summary>Lists the YAML and JSON files that are not ignored, without reading them. Returns null if there are too many.</summary>
     public List<string>? ListFiles(string path)
@@ -78,18 +80,18 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         }
 
         var buildFolders = new List<string>();
-        bool TryAddBuildFolder(string folder)
+        bool EnterUnlessCollectedAsBuild(string folder)
         {
-            if (!IsBuildFolder(folder))
+            if (IsBuildFolder(folder))
             {
+                buildFolders.Add(folder);
                 return false;
             }
 
-            buildFolders.Add(folder);
             return true;
         }
 
-        var plainFiles = Read(path, readsFile, folder => readsFolder(folder) && !TryAddBuildFolder(folder));
+        var plainFiles = Read(path, readsFile, folder => readsFolder(folder) && EnterUnlessCollectedAsBuild(folder));
         return new(plainFiles, buildFolders);
     }
 

@@ -67,11 +67,11 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
     }
 
     private static RevisionFiles WithDisplayPaths(SourceTree tree, RevisionFiles files) =>
-        files is RevisionFiles.Read result
+        files is RevisionFiles.Read readFiles
             ? new RevisionFiles.Read(
-                [.. result.Files.Select(tree.ToDisplay)],
-                [.. result.Findings.Select(tree.ToDisplay)],
-                [.. result.Refused.Select(tree.ToDisplay)]
+                [.. readFiles.Files.Select(tree.ToDisplay)],
+                [.. readFiles.Findings.Select(tree.ToDisplay)],
+                [.. readFiles.Refused.Select(tree.ToDisplay)]
             )
             : files;
 }

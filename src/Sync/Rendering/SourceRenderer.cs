@@ -74,7 +74,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var deliveryManifests = new List<DeliveryManifest>();
         foreach (var part in DocumentSplitter.Split(text).Where(part => MayDefineSourceOrVariables(part.Text)))
         {
-            var root = DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsKustomizeV1);
+            var root = DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, readsApplicationSets: !tree.IsKustomizeV1);
             foreach (var manifest in YamlTrees.ListManifests(root).Where(DefinesSourceOrVariables))
             {
                 deliveryManifests.Add(
@@ -114,20 +114,20 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
 
         var scan = source.Directory is { } selection ? scanner.ScanForArgo(folder, selection) : scanner.ScanForFlux(folder);
         var files = RecordScanAndSelectFiles(scan, source, renderedSource).ToList();
-        if (!source.IsPlain)
+        if (source.IsPlain)
+        {
+            foreach (var buildFolder in scan.BuildFolders)
+            {
+                AddBuild(_loader.Load(buildFolder, source.Location), source, renderedSource);
+            }
+        }
+        else
         {
             // Flux fails on a file that is not a manifest. The operator excludes such a file from the build and validates it like any plain
             // file.
             var manifestFiles = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
             files = [.. files.Except(manifestFiles)];
             AddBuild(_loader.Generate(source, manifestFiles.Select(file => file.Path).Concat(scan.BuildFolders)), source, renderedSource);
-        }
-        else
-        {
-            foreach (var subfolder in scan.BuildFolders)
-            {
-                AddBuild(_loader.Load(subfolder, source.Location), source, renderedSource);
-            }
         }
 
         files.ForEach(file => AddFile(file, source.DefaultNamespace, renderedSource));
@@ -146,7 +146,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         }
 
         // Without an unreadable override, an earlier source's definition would take effect.
-        if (source.ArgoSource?.Index > 0)
+        var mayOverrideEarlierSource = source.ArgoSource?.Index > 0;
+        if (mayOverrideEarlierSource)
         {
             renderedSource.Failure = scannedFiles
                 .Findings.Select(tree.ToDisplay)
@@ -156,6 +157,15 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         renderedSource.Findings.AddRange(scannedFiles.Findings.Select(tree.ToDisplay));
         renderedSource.Refused.AddRange(scannedFiles.Refused);
         renderedSource.Inputs.UnionWith(scannedFiles.Files.Select(file => file.Path).Concat(scannedFiles.Refused));
+        return OmitFilesWithArgoSkipMarker(scannedFiles, source, renderedSource);
+    }
+
+    private IEnumerable<SourceFile> OmitFilesWithArgoSkipMarker(
+        RevisionFiles.Read scannedFiles,
+        ManifestSource source,
+        RenderedSource renderedSource
+    )
+    {
         var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
         var isArgoDirectory = source.Directory is not null;
         var skippedFiles = scannedFiles.Files.Where(file => isArgoDirectory && file.Content.Span.IndexOf(marker) >= 0).ToList();

@@ -152,8 +152,8 @@ internal sealed class SourceWalk
 
         // For a plain file, use the location of the Flux or Argo CD manifest instead of the start of the file.
         var isInPlainFile = parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path;
-        var entry = isInPlainFile ? manifest.Manifest.Location : parent.Entry;
-        FollowedSources[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
+        var entryLocation = isInPlainFile ? manifest.Manifest.Location : parent.Entry;
+        FollowedSources[source.Key] = new(_renderer.Render(source), entryLocation, [.. parent.Inputs.Union(manifest.Inputs)])
         {
             Owners = [.. parent.Owners, SourceMatcher.GetId(manifest.Manifest)],
             ArgoSource = source.ArgoSource,

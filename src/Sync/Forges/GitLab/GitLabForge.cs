@@ -68,8 +68,8 @@ internal sealed class GitLabForge : IForge
     public async Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken)
     {
         var path = await GetMergeRequestPathAsync(number, cancellationToken);
-        var request = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken);
-        return request?.ToPullRequest();
+        var mergeRequest = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, body: null, cancellationToken);
+        return mergeRequest?.ToPullRequest();
     }
 
     public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)

@@ -176,8 +176,8 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             .MaxBy(status => status.Id);
 
         // GitLab cannot change the description of a pending status.
-        var isDescriptionFinal = job.State == "pending" || currentStatus?.Description == job.Description;
-        var isUpToDate = currentStatus?.Status == job.State && isDescriptionFinal;
+        var canKeepDescription = job.State == "pending" || currentStatus?.Description == job.Description;
+        var isUpToDate = currentStatus?.Status == job.State && canKeepDescription;
         if (isUpToDate)
         {
             return true;

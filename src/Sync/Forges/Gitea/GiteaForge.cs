@@ -36,9 +36,9 @@ internal sealed class GiteaForge : IForge
         var openPulls = new OpenPulls();
         for (var page = 1; ; page++)
         {
-            var rows = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
+            var pulls = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
             var shouldReadNextPage = openPulls.AddPageAndCheckForMore(
-                rows.Select((row, index) => (GetNumberOrPlaceholder(row, index), row?.ToPullRequest()))
+                pulls.Select((pull, index) => (GetNumberOrPlaceholder(pull, index), pull?.ToPullRequest()))
             );
             if (!shouldReadNextPage)
             {
@@ -49,8 +49,8 @@ internal sealed class GiteaForge : IForge
 
     public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedPullsAsync(CancellationToken cancellationToken)
     {
-        var rows = await ListPullsAsync($"state=closed&sort=recentupdate&limit={MaxRecentlyClosed}&page=1", cancellationToken);
-        return [.. rows.Select(row => row?.ToPullRequest()).OfType<PullRequest>()];
+        var pulls = await ListPullsAsync($"state=closed&sort=recentupdate&limit={MaxRecentlyClosed}&page=1", cancellationToken);
+        return [.. pulls.Select(pull => pull?.ToPullRequest()).OfType<PullRequest>()];
     }
 
     public async Task<PullRequest?> FindPullAsync(int number, CancellationToken cancellationToken) =>

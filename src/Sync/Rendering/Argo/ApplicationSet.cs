@@ -34,45 +34,48 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
         return GenerateApplications(delivery);
     }
 
-    private IEnumerable<DeliveryManifest> GenerateApplications(DeliveryManifest set)
+    private IEnumerable<DeliveryManifest> GenerateApplications(DeliveryManifest applicationSet)
     {
-        var spec = set.Manifest.Find("spec");
+        var spec = applicationSet.Manifest.Find("spec");
         var generators = new SetGenerators(tree, matcher, new SetParameters(spec.IsTrue("goTemplate"), ChargeCharacters));
-        foreach (var generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(set.Manifest.Location)))
+        foreach (var generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(applicationSet.Manifest.Location)))
         {
             var templateOverrides = generator.GetEntries().Select(field => field.Value.Find("template"));
             var template = templateOverrides.Aggregate(spec.Find("template"), MergeTemplates);
             foreach (var parameters in generators.Generate(generator))
             {
-                yield return CreateApplication(set, template, parameters);
+                yield return CreateApplication(applicationSet, template, parameters);
             }
         }
     }
 
-    private static DeliveryManifest CreateApplication(DeliveryManifest set, YamlNode? template, SetParameters parameters)
+    private static DeliveryManifest CreateApplication(DeliveryManifest applicationSet, YamlNode? template, SetParameters parameters)
     {
-        var location = set.Manifest.Location;
+        var location = applicationSet.Manifest.Location;
         var unresolvedExpressions = new HashSet<string>();
-        var spec = YamlTrees.ToMapping(location, UsedFields.Select(name => (name, template.Find("spec", name))));
+        var spec = YamlTrees.ToMapping(location, UsedFields.Select(field => (field, template.Find("spec", field))));
         var name = parameters.Render(YamlTrees.ToScalar(location, template.GetText("metadata", "name")), []);
         var application = YamlTrees.ToMapping(
             location,
-            ("apiVersion", set.Manifest.Find("apiVersion")),
+            ("apiVersion", applicationSet.Manifest.Find("apiVersion")),
             ("kind", YamlTrees.ToScalar(location, "Application")),
-            ("metadata", YamlTrees.ToMapping(location, ("name", name), ("namespace", set.Manifest.Find("metadata", "namespace")))),
+            (
+                "metadata",
+                YamlTrees.ToMapping(location, ("name", name), ("namespace", applicationSet.Manifest.Find("metadata", "namespace")))
+            ),
             ("spec", parameters.Render(spec, unresolvedExpressions))
         );
-        return new(application, set.Inputs, [.. unresolvedExpressions.Take(MaxUnresolvedExpressions)])
+        return new(application, applicationSet.Inputs, [.. unresolvedExpressions.Take(MaxUnresolvedExpressions)])
         {
             IsGenerated = true,
-            SkipReason = parameters.SkipReason ?? ExplainUnsupportedPatch(set),
+            SkipReason = parameters.SkipReason ?? ExplainUnsupportedPatch(applicationSet),
         };
     }
 
     /// <summary>Most patches only set labels or the sync policy, which do not affect the manifests.</summary>
-    private static string? ExplainUnsupportedPatch(DeliveryManifest set)
+    private static string? ExplainUnsupportedPatch(DeliveryManifest applicationSet)
     {
-        var words = set.Manifest.GetText("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
+        var words = applicationSet.Manifest.GetText("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
         return words.Intersect([.. UsedFields, "toYaml", "toJson"]).Any()
             ? "templatePatch may change the source or destination, and the operator cannot evaluate it. Move those fields to the template"
             : null;
@@ -87,7 +90,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
             var mergedMapping = templateMapping;
             foreach (var (key, overrideValue) in overrideMapping.Entries)
             {
-                mergedMapping = mergedMapping.With(key.Text, MergeTemplates(templateMapping[key.Text], overrideValue.Find()));
+                mergedMapping = mergedMapping.With(key.Text, MergeTemplates(templateMapping[key.Text], overrideValue.NullIfYamlNull()));
             }
 
             return mergedMapping;

@@ -132,14 +132,14 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     {
         var application = delivery.Manifest;
         var path = source.GetText("path");
-        var obstacle = delivery.SkipReason ?? ExplainUnresolvedExpression(delivery, source) ?? FindReasonToSkip(application, source);
+        var skipReason = delivery.SkipReason ?? ExplainUnresolvedExpression(delivery, source) ?? FindReasonToSkip(application, source);
         var url = source.GetText("repoURL");
         if (FolderClaims.IsTemplated(url))
         {
             matcher.ClaimPath(path);
         }
 
-        if (matcher.ResolveFolderOrSkip(application, path, url, source.GetText("targetRevision"), obstacle) is not { } folder)
+        if (matcher.ResolveFolderOrSkip(application, path, url, source.GetText("targetRevision"), skipReason) is not { } folder)
         {
             return null;
         }
@@ -203,9 +203,9 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private static DirectorySelection ReadDirectorySelection(YamlNode? directory)
     {
-        var include = directory.GetText("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
-        var exclude = ArgoGlob.Compile(directory.GetText("exclude"));
-        return new(directory.IsTrue("recurse"), path => include(path) && !exclude(path), $"directory {FlowYaml.Write(directory)}");
+        var isIncluded = directory.GetText("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
+        var isExcluded = ArgoGlob.Compile(directory.GetText("exclude"));
+        return new(directory.IsTrue("recurse"), path => isIncluded(path) && !isExcluded(path), $"directory {FlowYaml.Write(directory)}");
     }
 
     private YamlMapping ReadOverrides(YamlNode? options, string folder, SourceLocation location)

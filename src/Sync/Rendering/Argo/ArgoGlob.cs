@@ -25,32 +25,32 @@ internal static class ArgoGlob
     {
         var expression = new StringBuilder();
         var braceDepth = 0;
-        var isInClass = false;
+        var isInCharacterClass = false;
         for (var index = 0; index < pattern.Length; index++)
         {
-            var letter = pattern[index];
-            var part = letter switch
+            var character = pattern[index];
+            var regexToken = character switch
             {
                 '\\' when index + 1 < pattern.Length => Regex.Escape($"{pattern[++index]}"),
-                '!' when isInClass && pattern[index - 1] == '[' => "^",
-                '-' or ']' when isInClass => $"{letter}",
-                _ when isInClass => Regex.Escape($"{letter}"),
+                '!' when isInCharacterClass && pattern[index - 1] == '[' => "^",
+                '-' or ']' when isInCharacterClass => $"{character}",
+                _ when isInCharacterClass => Regex.Escape($"{character}"),
                 '[' => "[",
                 '*' => ".*",
                 '?' => ".",
                 '{' => "(?:",
                 ',' when braceDepth > 0 => "|",
                 '}' when braceDepth > 0 => ")",
-                _ => Regex.Escape($"{letter}"),
+                _ => Regex.Escape($"{character}"),
             };
-            expression.Append(part);
-            switch (part)
+            expression.Append(regexToken);
+            switch (regexToken)
             {
                 case "[":
-                    isInClass = true;
+                    isInCharacterClass = true;
                     break;
                 case "]":
-                    isInClass = false;
+                    isInCharacterClass = false;
                     break;
                 case "(?:":
                     braceDepth++;

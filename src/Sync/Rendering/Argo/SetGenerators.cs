@@ -119,7 +119,8 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 
     private List<string> FindMatchingSubfolders(List<string> parents, string segment)
     {
-        var isMatch = ArgoGlob.Compile(segment.Replace("{", "\\{", StringComparison.Ordinal).Replace("[^", "[!", StringComparison.Ordinal));
+        var globPattern = segment.Replace("{", "\\{", StringComparison.Ordinal).Replace("[^", "[!", StringComparison.Ordinal);
+        var isMatch = ArgoGlob.Compile(globPattern);
         tree.ChargeBytes(0);
         var subfolders = new List<string>();
         foreach (var parent in parents)

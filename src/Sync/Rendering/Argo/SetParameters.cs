@@ -46,20 +46,20 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
 
     public SetParameters AddFolder(string prefix, string folder)
     {
-        var name = $"{prefix}.path".TrimStart('.');
+        var pathPrefix = $"{prefix}.path".TrimStart('.');
         var basename = TreePath.GetName(folder);
         var normalizedBasename = FolderClaims.IsTemplated(basename)
             ? basename
             : string.Concat(basename.Select(NormalizeLetter)).Trim('-', '.');
-        var pathName = IsGoTemplate ? $"{name}.path" : name;
-        var parameters = AddFlattened(pathName, folder)
-            .AddFlattened($"{name}.basename", basename)
-            .AddFlattened($"{name}.basenameNormalized", normalizedBasename);
+        var pathKey = IsGoTemplate ? $"{pathPrefix}.path" : pathPrefix;
+        var parameters = AddFlattened(pathKey, folder)
+            .AddFlattened($"{pathPrefix}.basename", basename)
+            .AddFlattened($"{pathPrefix}.basenameNormalized", normalizedBasename);
 
-        var segmentsName = IsGoTemplate ? $"{name}.segments" : name;
+        var segmentsKey = IsGoTemplate ? $"{pathPrefix}.segments" : pathPrefix;
         foreach (var (index, segment) in TreePath.Split(folder).Index())
         {
-            parameters = parameters.AddFlattened($"{segmentsName}[{index}]", segment);
+            parameters = parameters.AddFlattened($"{segmentsKey}[{index}]", segment);
         }
 
         return parameters;

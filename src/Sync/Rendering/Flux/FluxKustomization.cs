@@ -86,8 +86,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     private static string? FindPatchedKustomizationField(YamlNode patch)
     {
         var patchText = patch.GetText("patch");
-        var targetText = patch.Find("target") is { } target ? target.GetText("kind") : patchText;
-        if (!targetText.Contains("Kustomization", StringComparison.Ordinal))
+        var targetKindOrPatchText = patch.Find("target") is { } target ? target.GetText("kind") : patchText;
+        if (!targetKindOrPatchText.Contains("Kustomization", StringComparison.Ordinal))
         {
             return null;
         }

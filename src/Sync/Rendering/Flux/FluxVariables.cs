@@ -21,7 +21,8 @@ internal static class FluxVariables
                 kustomization.Namespace,
                 reference.GetText("name")
             );
-            if (definitions.Count == 0)
+            var isMissing = definitions.Count == 0;
+            if (isMissing)
             {
                 missingSources.Add(DisplayText.Shorten($"{reference.GetText("kind")} {reference.GetText("name")}", 100));
             }
@@ -30,7 +31,7 @@ internal static class FluxVariables
             // ConfigMap could override any variable that is defined so far. A missing Secret is assumed to contain only credentials and to
             // override no variables.
             var isRequiredConfigMap = reference.GetText("kind") == "ConfigMap" && !reference.IsTrue("optional");
-            if (definitions.Count == 0 && isRequiredConfigMap)
+            if (isMissing && isRequiredConfigMap)
             {
                 hasUnknownValues = true;
                 valuesByName.Keys.ToList().ForEach(name => valuesByName[name] = null);

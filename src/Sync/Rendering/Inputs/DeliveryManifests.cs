@@ -33,14 +33,19 @@ internal static partial class DeliveryManifests
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
-        var mayBeTemplateError = error?.Rule == ManifestRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
-        if (isTemplate && error is not null && mayBeTemplateError)
+        if (error is null)
+        {
+            return document.Root;
+        }
+
+        var mayBeTemplateError = error.Rule == ManifestRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
+        if (isTemplate && mayBeTemplateError)
         {
             return TemplatedSources.WrapHelmTemplateAsManifest(path, part);
         }
 
-        var losesContent = !document.IsComplete || error?.Rule == ManifestRules.DuplicateKey.Id;
-        if (error is not null && losesContent && HasStrictKind(part.Text, readsApplicationSets))
+        var losesContent = !document.IsComplete || error.Rule == ManifestRules.DuplicateKey.Id;
+        if (losesContent && HasStrictKind(part.Text, readsApplicationSets))
         {
             throw new BuildException(error.Location, $"cannot parse the manifest: {error.Message}", error.Field);
         }

@@ -66,8 +66,11 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
 
     public bool Covers(string file)
     {
-        bool IsMatchingParent(string path) => path != file && path != rootFolder && MatchesPattern(path);
-        return Count > 0 && TreePath.ListFromRoot(file).Any(path => _visiblePathsByFolder.ContainsKey(path) || IsMatchingParent(path));
+        bool IsClaimedByName(string path) => _visiblePathsByFolder.ContainsKey(path);
+        bool IsClaimedByPattern(string path) => path != file && path != rootFolder && MatchesPattern(path);
+
+        var hasClaims = Count > 0;
+        return hasClaims && TreePath.ListFromRoot(file).Any(path => IsClaimedByName(path) || IsClaimedByPattern(path));
     }
 
     /// <summary>Returns true if the operator must also ignore the Flux and Argo CD manifests in the file.</summary>

@@ -15,21 +15,18 @@ internal static class HelmCharts
 
     public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
-        var kind = manifest.GetText("kind");
-        var sources = manifest.GetItems("spec", "sources").Append(manifest.Find("spec", "source"));
-        string[] chartNames = kind switch
+        switch (manifest.GetText("kind"))
         {
-            "HelmRelease" => [manifest.GetText("spec", "chart", "spec", "chart"), manifest.GetText("spec", "chartRef", "name")],
-            "Application" => [.. sources.Select(GetChartNameOrPath)],
-            _ => [],
-        };
-        var advice = AdviseMigration(manifest.Location, chartNames, filter);
-        if (advice is not null && kind == "HelmRelease")
-        {
-            return advice with { Cause = RenderRules.ForeignKindCause };
+            case "HelmRelease":
+                string[] chartNames = [manifest.GetText("spec", "chart", "spec", "chart"), manifest.GetText("spec", "chartRef", "name")];
+                var advice = AdviseMigration(manifest.Location, chartNames, filter);
+                return advice is null ? null : advice with { Cause = RenderRules.ForeignKindCause };
+            case "Application":
+                var sources = manifest.GetItems("spec", "sources").Append(manifest.Find("spec", "source"));
+                return AdviseMigration(manifest.Location, [.. sources.Select(GetChartNameOrPath)], filter);
+            default:
+                return null;
         }
-
-        return advice;
     }
 
     /// <summary>Removes duplicate migration warnings, so that each chart is reported once per repository.</summary>
@@ -43,10 +40,15 @@ internal static class HelmCharts
         var chartName = filter.MigratableCharts.FirstOrDefault(chart =>
             chartNames.Any(name => name.EndsWith(chart, StringComparison.Ordinal))
         );
+        if (chartName is null)
+        {
+            return null;
+        }
+
         var message =
             $"{chartName} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
             + "docs/monitoring/migration.md";
-        return chartName is null ? null : RenderRules.CreateWarning(RenderRules.HelmMigration, location, message, chartName);
+        return RenderRules.CreateWarning(RenderRules.HelmMigration, location, message, chartName);
     }
 
     private static string GetChartNameOrPath(YamlNode? source)

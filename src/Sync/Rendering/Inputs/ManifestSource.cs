@@ -30,10 +30,9 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     public string Key => string.Join('\0', Folder, FlowYaml.Write(Overrides), Variables?.Key, DefaultNamespace?.Text, Directory?.Key);
 
     public static YamlMapping CreateOverrides(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> fields) =>
-        YamlTrees.ToMapping(
-            location,
-            fields.Where(field => field.Value.GetText().Length + field.Value.GetItems().Count + field.Value.GetEntries().Count > 0)
-        );
+        YamlTrees.ToMapping(location, fields.Where(field => HasContent(field.Value)));
+
+    private static bool HasContent(YamlNode? node) => node.GetText().Length > 0 || node.GetItems().Count > 0 || node.GetEntries().Count > 0;
 
     /// <summary>These fields have the same meaning in Flux and Argo CD.</summary>
     public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)

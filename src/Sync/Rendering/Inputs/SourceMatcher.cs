@@ -71,16 +71,25 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
             return SkipSource(manifest, path, "cannot confirm that the source is this repository");
         }
 
-        var source = url is null ? "the referenced GitRepository" : RedactUrl(url);
-        Warn(manifest, $"is assumed to use this repository, because the path exists here. Cannot confirm that {source} is this repository");
+        var sourceDescription = url is null ? "the referenced GitRepository" : RedactUrl(url);
+        Warn(
+            manifest,
+            $"is assumed to use this repository, because the path exists here. Cannot confirm that {sourceDescription} is this repository"
+        );
         return folder;
     }
 
-    public string? ExplainOtherRepository(string url) =>
-        identity.HasUrl(url) || !identity.HasRemoteUrl
-            ? null
-            : $"the source points to a different repository, \"{RedactUrl(url)}\". If that is another URL for this repository, "
-                + "add it to formerUrls, or pass it to validate with --repository-url";
+    public string? ExplainOtherRepository(string url)
+    {
+        var mayBeThisRepository = identity.HasUrl(url) || !identity.HasRemoteUrl;
+        if (mayBeThisRepository)
+        {
+            return null;
+        }
+
+        return $"the source points to a different repository, \"{RedactUrl(url)}\". If that is another URL for this repository, "
+            + "add it to formerUrls, or pass it to validate with --repository-url";
+    }
 
     public string? ExplainOtherRevision(string revision) =>
         identity.HasRevision(revision)

@@ -38,8 +38,10 @@ internal static class YamlTrees
             node = (node as YamlMapping)?[key];
         }
 
-        return node is YamlScalar { Type: ScalarType.Null } ? null : node;
+        return node.NullIfYamlNull();
     }
+
+    public static YamlNode? NullIfYamlNull(this YamlNode? node) => node is YamlScalar { Type: ScalarType.Null } ? null : node;
 
     /// <summary>Returns the scalar at a path of keys, or an empty string.</summary>
     public static string GetText(this YamlNode? node, params string[] keys) => (node.Find(keys) as YamlScalar)?.Text ?? "";

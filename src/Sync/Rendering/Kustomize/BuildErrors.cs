@@ -13,11 +13,11 @@ internal static partial class BuildErrors
     /// Shortens a Kustomize error by removing deprecation notices, the path of the temporary folder and the chain of parent kustomizations.
     /// If the message is still too long, the middle is removed, because Kustomize prints the cause last.
     /// </summary>
-    /// <param name="keepsRoot">True to show absolute paths.</param>
-    public static string Shorten(string errors, string buildFolder, bool keepsRoot)
+    /// <param name="showsAbsolutePaths">True to show absolute paths.</param>
+    public static string Shorten(string errors, string buildFolder, bool showsAbsolutePaths)
     {
         var lines = errors.Split('\n').Where(line => !line.StartsWith("# Warning", StringComparison.Ordinal));
-        var displayedRoot = keepsRoot ? "/" : "";
+        var displayedRoot = showsAbsolutePaths ? "/" : "";
         var message = string.Join(' ', lines).Replace($"{buildFolder}/", displayedRoot, StringComparison.Ordinal);
         message = message.Replace(buildFolder, ".", StringComparison.Ordinal);
         message = IncludeChainPattern().Replace(message, "").Trim();

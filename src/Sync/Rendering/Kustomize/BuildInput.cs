@@ -92,7 +92,8 @@ internal sealed class BuildInput
         var content = _tree.ReadBytes(file);
         var hasUtf16ByteOrderMark = content is [0xFF or 0xFE, ..];
         var text = hasUtf16ByteOrderMark ? _tree.Decode(content) : YamlText.DecodeUtf8(content, out _);
-        if (!IsResource(file) || settingsFiles.Contains(file) || text is null || !NeedsSourceAnnotation(text))
+        var isOnlyResource = IsResource(file) && !settingsFiles.Contains(file);
+        if (!isOnlyResource || text is null || !NeedsSourceAnnotation(text))
         {
             return content;
         }
@@ -141,7 +142,7 @@ internal sealed class BuildInput
 
         // Replacements can depend on each other, so they are removed only if none of them matters.
         var needsReplacements =
-            _tree.IsKustomizeV1 || Root.All.SelectMany(part => part.Fields.GetItems("replacements")).Any(MayAffectManifests);
+            _tree.IsKustomizeV1 || Root.All.SelectMany(included => included.Fields.GetItems("replacements")).Any(MayAffectManifests);
         return needsReplacements ? fields : fields.With("replacements", null);
     }
 
@@ -152,7 +153,7 @@ internal sealed class BuildInput
             return patch.Entry;
         }
 
-        return InlinePatch(patch, isOptional: !MustPatchMatchAnObject(patch.Content.GetText("kind")));
+        return CreateInlinePatchEntry(patch, isOptional: !MustPatchMatchAnObject(patch.Content.GetText("kind")));
     }
 
     private bool MayAffectManifests(YamlNode replacement)
@@ -169,7 +170,9 @@ internal sealed class BuildInput
     {
         var name = generator.GetText("name");
         var allGenerators = Root.All.SelectMany(kustomization => kustomization.Fields.GetItems(field));
-        if (allGenerators.Any(candidate => candidate.GetText("name") == name && candidate.GetText("behavior") is "" or "create"))
+        var sameNameGenerators = allGenerators.Where(candidate => candidate.GetText("name") == name);
+        var isGenerated = sameNameGenerators.Any(candidate => candidate.GetText("behavior") is "" or "create");
+        if (isGenerated)
         {
             return true;
         }
@@ -198,7 +201,7 @@ internal sealed class BuildInput
             .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))
             .Any(manifest => manifest.GetText("kind") == kind);
 
-    private static YamlMapping InlinePatch(Patch patch, bool isOptional)
+    private static YamlMapping CreateInlinePatchEntry(Patch patch, bool isOptional)
     {
         var location = patch.Entry.Location;
         YamlScalar? ToPattern(string text) => text.Length == 0 ? null : YamlTrees.ToScalar(location, Regex.Escape(text));

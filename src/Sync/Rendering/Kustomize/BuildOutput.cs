@@ -34,12 +34,13 @@ internal static partial class BuildOutput
     {
         var manifests = new List<BuiltManifest>();
         var secretValues = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var text in ReadManifests(file))
+        foreach (var text in ReadManifestTexts(file))
         {
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
             var kind = TopLevelKindPattern().Match(text).Groups["kind"].Value;
-            var mayBeNeeded = isOwn || kind is "ConfigMap" or "Secret" || DeliveryManifests.MayContain(text, filter);
+            var mayDefineVariables = kind is "ConfigMap" or "Secret";
+            var mayBeNeeded = isOwn || mayDefineVariables || DeliveryManifests.MayContain(text, filter);
             if (!mayBeNeeded)
             {
                 continue;
@@ -72,8 +73,8 @@ internal static partial class BuildOutput
     private static bool ContainsSecretValue(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
     {
         checkBudget();
-        return manifest.Kind != "Secret"
-            && secretValues.Any(value => manifest.Text.Contains(value.Split('\n')[0], StringComparison.Ordinal));
+        var firstLinesOfSecrets = secretValues.Select(value => value.Split('\n')[0]);
+        return manifest.Kind != "Secret" && firstLinesOfSecrets.Any(line => manifest.Text.Contains(line, StringComparison.Ordinal));
     }
 
     private static BuiltManifest CreateManifest(string text, string kind, YamlNode? root, bool isOwn)
@@ -137,7 +138,7 @@ internal static partial class BuildOutput
     /// <summary>
     /// Reads Kustomize's output one manifest at a time. The output can be large, and most of its manifests are not for this operator.
     /// </summary>
-    private static IEnumerable<string> ReadManifests(string file)
+    private static IEnumerable<string> ReadManifestTexts(string file)
     {
         var text = new StringBuilder();
         foreach (var line in File.ReadLines(file))

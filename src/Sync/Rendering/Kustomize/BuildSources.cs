@@ -20,7 +20,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private static readonly string[] GlobalFields = ["replacements", "vars", "configurations", "crds", "transformers"];
 
     private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _parsedManifestsByFile = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, IReadOnlyList<string>> _inputs = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyList<string>> _settingsFilesByChain = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _filesByKind = new(StringComparer.Ordinal);
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
 
@@ -39,7 +39,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : FindDefiningFile(manifest);
         var chain = FindKustomizationChain(file, manifest);
         var editingKustomizations = file is null ? input.Root.All : chain;
-        var inputs = _allInputs ?? FindInputs(editingKustomizations);
+        var inputs = _allInputs ?? GetSettingsFiles(editingKustomizations);
         var displayFile = file ?? input.Root.Path;
         var start = file is null ? input.Root.Fields.Location : tree.GetStartLocation(file);
         if (manifest.Kind is "ConfigMap" or "Secret")
@@ -57,19 +57,19 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         BuiltManifest manifest,
         ILookup<string, YamlMapping>? manifestsByKind,
         List<KustomizationEdits> edits,
-        SourceLocation start
+        SourceLocation startLocation
     )
     {
-        var source = manifestsByKind?[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
-        var sourceName = source is null ? manifest.Name : source.GetText("metadata", "name");
-        List<YamlNode> layers = [source ?? YamlTrees.ToMapping(start)];
+        var sourceManifest = manifestsByKind?[manifest.Kind].MaxBy(candidate => ScoreNameAndNamespace(candidate, manifest));
+        var sourceName = sourceManifest is null ? manifest.Name : sourceManifest.GetText("metadata", "name");
+        List<YamlNode> layers = [sourceManifest ?? YamlTrees.ToMapping(startLocation)];
         foreach (var (fields, patches) in edits)
         {
             var applicablePatches = patches.Where(patch => patch.MayApplyTo(manifest.Kind, sourceName, manifest.Name));
             layers.AddRange(ListOverrideLayers(fields, applicablePatches));
         }
 
-        return SourceMap.MapNodeToSources(SourceAnnotation.Remove(builtNode, source), layers, start);
+        return SourceMap.MapNodeToSources(SourceAnnotation.Remove(builtNode, sourceManifest), layers, startLocation);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
         var candidates = files.SelectMany(
             file => ParseLazily(file).Value[manifest.Kind],
-            (file, source) => (File: file, Score: Score(source, manifest))
+            (file, source) => (File: file, Score: ScoreNameAndNamespace(source, manifest))
         );
         var nameMatches = candidates.Where(candidate => candidate.Score.NameLength >= 0);
         return nameMatches.OrderByDescending(candidate => candidate.Score).Select(candidate => candidate.File).FirstOrDefault();
@@ -134,13 +134,13 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         return namespaceScore + affixScore;
     }
 
-    private IReadOnlyList<string> FindInputs(IReadOnlyList<Kustomization> chain)
+    private IReadOnlyList<string> GetSettingsFiles(IReadOnlyList<Kustomization> chain)
     {
         var key = string.Join('\0', chain.Select(kustomization => kustomization.Path));
-        if (!_inputs.TryGetValue(key, out var inputs))
+        if (!_settingsFilesByChain.TryGetValue(key, out var inputs))
         {
             inputs = [.. chain.SelectMany(kustomization => kustomization.Settings).Distinct()];
-            _inputs[key] = inputs;
+            _settingsFilesByChain[key] = inputs;
         }
 
         return inputs;
@@ -180,11 +180,11 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// Scores the likelihood that a manifest in the repository is the source of a manifest in Kustomize's output. Names are matched as
     /// substrings, because Kustomize can add prefixes and suffixes.
     /// </summary>
-    private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
+    private static (int NameLength, bool HasNamespace) ScoreNameAndNamespace(YamlMapping sourceManifest, BuiltManifest manifest)
     {
-        var name = source.GetText("metadata", "name");
+        var name = sourceManifest.GetText("metadata", "name");
         var matchedNameLength = manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1;
-        var hasSameNamespace = source.GetText("metadata", "namespace") == manifest.Namespace;
+        var hasSameNamespace = sourceManifest.GetText("metadata", "namespace") == manifest.Namespace;
         return (matchedNameLength, hasSameNamespace);
     }
 

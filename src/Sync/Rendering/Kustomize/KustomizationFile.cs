@@ -96,7 +96,7 @@ internal static class KustomizationFile
                 throw new BuildException(key.Location, $"invalid kustomization: unknown field {DisplayText.Quote(key.Text)}. {hint}");
             }
 
-            if (ListFields.Contains(key.Text) && value.Find() is not (null or YamlSequence))
+            if (ListFields.Contains(key.Text) && value.NullIfYamlNull() is not (null or YamlSequence))
             {
                 throw new BuildException(value.Location, "invalid kustomization: the value must be a list", key.Text);
             }
@@ -167,5 +167,5 @@ internal static class KustomizationFile
     private static bool IsSyntaxError(Finding finding) =>
         finding.Severity == FindingSeverity.Error && finding.Rule != ManifestRules.ControlCharacter.Id;
 
-    private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.Find() is null;
+    private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.NullIfYamlNull() is null;
 }

@@ -13,7 +13,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
     /// <exception cref="BuildException">The kustomization or an included kustomization is invalid.</exception>
     public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
     {
-        var isCacheable = overrides is not { Entries.Count: > 0 };
+        var isCacheable = overrides is null || overrides.Entries.Count == 0;
         if (isCacheable && _kustomizationsByFolder.TryGetValue(folder, out var cachedKustomization))
         {
             return cachedKustomization;

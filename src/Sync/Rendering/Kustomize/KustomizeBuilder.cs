@@ -43,7 +43,9 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     private BuildResult RunBuildHidingSecrets(BuildInput input)
     {
         var result = RunBuild(input);
-        if (result.Error is null || result.IsAborted || !input.Root.All.Any(kustomization => kustomization.GeneratesSecrets))
+        var hasKustomizeError = result is { Error: not null, IsAborted: false };
+        var mayExposeSecrets = hasKustomizeError && input.Root.All.Any(kustomization => kustomization.GeneratesSecrets);
+        if (!mayExposeSecrets)
         {
             return result;
         }

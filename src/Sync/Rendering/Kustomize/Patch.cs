@@ -68,11 +68,11 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
 
     private const int MaxPathLength = 64;
 
-    private static YamlNode NestUnderKey(YamlNode value, string key) =>
-        YamlTrees.ToMapping(
-            value.Location,
-            (key.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal), value)
-        );
+    private static YamlNode NestUnderKey(YamlNode value, string pointerSegment)
+    {
+        var unescapedKey = pointerSegment.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal);
+        return YamlTrees.ToMapping(value.Location, (unescapedKey, value));
+    }
 
     private static IEnumerable<Patch> ReadPatchesOfEntry(SourceTree tree, Kustomization kustomization, string field, YamlNode entry)
     {
@@ -100,7 +100,7 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
         foreach (var part in DocumentSplitter.Split(text))
         {
             var root = YamlTrees.Parse(path, part with { FirstLine = part.FirstLine + firstLine - 1 }).Root;
-            if (root.Find() is { } content)
+            if (root.NullIfYamlNull() is { } content)
             {
                 yield return new Patch(field, entry, part.Text, content);
             }

@@ -70,7 +70,7 @@ internal sealed partial class ReferenceResolver(
     {
         if (kustomization.Fields.Find(field) is YamlSequence list)
         {
-            var entries = list.Items.Where(entry => entry.Find() is not null).Select(resolve).OfType<YamlNode>();
+            var entries = list.Items.Where(entry => entry.NullIfYamlNull() is not null).Select(resolve).OfType<YamlNode>();
             kustomization.Fields = kustomization.Fields.With(field, YamlTrees.ToSequence(list.Location, entries));
         }
     }

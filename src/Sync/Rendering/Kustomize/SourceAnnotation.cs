@@ -113,7 +113,8 @@ internal static partial class SourceAnnotation
         var startsLine = !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ');
         var startsKey = char.IsAsciiLetter(text[offset]) || text[offset] == '"';
         var isFirstKey = startsLine && startsKey;
-        return text[offset] == '{' || isFirstKey ? offset : null;
+        var startsMapping = text[offset] == '{' || isFirstKey;
+        return startsMapping ? offset : null;
     }
 
     /// <summary>

@@ -35,16 +35,17 @@ internal static class SourceMap
         // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
         if (
             builtNode.Type == ScalarType.Integer
-            && source is YamlScalar { Plain: true } sourceNode
-            && CoreSchema.IsAmbiguous(sourceNode.Text)
+            && source is YamlScalar { Plain: true } plainScalar
+            && CoreSchema.IsAmbiguous(plainScalar.Text)
         )
         {
-            return sourceNode;
+            return plainScalar;
         }
 
         return new(source?.Location ?? fallbackLocation, builtNode.Text, builtNode.Plain)
         {
-            Expression = source is YamlScalar original && original.Text.Contains("${", StringComparison.Ordinal) ? original.Text : null,
+            Expression =
+                source is YamlScalar sourceScalar && sourceScalar.Text.Contains("${", StringComparison.Ordinal) ? sourceScalar.Text : null,
         };
     }
 
@@ -131,12 +132,12 @@ internal static class SourceMap
     {
         switch (builtNode, source)
         {
-            case (YamlScalar value, YamlScalar sourceNode):
-                var isMatch = value.Text == sourceNode.Text || sourceNode.Text.Contains("${", StringComparison.Ordinal);
+            case (YamlScalar builtScalar, YamlScalar sourceNode):
+                var isMatch = builtScalar.Text == sourceNode.Text || sourceNode.Text.Contains("${", StringComparison.Ordinal);
                 return isMatch ? 1 : 0;
             case (YamlMapping mapping, YamlMapping sourceNode):
-                var values = sourceNode.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
-                return mapping.Entries.Sum(entry => CountMatchingScalars(entry.Value, values[entry.Key.Text].FirstOrDefault()));
+                var sourceValuesByKey = sourceNode.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
+                return mapping.Entries.Sum(entry => CountMatchingScalars(entry.Value, sourceValuesByKey[entry.Key.Text].FirstOrDefault()));
             case (YamlSequence list, YamlSequence sourceNode):
                 return list.Items.Zip(sourceNode.Items, CountMatchingScalars).Sum();
             default:
