@@ -44,10 +44,10 @@ internal sealed record RenderingWithValues(
         [
             .. RenderingInput.FragmentFields.Select(field => Fragment.FromFieldIfSet(input, field)).OfType<Fragment>(),
         ];
-        var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Placeholders });
+        var placeholderRendering = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Placeholders });
         ImmutableArray<ValueUse> configUses =
         [
-            .. draft.Uses,
+            .. placeholderRendering.Uses,
             .. fragments.Select(fragment => fragment.Use),
             .. ConfigurationVariables.FindUses(input),
         ];
@@ -64,7 +64,7 @@ internal sealed record RenderingWithValues(
         EndGracePeriodsOfOtherResources(ledger, referringMonitorNames);
         if (objectReader is null || allUses.IsEmpty)
         {
-            return CreateWithoutValues(input, draft);
+            return CreateWithoutValues(input, placeholderRendering);
         }
 
         var (values, forbiddenReferences) = await ReadValuesAsync(allUses, input.OwnValues, objectReader, cancellationToken);
@@ -77,21 +77,21 @@ internal sealed record RenderingWithValues(
         }
 
         var missingValuesWithoutMonitor = missingValuesByMonitor[null];
-        var globalErrors = missingValuesWithoutMonitor
-            .Select(missingValue => $"{missingValue.JobName}: {missingValue.Reference.Reason}")
-            .ToList();
-        var webConfigError = webConfig?.FindKeyPairError(
-            input.Namespace,
-            mountedEntry => values.Find(ToReference(input.Namespace, mountedEntry))
-        );
-        if (webConfigError is not null)
-        {
-            globalErrors.Add(webConfigError);
-        }
-
-        var missingValuesMessage = globalErrors.Count == 0 ? null : string.Join("; ", globalErrors);
+        var keyPairError = webConfig?.FindKeyPairError(input.Namespace, entry => values.Find(ToReference(input.Namespace, entry)));
+        var missingValuesMessage = JoinValueErrors(missingValuesWithoutMonitor, keyPairError);
         var rendering = RenderWithValues(ledger.WithUsableMonitors(input), values, fragments);
         return rendering with { MissingValuesMessage = missingValuesMessage, OwnValues = CollectPrometheusValues(configUses, values) };
+    }
+
+    private static string? JoinValueErrors(IEnumerable<MissingValue> missingValues, string? keyPairError)
+    {
+        var errors = missingValues.Select(missingValue => $"{missingValue.JobName}: {missingValue.Reference.Reason}").ToList();
+        if (keyPairError is not null)
+        {
+            errors.Add(keyPairError);
+        }
+
+        return errors.Count == 0 ? null : string.Join("; ", errors);
     }
 
     /// <summary>A plan for another version of a monitor may have started the monitor's grace period.</summary>
@@ -124,7 +124,7 @@ internal sealed record RenderingWithValues(
     {
         var unusableUses = uses.Where(use => FindValueError(use, values) is not null).DistinctBy(use => (use.JobName, use.Reference));
         return unusableUses
-            .Select(use => new MissingValue(use.JobName, DescribeMissingReference(use, values, forbiddenReferences)))
+            .Select(use => new MissingValue(use.JobName, DescribeDeniedOrMissingReference(use, values, forbiddenReferences)))
             .ToLookup(missingValue => FindMonitorName(missingValue.JobName));
     }
 
@@ -182,7 +182,7 @@ internal sealed record RenderingWithValues(
         return isStoredAsFile && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
     }
 
-    private static MissingReference DescribeMissingReference(
+    private static MissingReference DescribeDeniedOrMissingReference(
         ValueUse use,
         ReferencedValues values,
         HashSet<ValueReference> forbiddenReferences
@@ -250,7 +250,7 @@ internal sealed record RenderingWithValues(
         ValueReference[] storedReferences = storedValues is null ? [] : [.. ListPrometheusReferences(uses)];
         foreach (var reference in storedReferences)
         {
-            if (storedValues!.TryGetValue(reference.StoredName, out var storedValue))
+            if (storedValues is not null && storedValues.TryGetValue(reference.StoredName, out var storedValue))
             {
                 valuesByReference[reference] = storedValue;
             }

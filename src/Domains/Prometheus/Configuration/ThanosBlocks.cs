@@ -46,10 +46,6 @@ internal static class ThanosBlocks
 
     public static Compaction GetCompaction(SpecNode spec)
     {
-        var prometheusVersion = PrometheusVersion.TryParse(spec["version"].Text, out var version)
-            ? version
-            : SelectedObjects.DefaultVersion;
-        var thanosVersion = GetVersion(spec);
         if (spec["disableCompaction"].Boolean == true)
         {
             return Compaction.Never;
@@ -60,9 +56,18 @@ internal static class ThanosBlocks
             return Compaction.Always;
         }
 
+        return SupportsDelayedCompaction(spec) ? Compaction.AfterUpload : Compaction.Never;
+    }
+
+    private static bool SupportsDelayedCompaction(SpecNode spec)
+    {
+        var prometheusVersion = PrometheusVersion.TryParse(spec["version"].Text, out var version)
+            ? version
+            : SelectedObjects.DefaultVersion;
+        var thanosVersion = GetVersion(spec);
         var canPrometheusDelay = prometheusVersion.IsAtLeastRelease(3, 9);
         var canThanosDelay = (thanosVersion.Major, thanosVersion.Minor).CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
-        return canPrometheusDelay && canThanosDelay ? Compaction.AfterUpload : Compaction.Never;
+        return canPrometheusDelay && canThanosDelay;
     }
 
     /// <summary>Returns the Secret values that must exist before the sidecar can start.</summary>

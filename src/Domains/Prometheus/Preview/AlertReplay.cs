@@ -23,9 +23,9 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
 
     /// <summary>Adds the alerts of one shard.</summary>
     /// <param name="isIgnored">True for each step whose result counts as empty.</param>
-    public void ReplayShard(IEnumerable<RangeSeries> matrix, bool[] isIgnored)
+    public void ReplayShard(IEnumerable<RangeSeries> shardSeries, bool[] isIgnored)
     {
-        var alerts = matrix.GroupBy(ComputeAlertIdentity).Select(CreateAlert).ToList();
+        var alerts = shardSeries.GroupBy(ComputeAlertIdentity).Select(CreateAlert).ToList();
         var ranges = alerts.SelectMany(alert => alert.Ranges, (alert, range) => (Alert: alert, range.Start, range.End)).ToList();
         var alertsByStartStep = ranges.ToLookup(range => range.Start, range => range.Alert);
         var alertsByEndStep = ranges.ToLookup(range => range.End, range => range.Alert);
@@ -39,7 +39,8 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
             seriesCount += alertsByStartStep[step].Count() - alertsByEndStep[step].Count();
 
             // Duplicate label sets fail the evaluation before it changes any state.
-            if (seriesCount > presentAlerts.Count)
+            var hasDuplicateLabelSets = seriesCount > presentAlerts.Count;
+            if (hasDuplicateLabelSets)
             {
                 HasDuplicates = true;
             }
@@ -96,13 +97,15 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
                 activeAlerts.Add(alert);
             }
 
-            if (alert.FiringSince is null && grid.Step * (step - alert.ActiveSince.Value) >= rule.Evaluation.For)
+            var isPending = alert.FiringSince is null;
+            if (isPending && MeasureTimeBetween(alert.ActiveSince.Value, step) >= rule.Evaluation.For)
             {
                 alert.FiringSince = step;
             }
         }
 
-        if (activeAlerts.Count > presentAlerts.Count)
+        var hasMissingAlerts = activeAlerts.Count > presentAlerts.Count;
+        if (hasMissingAlerts)
         {
             ResolveMissingAlerts(step, activeAlerts);
         }
@@ -120,7 +123,8 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
         foreach (var alert in activeAlerts.Where(alert => alert.LastPresentStep != step))
         {
             alert.MissingSince ??= step;
-            if (alert.FiringSince is null || grid.Step * (step - alert.MissingSince.Value) >= rule.Evaluation.KeepFiringFor)
+            var isPending = alert.FiringSince is null;
+            if (isPending || MeasureTimeBetween(alert.MissingSince.Value, step) >= rule.Evaluation.KeepFiringFor)
             {
                 alert.Reset();
             }
@@ -128,6 +132,8 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
 
         activeAlerts.RemoveAll(alert => alert.ActiveSince is null);
     }
+
+    private TimeSpan MeasureTimeBetween(int startStep, int endStep) => grid.Step * (endStep - startStep);
 
     private void RecordFiringAlerts(int step, List<Alert> activeAlerts)
     {

@@ -104,9 +104,9 @@ internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOff
         foreach (var queryRange in queryRanges)
         {
             var matrix = await queries.QueryRangeAsync($"count({selector})", grid, queryRange, cancellationToken);
-            foreach (var range in matrix.SelectMany(series => series.Ranges))
+            foreach (var rangeWithData in matrix.SelectMany(series => series.Ranges))
             {
-                hasData.AsSpan(range.Start..range.End).Fill(true);
+                hasData.AsSpan(rangeWithData.Start..rangeWithData.End).Fill(true);
             }
         }
     }

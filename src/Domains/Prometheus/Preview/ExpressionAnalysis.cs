@@ -78,19 +78,19 @@ internal sealed class ExpressionAnalysis
             throw new FormatException("The expression is nested too deeply");
         }
 
-        var firstToken = _tokens.Position;
-        var firstInput = _inputs.End;
+        var firstTokenIndex = _tokens.Position;
+        var inputsStart = _inputs.End;
         var left = ReadOperandWithModifiers();
         while (GetPrecedence(_tokens.Keyword) >= minPrecedence)
         {
-            left = ReadBinaryOperation(left, _tokens.SliceFrom(firstToken), firstInput);
+            left = ReadBinaryOperation(left, _tokens.SliceFrom(firstTokenIndex), inputsStart);
         }
 
         _depth--;
         return left;
     }
 
-    private Operand ReadBinaryOperation(Operand left, ArraySegment<string> leftTokens, ExpressionInputs.Position leftInputs)
+    private Operand ReadBinaryOperation(Operand left, ArraySegment<string> leftTokens, ExpressionInputs.Position leftInputsStart)
     {
         var operation = _tokens.Take().ToLowerInvariant();
         _functions.Add(operation);
@@ -98,8 +98,8 @@ internal sealed class ExpressionAnalysis
         var isFilter = !hasBoolModifier && IsComparison(operation);
         var matching = ReadVectorMatching();
 
-        var rightStart = _tokens.Position;
-        var rightInputs = _inputs.End;
+        var rightTokensStart = _tokens.Position;
+        var rightInputsStart = _inputs.End;
         var isRightAssociative = operation == "^";
         var minRightPrecedence = isRightAssociative ? GetPrecedence(operation) : GetPrecedence(operation) + 1;
         var right = ReadExpression(minRightPrecedence);
@@ -109,8 +109,8 @@ internal sealed class ExpressionAnalysis
             return labelSource with { IsSelector = false, IsCondition = isFilter };
         }
 
-        var join = new VectorJoin(leftTokens, operation, matching.Tokens, _tokens.SliceFrom(rightStart));
-        _inputs.AddOperation(join, leftInputs, rightInputs, areConditions: left.IsCondition && right.IsCondition);
+        var join = new VectorJoin(leftTokens, operation, matching.Tokens, _tokens.SliceFrom(rightTokensStart));
+        _inputs.AddOperation(join, leftInputsStart, rightInputsStart, areConditions: left.IsCondition && right.IsCondition);
         var labels = PredictJoinLabels(operation, matching, left.Labels, right.Labels);
         return new(labels) { IsCondition = isFilter || left.IsCondition || right.IsCondition };
     }
@@ -143,19 +143,20 @@ internal sealed class ExpressionAnalysis
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
     private Operand ReadOperandWithModifiers()
     {
-        var firstToken = _tokens.Position;
-        var firstInput = _inputs.End;
+        var firstTokenIndex = _tokens.Position;
+        var inputsStart = _inputs.End;
         var operand = ReadOperand();
         while (true)
         {
-            if (operand.Range is null && _tokens.Next is ['[', _, ..])
+            var isRangeNext = _tokens.Next is ['[', _, ..];
+            if (operand.Range is null && isRangeNext)
             {
-                operand = ReadRangeModifier(operand, firstToken, firstInput);
+                operand = ReadRangeModifier(operand, firstTokenIndex, inputsStart);
             }
             else if (_tokens.TryTake("offset"))
             {
                 var offset = ParseDurationOrZero(_tokens.Next);
-                _inputs.UpdateSelectors(firstInput, selector => selector with { Offset = selector.Offset + offset });
+                _inputs.UpdateSelectors(inputsStart, selector => selector with { Offset = selector.Offset + offset });
                 SkipModifierArgument();
             }
             else if (_tokens.TryTake("@"))
@@ -175,14 +176,16 @@ internal sealed class ExpressionAnalysis
 
     private void SkipModifierArgument() => ReadOperand();
 
-    private Operand ReadRangeModifier(Operand operand, int firstToken, ExpressionInputs.Position firstInput)
+    private Operand ReadRangeModifier(Operand operand, int firstTokenIndex, ExpressionInputs.Position inputsStart)
     {
-        var operandText = operand.IsSelector ? _inputs.Selectors[^1].Text : string.Join(' ', _tokens.SliceFrom(firstToken).AsEnumerable());
+        var operandText = operand.IsSelector
+            ? _inputs.Selectors[^1].Text
+            : string.Join(' ', _tokens.SliceFrom(firstTokenIndex).AsEnumerable());
         var brackets = _tokens.Take();
         var durations = brackets[1..^1].Split(':', StringSplitOptions.TrimEntries);
         var isSubquery = durations.Length > 1;
         var range = new RateRange(operandText, brackets, ParseDurationOrZero(durations[0]));
-        _inputs.UpdateSelectors(firstInput, selector => selector with { Window = selector.Window + range.Length });
+        _inputs.UpdateSelectors(inputsStart, selector => selector with { Window = selector.Window + range.Length });
         return operand with { IsSelector = operand.IsSelector && !isSubquery, Range = range };
     }
 
@@ -314,17 +317,22 @@ internal sealed class ExpressionAnalysis
     private Operand ReadCall(string function)
     {
         _functions.Add(function);
-        var firstInput = _inputs.End;
+        var inputsStart = _inputs.End;
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
-        var input = arguments.Find(argument => !argument.IsScalar) ?? Scalar;
+        var vectorArgument = arguments.Find(argument => !argument.IsScalar) ?? Scalar;
         if (function is "absent" or "absent_over_time")
         {
-            _inputs.UpdateSelectors(firstInput, selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector);
-            var copiedLabels = input.IsSelector ? input.Labels.KeepOnly(input.Labels.KnownValues.Keys) : AlertLabels.None;
+            _inputs.UpdateSelectors(
+                inputsStart,
+                selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector
+            );
+            var copiedLabels = vectorArgument.IsSelector
+                ? vectorArgument.Labels.KeepOnly(vectorArgument.Labels.KnownValues.Keys)
+                : AlertLabels.None;
             return new(copiedLabels) { IsCondition = true };
         }
 
-        if (RateFunctions.Contains(function) && input.Range is { } range)
+        if (RateFunctions.Contains(function) && vectorArgument.Range is { } range)
         {
             _inputs.RateRanges.Add(range);
         }
@@ -332,10 +340,10 @@ internal sealed class ExpressionAnalysis
         return function switch
         {
             "scalar" or "time" or "pi" => Scalar,
-            "label_replace" or "label_join" when arguments.Count > 1 => new(WithComputedLabel(input.Labels, arguments[1])),
-            "histogram_quantile" or "histogram_fraction" => new(input.Labels.Without(["le"])),
+            "label_replace" or "label_join" when arguments.Count > 1 => new(WithComputedLabel(vectorArgument.Labels, arguments[1])),
+            "histogram_quantile" or "histogram_fraction" => new(vectorArgument.Labels.Without(["le"])),
             "info" => new(AlertLabels.Any),
-            _ => new(input.Labels),
+            _ => new(vectorArgument.Labels),
         };
     }
 

@@ -22,26 +22,26 @@ internal sealed class ExpressionInputs
 
     /// <summary>Adds an operation between the last two operands, which are vectors.</summary>
     /// <param name="areConditions">True if both operands are comparisons or calls of <c>absent()</c>.</param>
-    public void AddOperation(VectorJoin join, Position left, Position right, bool areConditions)
+    public void AddOperation(VectorJoin join, Position leftStart, Position rightStart, bool areConditions)
     {
-        var hasConstantSide = left.SelectorIndex == right.SelectorIndex || right.SelectorIndex == Selectors.Count;
+        var hasConstantSide = leftStart.SelectorIndex == rightStart.SelectorIndex || rightStart.SelectorIndex == Selectors.Count;
         switch (join.Operation)
         {
             case "unless":
-                UpdateSelectors(right, MakeOptional);
-                RemoveJoinsAndRangesFrom(right);
+                UpdateSelectors(rightStart, MakeOptional);
+                RemoveJoinsAndRangesFrom(rightStart);
                 break;
             case "or" when areConditions:
                 // Each condition is meant to be able to fire.
                 break;
             case "or" when hasConstantSide:
-                UpdateSelectors(left, MakeOptional);
+                UpdateSelectors(leftStart, MakeOptional);
                 break;
             case "or":
-                UpdateSelectors(left, selector => selector with { FallbackGroup = left.SelectorIndex });
+                UpdateSelectors(leftStart, selector => selector with { FallbackGroup = leftStart.SelectorIndex });
                 break;
             case "and":
-                UpdateSelectors(right, selector => selector.Role == SelectorRole.Watched ? MakeOptional(selector) : selector);
+                UpdateSelectors(rightStart, selector => selector.Role == SelectorRole.Watched ? MakeOptional(selector) : selector);
                 Joins.Add(join);
                 break;
             default:

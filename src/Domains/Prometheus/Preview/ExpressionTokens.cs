@@ -85,6 +85,7 @@ internal sealed partial class ExpressionTokens(string expression)
 
     private static IEnumerable<string> Split(string text)
     {
+        const string UnclosedStringToken = "'";
         var start = 0;
         while (start < text.Length)
         {
@@ -93,7 +94,7 @@ internal sealed partial class ExpressionTokens(string expression)
             if (kind != PromqlToken.Blank)
             {
                 // A lone quote is not an operand, so the analysis rejects an unclosed string.
-                yield return kind == PromqlToken.UnclosedQuote ? "'" : text[start..end];
+                yield return kind == PromqlToken.UnclosedQuote ? UnclosedStringToken : text[start..end];
             }
 
             start = end;

@@ -127,6 +127,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
 
     private async Task CheckRangesAsync(ExpressionFacts facts, CancellationToken cancellationToken)
     {
+        const double MinTwoSampleShare = 0.25;
         foreach (var (input, brackets, _) in facts.RateRanges.Where(range => range.Length <= MaxCheckedRange))
         {
             var inputPresence = await QueryPresenceOutsideGapsAsync(input, cancellationToken);
@@ -139,7 +140,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
             // Scrape jitter occasionally puts two samples into a range that is too short.
             var twoSamplePresence = await QueryPresenceOutsideGapsAsync($"count_over_time({input}{brackets}) > 1", cancellationToken);
             var stepsWithTwoSamplesCount = twoSamplePresence.Count(isPresent => isPresent);
-            var rarelyHasTwoSamples = stepsWithTwoSamplesCount * 4 < stepsWithSeriesCount;
+            var rarelyHasTwoSamples = stepsWithTwoSamplesCount < stepsWithSeriesCount * MinTwoSampleShare;
             if (rarelyHasTwoSamples)
             {
                 _warnings.Add(

@@ -29,7 +29,7 @@ internal static class RangeResponse
             }
             else if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("warnings"u8))
             {
-                RejectPartialResponse(JsonElement.ParseValue(ref reader));
+                ThrowIfResponseIsPartial(JsonElement.ParseValue(ref reader));
             }
         }
 
@@ -37,7 +37,7 @@ internal static class RangeResponse
     }
 
     /// <summary>A failed remote read is only a warning. The warnings about the expression itself start with "PromQL".</summary>
-    private static void RejectPartialResponse(JsonElement warnings)
+    private static void ThrowIfResponseIsPartial(JsonElement warnings)
     {
         if (warnings.ValueKind == JsonValueKind.Array && !warnings.EnumerateArray().All(IsWarningAboutExpression))
         {
@@ -98,7 +98,7 @@ internal static class RangeResponse
         var startSeconds = grid.Start.ToUnixTimeMilliseconds() / 1000.0;
         var stepSeconds = grid.Step.TotalSeconds;
         reader.Read();
-        while (reader.TokenType != JsonTokenType.Null && reader.Read() && reader.TokenType == JsonTokenType.StartArray)
+        while (TryMoveToNextSample(ref reader))
         {
             var seconds = ReadTimestampAndSkipValue(ref reader);
             var step = (int)Math.Round((seconds - startSeconds) / stepSeconds);
@@ -116,6 +116,16 @@ internal static class RangeResponse
                 ranges.Add(new(step, step + 1));
             }
         }
+    }
+
+    private static bool TryMoveToNextSample(ref Utf8JsonReader reader)
+    {
+        if (reader.TokenType == JsonTokenType.Null)
+        {
+            return false;
+        }
+
+        return reader.Read() && reader.TokenType == JsonTokenType.StartArray;
     }
 
     /// <summary>A sample is <c>[timestamp, value]</c>.</summary>

@@ -41,20 +41,20 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 
     public async Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken)
     {
-        if (_queries is not null && ExpressionAnalysis.Analyze(rule.Expression) is { } facts)
+        if (_queries is null || ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
         {
-            var gaps = await FindGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
-            var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
-            return await check.RunAsync(facts, hasFired, cancellationToken);
+            throw new InvalidOperationException("Only a replayed rule can be diagnosed");
         }
 
-        throw new InvalidOperationException("Only a replayed rule can be diagnosed");
+        var gaps = await QueryOrReuseGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
+        var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
+        return await check.RunAsync(facts, hasFired, cancellationToken);
     }
 
     private async Task<RuleHistory> QueryAndReplayAsync(
         HistoryQueries queries,
         AlertRule rule,
-        AlertRuleSet rules,
+        AlertRuleSet ruleSet,
         QueryBudget budget,
         CancellationToken cancellationToken
     )
@@ -80,12 +80,12 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
 
         var gapSearchMargin = facts.MayFireWithoutData ? warmUp : DefaultGapSearchMargin;
-        var gaps = await FindGapsAsync(queries, budget.Start - gapSearchMargin, budget.End, cancellationToken);
-        var replay = new AlertReplay(rule, rules.ExternalLabels, grid, grid.FindStepAfter(budget.Start - offset));
-        var isIgnored = facts.MayFireWithoutData ? gaps.MarkAffectedSteps(grid) : new bool[grid.Count];
-        foreach (var shard in matrix.GroupBy(series => series.Shard))
+        var gaps = await QueryOrReuseGapsAsync(queries, budget.Start - gapSearchMargin, budget.End, cancellationToken);
+        var replay = new AlertReplay(rule, ruleSet.ExternalLabels, grid, grid.FindStepAfter(budget.Start - offset));
+        var isIgnoredByStep = facts.MayFireWithoutData ? gaps.MarkAffectedSteps(grid) : new bool[grid.Count];
+        foreach (var shardSeries in matrix.GroupBy(series => series.Shard))
         {
-            replay.ReplayShard(shard, isIgnored);
+            replay.ReplayShard(shardSeries, isIgnoredByStep);
         }
 
         var firings = SummarizeFirings(replay, grid with { Start = grid.Start + offset }, gaps, budget);
@@ -100,7 +100,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             Notes = [.. ListNotes(facts, replay, gaps)],
         };
         var check = new SelectorCheck(queries, budget, gaps, selector => restrictToTenant(rule, selector));
-        return await check.AddSelectorFindingsAsync(history, facts, rule, rules, cancellationToken);
+        return await check.AddSelectorFindingsAsync(history, facts, rule, ruleSet, cancellationToken);
     }
 
     private async Task<List<RangeSeries>> QueryOrReuseMatrixAsync(
@@ -120,7 +120,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         return matrix;
     }
 
-    private async Task<DataGaps> FindGapsAsync(
+    private async Task<DataGaps> QueryOrReuseGapsAsync(
         HistoryQueries queries,
         DateTimeOffset start,
         DateTimeOffset end,
@@ -150,8 +150,8 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
 
         var gapsPreventFiring = gaps.Periods.Count > 0 && timeWithData <= rule.Evaluation.For;
-        var isTooShort = timeWithData < rule.Evaluation.Interval || gapsPreventFiring;
-        return isTooShort && replay.FiredAlerts.Count == 0
+        var hasTooLittleData = timeWithData < rule.Evaluation.Interval || gapsPreventFiring;
+        return hasTooLittleData && replay.FiredAlerts.Count == 0
             ? new(ReplayFailureKind.NotReplayed, "the server has too little data in this period")
             : null;
     }

@@ -53,18 +53,26 @@ internal sealed record SelectorMatcher(string Label, string Operation, string? V
     /// <summary>Returns false only if the matcher certainly rejects the value. Null is an unknown value.</summary>
     public bool MayMatch(string? labelValue)
     {
+        if (labelValue is null || Value is null)
+        {
+            return true;
+        }
+
         // .NET has no POSIX classes.
-        if (labelValue is null || Value is null || Value.Contains("[:", StringComparison.Ordinal))
+        var usesPosixClass = Value.Contains("[:", StringComparison.Ordinal);
+        if (usesPosixClass)
         {
             return true;
         }
 
         try
         {
-            var isMatch = Operation is "=" or "!="
+            var comparesLiterally = Operation is "=" or "!=";
+            var isMatch = comparesLiterally
                 ? labelValue == Value
                 : Regex.IsMatch(labelValue, $@"\A(?s:{Value})\z", RegexOptions.NonBacktracking);
-            return Operation.StartsWith('!') ? !isMatch : isMatch;
+            var isNegated = Operation.StartsWith('!');
+            return isNegated ? !isMatch : isMatch;
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {

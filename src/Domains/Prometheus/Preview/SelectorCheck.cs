@@ -29,7 +29,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
                 var mayBeEmpty = emptySelector.Role == SelectorRole.Optional || selectorsWithSeries.Exists(emptySelector.IsFallbackFor);
                 history = mayBeEmpty
                     ? WithNote(history, $"the optional selector {emptySelector.Text} has no series")
-                    : await AddEmptySelectorWarningAsync(history, emptySelector, rules, cancellationToken);
+                    : await AddEmptySelectorFindingsAsync(history, emptySelector, rules, cancellationToken);
             }
 
             foreach (var selector in selectorsWithSeries)
@@ -63,7 +63,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
 
     private static RuleHistory WithNote(RuleHistory history, string note) => history with { Notes = history.Notes.Add(note) };
 
-    private async Task<RuleHistory> AddEmptySelectorWarningAsync(
+    private async Task<RuleHistory> AddEmptySelectorFindingsAsync(
         RuleHistory history,
         Selector selector,
         AlertRuleSet rules,
@@ -110,14 +110,14 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         var grid = StepGrid.Align(budget.Start - selector.Offset, budget.End - selector.Offset, step);
         var presence = await queries.FindPresenceAsync(restrictToTenant(Selector.FormatMetricSelector(metric)), grid, cancellationToken);
         var firstPresentStep = presence.TakeWhile(isPresent => !isPresent).Count();
-        var evaluations = grid with { Start = grid.Start + selector.Offset };
-        var gapsExplainLateStart = gaps.MarkAffectedSteps(evaluations).Take(firstPresentStep).All(isInGap => isInGap);
+        var evaluationGrid = grid with { Start = grid.Start + selector.Offset };
+        var gapsExplainLateStart = gaps.MarkAffectedSteps(evaluationGrid).Take(firstPresentStep).All(isInGap => isInGap);
         if (gapsExplainLateStart)
         {
             return history;
         }
 
-        var isTooYoungToFire = history.Alerts.IsEmpty && budget.End - evaluations[firstPresentStep] <= rule.Evaluation.For;
+        var isTooYoungToFire = history.Alerts.IsEmpty && budget.End - evaluationGrid[firstPresentStep] <= rule.Evaluation.For;
         return isTooYoungToFire
             ? DiscardFirings(history, $"the server has too little history of {metric}")
             : WithNote(history, $"{metric} has no samples in the first part of the period");
@@ -126,11 +126,11 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
     private async Task<bool> HasSeriesAsync(string selector, TimeSpan offset, CancellationToken cancellationToken) =>
         await queries.CountMetricsAsync(restrictToTenant(selector), offset, cancellationToken) > 0;
 
-    private static RuleHistory DiscardFirings(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
-        history with
-        {
-            Firings = null,
-            Alerts = [],
-            Failure = history.Failure is null || kind == ReplayFailureKind.ServerError ? new(kind, reason) : history.Failure,
-        };
+    private static RuleHistory DiscardFirings(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed)
+    {
+        var newFailure = new ReplayFailure(kind, reason);
+        var overridesEarlierFailure = kind == ReplayFailureKind.ServerError;
+        var failure = overridesEarlierFailure ? newFailure : history.Failure ?? newFailure;
+        return history with { Firings = null, Alerts = [], Failure = failure };
+    }
 }

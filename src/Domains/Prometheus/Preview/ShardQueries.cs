@@ -81,7 +81,8 @@ internal sealed class ShardQueries(
     {
         try
         {
-            return new(parse(await session.GetBytesAsync(path, cancellationToken)));
+            var responseBytes = await session.GetBytesAsync(path, cancellationToken);
+            return new ParsedResponse<T>(parse(responseBytes));
         }
         catch (HttpRequestException error) when (error.StatusCode is { } status)
         {

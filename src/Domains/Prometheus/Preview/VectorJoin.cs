@@ -17,10 +17,10 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     public static string RemoveThresholds(IEnumerable<string> side)
     {
         var tokens = new List<string>();
-        foreach (var (token, nextKeyword) in PairWithNext(side))
+        foreach (var (token, nextToken) in PairWithNext(side))
         {
             tokens.Add(token);
-            if (ExpressionTokens.IsComparison(token) && nextKeyword != "bool")
+            if (ExpressionTokens.IsComparison(token) && nextToken != "bool")
             {
                 tokens.Add("bool");
             }
@@ -32,12 +32,12 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     /// <summary><c>topk by</c> is not a condition. It keeps a series of each group, and is the usual way to remove duplicates.</summary>
     private static bool HasCondition(IEnumerable<string> side)
     {
-        foreach (var (token, nextKeyword) in PairWithNext(side))
+        foreach (var (token, nextToken) in PairWithNext(side))
         {
             var keyword = token.ToLowerInvariant();
             var isCondition = keyword is "unless" or "absent" or "absent_over_time" or "count_values" or "limit_ratio" or "alerts";
             var limitsSeries = keyword is "topk" or "bottomk" or "limitk";
-            var isUngroupedLimit = limitsSeries && nextKeyword == "(";
+            var isUngroupedLimit = limitsSeries && nextToken == "(";
             if (isCondition || isUngroupedLimit)
             {
                 return true;

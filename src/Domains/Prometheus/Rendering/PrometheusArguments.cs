@@ -46,7 +46,7 @@ internal static class PrometheusArguments
             "--web.enable-lifecycle",
             .. RenderReceiverFlags(desired.Spec, version),
             .. RenderProcessFlags(desired, version),
-            .. RenderStorageFlags(desired, version, dataFolder),
+            .. RenderStorageAndAdminFlags(desired, version, dataFolder),
             .. RenderFlags(desired.Spec["query"], QueryFlags),
             .. RenderFlags(desired.Spec["web"], WebFlags),
             .. RenderFlags(desired.Spec["rules"]["alert"], AlertFlags),
@@ -113,7 +113,7 @@ internal static class PrometheusArguments
         }
     }
 
-    private static IEnumerable<string> RenderStorageFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
+    private static IEnumerable<string> RenderStorageAndAdminFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
     {
         var spec = desired.Spec;
         var readsRetentionFromFlags = !version.IsAtLeastRelease(3, 11);

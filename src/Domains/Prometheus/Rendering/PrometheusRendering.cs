@@ -63,9 +63,9 @@ public static class PrometheusRendering
     public static bool IsGoverningServiceHash(PrometheusDesired desired, string? hash) =>
         hash is not null && FindServiceVariant(desired, hash) is not null;
 
-    private static ServiceVariant? FindServiceVariant(PrometheusDesired desired, string hash)
+    private static ServiceVariant? FindServiceVariant(PrometheusDesired desired, string specHash)
     {
-        var portNames = WebPortNames.From(hash, portName: null, ThanosSidecar.GrpcPortName);
+        var portNames = WebPortNames.From(specHash, portName: null, ThanosSidecar.GrpcPortName);
         ServiceVariant[] variants =
         [
             new(TargetsPortByNumber: false, HasSidecars: false),
@@ -76,7 +76,7 @@ public static class PrometheusRendering
         foreach (var variant in variants)
         {
             var service = RenderServiceVariant(desired, portNames, variant);
-            if (service.GetAnnotation(ObjectLabels.SpecHashAnnotation) == hash)
+            if (service.GetAnnotation(ObjectLabels.SpecHashAnnotation) == specHash)
             {
                 return variant;
             }
@@ -132,7 +132,7 @@ public static class PrometheusRendering
     )
     {
         // Determine the shard's zone from the spec that was used to render the configuration. That spec may differ from the spec in Git.
-        var spec = files.Settings is { } manifest && !files.IsNewShard(shard) ? manifest.Spec : desired.Spec;
+        var spec = files.Settings is { } renderedManifest && !files.IsNewShard(shard) ? renderedManifest.Spec : desired.Spec;
         var jobFiles = files.GetJobs(shard);
         var jobsYaml = JobFiles.RenderForShard(jobFiles[jobFileIndex], jobFileIndex, shard, spec, generation);
         return ServerObjects.RenderSecret(

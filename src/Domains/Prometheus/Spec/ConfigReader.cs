@@ -50,7 +50,7 @@ internal static partial class ConfigReader
             return null;
         }
 
-        var isYamlNull = !scalar.IsText && scalar.Text is "" or "null" or "~";
+        var isYamlNull = scalar is { IsText: false, Text: "" or "null" or "~" };
         return isYamlNull ? null : scalar.Text;
     }
 

@@ -37,10 +37,10 @@ internal static class LimitFlagValidator
 
     private static void CheckLimitValue(Fields spec, Limit limit, YamlNode? valueNode, string path)
     {
-        if (FindLimitError(limit, GetText(valueNode)) is { } error)
+        if (valueNode is YamlScalar value && FindLimitError(limit, value.Text) is { } error)
         {
             var message = $"{error}, or remove the setting to use the default of {limit.DefaultValue}";
-            spec.Findings.AddError(valueNode!.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
+            spec.Findings.AddError(value.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
         }
     }
 

@@ -62,11 +62,14 @@ internal static class LogFiles
         }
 
         var isRootWritable = FindServerContainer(parsedSpec)["securityContext"]["readOnlyRootFilesystem"].Boolean == false;
-        if (isRootWritable)
+        if (!isRootWritable)
         {
-            return;
+            CheckFilesAreWritable(spec, parsedSpec);
         }
+    }
 
+    private static void CheckFilesAreWritable(Fields spec, SpecNode parsedSpec)
+    {
         var hasVersion = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version);
         foreach (var (field, firstSupportedVersion) in LogFileFields)
         {

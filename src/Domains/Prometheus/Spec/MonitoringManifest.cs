@@ -36,9 +36,9 @@ public sealed record MonitoringManifest(
     /// The StatefulSet names of the first two shards. Further shards follow the naming pattern of the second shard, with a different
     /// number.
     /// </summary>
-    public override IEnumerable<string> SetNames => DefinesCluster ? ListFirstSetNames() : [];
+    public override IEnumerable<string> SetNames => DefinesCluster ? ListStatefulSetsOfFirstTwoShards() : [];
 
-    private IEnumerable<string> ListFirstSetNames()
+    private IEnumerable<string> ListStatefulSetsOfFirstTwoShards()
     {
         var listedShardCount = Spec["shards"].WholeNumber > 1 ? 2 : 1;
         return Enumerable.Range(0, listedShardCount).Select(shard => ShardNames.GetStatefulSetName(Key, shard));

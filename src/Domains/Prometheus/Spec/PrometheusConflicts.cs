@@ -58,7 +58,7 @@ internal static class PrometheusConflicts
     {
         var addressArguments = ServerConflicts.FindNamedListEntries(spec, "additionalArgs", "web.listen-address").ToList();
         var listensLocally = parsedSpec["listenLocal"].Boolean == true;
-        if (listensLocally || addressArguments.Count == 0 || addressArguments.Exists(argument => IsReachableAddress(argument.Entry)))
+        if (listensLocally || addressArguments.Count == 0 || addressArguments.Exists(argument => MayBeReachableAddress(argument.Entry)))
         {
             return;
         }
@@ -72,7 +72,7 @@ internal static class PrometheusConflicts
         );
     }
 
-    private static bool IsReachableAddress(YamlMapping argument)
+    private static bool MayBeReachableAddress(YamlMapping argument)
     {
         if (argument["value"] is not YamlScalar { Text: var address })
         {

@@ -52,12 +52,13 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long ShardsPerZone
     /// </summary>
     public static string? FindError(SpecNode spec)
     {
-        var zones = GetZones(spec);
-        var shardCount = GetShardCount(spec);
         if (spec["shardingStrategy"]["mode"].Text != TopologyMode)
         {
             return null;
         }
+
+        var zones = GetZones(spec);
+        var shardCount = GetShardCount(spec);
 
         if (zones.Length == 0)
         {

@@ -212,7 +212,7 @@ internal static class CloudDiscoveries
     {
         if (entry.Source["tlsConfig"].Exists && entry.Context.IsSupportedOrWarn(VersionGates.Discovery.Ec2Tls))
         {
-            Tls(entry);
+            Tls.Invoke(entry);
         }
     }
 

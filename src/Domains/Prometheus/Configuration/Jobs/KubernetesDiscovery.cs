@@ -34,8 +34,7 @@ internal static class KubernetesDiscovery
     )
     {
         var discovery = new ConfigMapping { { "role", role } };
-        var namespaces = ListNamespaces(context, monitorNamespace, namespaceSelector);
-        if (namespaces.Length > 0)
+        if (FindNamespaceRestriction(context, monitorNamespace, namespaceSelector) is { } namespaces)
         {
             discovery.Add("namespaces", new ConfigMapping { { "names", ConfigSequence.FromTexts(namespaces) } });
         }
@@ -91,21 +90,21 @@ internal static class KubernetesDiscovery
         return selector;
     }
 
-    /// <summary>Returns an empty array if targets are discovered in all namespaces.</summary>
-    private static string[] ListNamespaces(RenderingContext context, string monitorNamespace, SpecNode selector)
+    /// <summary>Returns null if targets are discovered in all namespaces.</summary>
+    private static string[]? FindNamespaceRestriction(RenderingContext context, string monitorNamespace, SpecNode selector)
     {
         if (context.Spec["ignoreNamespaceSelectors"].Boolean == true)
         {
             return [monitorNamespace];
         }
 
-        var selectedNamespaces = selector["matchNames"].Texts.ToArray();
         var selectsAllNamespaces = selector["any"].Boolean == true;
         if (selectsAllNamespaces)
         {
-            return [];
+            return null;
         }
 
+        var selectedNamespaces = selector["matchNames"].Texts.ToArray();
         return selectedNamespaces.Length == 0 ? [monitorNamespace] : selectedNamespaces;
     }
 

@@ -87,8 +87,8 @@ internal static class PodMonitorJob
             return EndpointSettings.RenderPortFilter(endpoint["port"]);
         }
 
-        var hasPortNumber = endpoint["portNumber"].WholeNumber is not (null or 0);
-        var port = hasPortNumber ? endpoint["portNumber"] : endpoint["targetPort"];
+        var portNumber = endpoint["portNumber"].WholeNumber ?? 0;
+        var port = portNumber == 0 ? endpoint["targetPort"] : endpoint["portNumber"];
         return EndpointSettings.RenderPortFilter(port);
     }
 }

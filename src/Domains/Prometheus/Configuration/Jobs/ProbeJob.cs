@@ -37,11 +37,11 @@ internal static class ProbeJob
         // If a Probe defines both static targets and ingresses, only the static targets are probed.
         if (spec["targets"]["staticConfig"] is { Exists: true } targets)
         {
-            AddStaticTargets(job, rules, context, probe, targets, scrapeClass);
+            AddStaticTargetsAndRules(job, rules, context, probe, targets, scrapeClass);
         }
         else if (spec["targets"]["ingress"] is { Exists: true } ingress)
         {
-            AddIngresses(job, rules, context, probe, ingress, scrapeClass);
+            AddIngressDiscoveryAndRules(job, rules, context, probe, ingress, scrapeClass);
         }
 
         rules.AddSharding(context, TargetParameterLabel);
@@ -81,7 +81,7 @@ internal static class ProbeJob
         }
     }
 
-    private static void AddStaticTargets(
+    private static void AddStaticTargetsAndRules(
         ConfigMapping job,
         ConfigSequence rules,
         RenderingContext context,
@@ -101,10 +101,10 @@ internal static class ProbeJob
         rules.Add(Relabeling.CopyLabel(TargetParameterLabel, "__address__"));
         rules.Add(Relabeling.CopyLabel("instance", TargetParameterLabel));
         AddProberAddressRule(rules, probe);
-        AddUserRules(rules, context, probe, targets["relabelingConfigs"], scrapeClass);
+        AddConfiguredAndEnforcedRules(rules, context, probe, targets["relabelingConfigs"], scrapeClass);
     }
 
-    private static void AddIngresses(
+    private static void AddIngressDiscoveryAndRules(
         ConfigMapping job,
         ConfigSequence rules,
         RenderingContext context,
@@ -124,13 +124,13 @@ internal static class ProbeJob
         rules.Add(CreateReplaceRule(replacement: "$1", regex: "(.*)", targetLabel: "__tmp_ingress_address", "__address__"));
         rules.Add(Relabeling.CopyLabel("instance", TargetParameterLabel));
         AddProberAddressRule(rules, probe);
-        AddUserRules(rules, context, probe, ingress["relabelingConfigs"], scrapeClass);
+        AddConfiguredAndEnforcedRules(rules, context, probe, ingress["relabelingConfigs"], scrapeClass);
     }
 
     private static void AddProberAddressRule(ConfigSequence rules, MonitorObject probe) =>
         rules.Add(Relabeling.SetLabel("__address__", probe.Spec["prober"]["url"].Text ?? ""));
 
-    private static void AddUserRules(
+    private static void AddConfiguredAndEnforcedRules(
         ConfigSequence rules,
         RenderingContext context,
         MonitorObject probe,

@@ -26,10 +26,10 @@ public static class RuleDistribution
         var unassignedFiles = new List<(string Name, string Text)>();
         foreach (var (fileName, fileText) in files)
         {
-            var staysInPlace =
+            var wasAddedToPreviousConfigMap =
                 previousIndexByFileName.TryGetValue(fileName, out var previousIndex)
                 && GetOrAddConfigMap(configMaps, previousIndex).TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes);
-            if (!staysInPlace)
+            if (!wasAddedToPreviousConfigMap)
             {
                 unassignedFiles.Add((fileName, fileText));
             }
@@ -71,19 +71,29 @@ public static class RuleDistribution
 
     private static void AddToFirstConfigMapWithRoom(List<ConfigMapBuilder> configMaps, string fileName, string fileText, int mountedCount)
     {
-        var isPlaced = configMaps.Exists(configMap => configMap.TryAdd(fileName, fileText, configMap.MaxBytesForNewFiles));
-        var areAllMountsUsed = configMaps.Count >= mountedCount;
-        if (!isPlaced && areAllMountsUsed)
+        foreach (var configMap in configMaps)
         {
-            isPlaced = configMaps.Exists(configMap => configMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes));
+            if (configMap.TryAdd(fileName, fileText, configMap.MaxBytesForNewFiles))
+            {
+                return;
+            }
         }
 
-        if (!isPlaced)
+        var areAllMountsUsed = configMaps.Count >= mountedCount;
+        if (areAllMountsUsed)
         {
-            var newConfigMap = new ConfigMapBuilder();
-            newConfigMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes);
-            configMaps.Add(newConfigMap);
+            foreach (var configMap in configMaps)
+            {
+                if (configMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes))
+                {
+                    return;
+                }
+            }
         }
+
+        var newConfigMap = new ConfigMapBuilder();
+        newConfigMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes);
+        configMaps.Add(newConfigMap);
     }
 
     /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>

@@ -60,22 +60,7 @@ internal sealed partial class ScopedExpression
             }
             else if (tokenKind == PromqlToken.Word)
             {
-                var word = _expression[_position..tokenEnd];
-                CopyUpTo(tokenEnd);
-                if (isAfterOperand)
-                {
-                    CopyModifierArguments(word);
-                    isAfterOperand = !Operators.Contains(word);
-                }
-                else if (IsFunctionOrModifier(word))
-                {
-                    CopyModifierArguments(word);
-                }
-                else
-                {
-                    AddMatcherIfMetricName(word);
-                    isAfterOperand = true;
-                }
+                RewriteWord(tokenEnd, ref isAfterOperand);
             }
             else if (firstCharacter == '{')
             {
@@ -94,6 +79,26 @@ internal sealed partial class ScopedExpression
         }
 
         return _output.ToString();
+    }
+
+    private void RewriteWord(int wordEnd, ref bool isAfterOperand)
+    {
+        var word = _expression[_position..wordEnd];
+        CopyUpTo(wordEnd);
+        if (isAfterOperand)
+        {
+            CopyModifierArguments(word);
+            isAfterOperand = !Operators.Contains(word);
+        }
+        else if (IsFunctionOrModifier(word))
+        {
+            CopyModifierArguments(word);
+        }
+        else
+        {
+            AddMatcherIfMetricName(word);
+            isAfterOperand = true;
+        }
     }
 
     /// <param name="word">The word that ends at the current position.</param>
@@ -150,12 +155,13 @@ internal sealed partial class ScopedExpression
         while (position < _expression.Length && _expression[position] != '}')
         {
             var tokenEnd = FindTokenEnd(position);
+            var isComment = _expression[position] == '#';
             if (_expression[position] == ',')
             {
                 matchers.Add(currentMatcher.ToString());
                 currentMatcher.Clear();
             }
-            else if (_expression[position] != '#')
+            else if (!isComment)
             {
                 currentMatcher.Append(_expression, position, tokenEnd - position);
             }
@@ -163,7 +169,8 @@ internal sealed partial class ScopedExpression
             position = tokenEnd;
         }
 
-        if (position == _expression.Length)
+        var lacksClosingBrace = position == _expression.Length;
+        if (lacksClosingBrace)
         {
             // Copy an unclosed brace unchanged, so that Prometheus reports the original syntax error.
             CopyUpTo(position);

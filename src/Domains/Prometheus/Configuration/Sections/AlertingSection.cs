@@ -87,13 +87,15 @@ internal static class AlertingSection
     private static ConfigSequence RenderRelabelings(SpecNode alertmanager, string role)
     {
         var rules = new ConfigSequence { Relabeling.KeepMatching("__meta_kubernetes_service_name", alertmanager["name"].Text ?? "") };
-        if (alertmanager["port"].NonEmptyText is { } portName)
+        var port = alertmanager["port"];
+        var portNumber = port.WholeNumber ?? 0;
+        if (port.NonEmptyText is { } portName)
         {
             rules.Add(Relabeling.KeepMatching($"{KubernetesDiscovery.GetEndpointLabelPrefix(role)}_port_name", portName));
         }
-        else if (alertmanager["port"].WholeNumber is not (null or 0))
+        else if (portNumber != 0 && port.ScalarText is { } portNumberText)
         {
-            rules.Add(Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", alertmanager["port"].ScalarText!));
+            rules.Add(Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", portNumberText));
         }
 
         rules.AddRange(Relabeling.FromManifest(alertmanager["relabelings"]));

@@ -50,15 +50,18 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             IncludesCluster = manifest.SelectsFromCluster ?? true,
         };
         var candidates = WithoutGuessedDuplicates([.. sources.CollectCandidates()]);
-        AddCandidates(
-            sources,
-            candidates,
-            selectorByKind.Values,
-            (candidate, namespaceLabels) =>
-                candidate.Manifest is MonitoringManifest candidateManifest
-                    ? MonitorSelection.Evaluate(manifest.Prometheus, candidateManifest, namespaceLabels)
-                    : selectorByKind[candidate.Kind].Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
-        );
+        AddCandidates(sources, candidates, selectorByKind.Values, EvaluateSelection);
+
+        SelectionResult EvaluateSelection(Candidate labeledCandidate, IReadOnlyDictionary<string, string>? namespaceLabels)
+        {
+            if (labeledCandidate.Manifest is MonitoringManifest candidateManifest)
+            {
+                return MonitorSelection.Evaluate(manifest.Prometheus, candidateManifest, namespaceLabels);
+            }
+
+            var selector = selectorByKind[labeledCandidate.Kind];
+            return selector.Evaluate(labeledCandidate.Key.Namespace, labeledCandidate.Labels!, namespaceLabels);
+        }
     }
 
     /// <summary>Removes the skipped monitors from an input, and replaces the rejected monitors with their last known good jobs.</summary>
