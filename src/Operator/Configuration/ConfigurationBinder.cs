@@ -71,8 +71,7 @@ internal sealed class ConfigurationBinder
             }
             else if (_isStrict)
             {
-                var hasEquivalent = OptionsByForeignName.TryGetValue(key.Text, out var equivalent) && optionsByName.ContainsKey(equivalent);
-                var hint = hasEquivalent ? $". Use '{equivalent}' instead" : $": {NearestName.FormatHint(key.Text, validKeys)}";
+                var hint = FormatUnknownOptionHint(key.Text, optionsByName, validKeys);
                 _errors.Add($"{key.Location}: unknown option '{DisplayText.Shorten(key.Text)}'{hint}");
             }
         }
@@ -197,6 +196,16 @@ internal sealed class ConfigurationBinder
             { IsPrimitive: true } => "Specify a number",
             _ => "Specify a single value",
         };
+
+    private static string FormatUnknownOptionHint(string key, Dictionary<string, PropertyInfo> optionsByName, string[] validKeys)
+    {
+        if (OptionsByForeignName.TryGetValue(key, out var equivalentOption) && optionsByName.ContainsKey(equivalentOption))
+        {
+            return $". Use '{equivalentOption}' instead";
+        }
+
+        return $": {NearestName.FormatHint(key, validKeys)}";
+    }
 
     private static bool IsEmpty(YamlNode node) => node is YamlScalar { Type: ScalarType.Null };
 }

@@ -59,11 +59,10 @@ public static class ConfigurationReader
         // Only the fallback settings may have unknown options, so the file is first checked on its own.
         var fileSettings = path is null ? null : Load(path, modules).FileContent;
         var fallbackSettings = ParseYaml("the operator's settings", fallbackYaml) as YamlMapping;
-        var effectiveSettings = fileSettings ?? fallbackSettings;
-        if (fileSettings is not null && fallbackSettings is not null)
-        {
-            effectiveSettings = SettingsTree.Merge(fileSettings, fallbackSettings, differingPaths);
-        }
+        var effectiveSettings =
+            fileSettings is not null && fallbackSettings is not null
+                ? SettingsTree.Merge(fileSettings, fallbackSettings, differingPaths)
+                : fileSettings ?? fallbackSettings;
 
         var configuration = ConfigurationBinder.Bind(effectiveSettings, modules, isStrict: false);
         if (path is not null && shouldValidate)

@@ -22,7 +22,7 @@ internal static partial class ConfigurationValidation
     private static readonly TimeSpan MinStaleness = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<string> Validate(OperatorConfiguration configuration) =>
-        ValidateIdAndWorkloads(configuration)
+        ValidateOperatorIdAndWorkloadOptions(configuration)
             .Concat(configuration.AlertPreview.Validate())
             .Concat(ValidateRepositoryList(configuration))
             .Concat(ValidateNamespaces(configuration))
@@ -33,7 +33,7 @@ internal static partial class ConfigurationValidation
             .Concat(ValidateTiming(configuration.Timing))
             .Concat(ValidateLeaderElection(configuration.LeaderElection));
 
-    private static IEnumerable<string> ValidateIdAndWorkloads(OperatorConfiguration configuration)
+    private static IEnumerable<string> ValidateOperatorIdAndWorkloadOptions(OperatorConfiguration configuration)
     {
         if (!IsValidName(configuration.OperatorId))
         {
@@ -169,8 +169,9 @@ internal static partial class ConfigurationValidation
         var byteLimits = new[] { ("diskBytes", configuration.Limits.DiskBytes), ("memoryBytes", configuration.Limits.MemoryBytes) };
         foreach (var (option, bytes) in byteLimits)
         {
-            var isInRange = bytes is >= MinLimitBytes and <= MaxLimitBytes;
-            if (bytes != 0 && !isInRange)
+            var hasExplicitLimit = bytes != 0;
+            var isOutOfRange = bytes is < MinLimitBytes or > MaxLimitBytes;
+            if (hasExplicitLimit && isOutOfRange)
             {
                 yield return $"limits.{option}: {bytes} is out of range. Specify at least 1048576 bytes, or 0 to use the pod's limit";
             }

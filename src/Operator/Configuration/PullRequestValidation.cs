@@ -15,15 +15,15 @@ internal static class PullRequestValidation
     )
     {
         var providerNames = string.Join(", ", kinds.Select(provider => provider.Name));
-        var kind = FindProvider(settings, kinds);
-        if (kind is null)
+        var configuredKind = FindProvider(settings, kinds);
+        if (configuredKind is null)
         {
             yield return $"{path}.forge: unknown Git provider '{settings.Forge}'. Supported providers: {providerNames}";
-
-            // The configured Git provider is invalid. Continue with the first supported provider, so that the remaining options are
-            // validated in the same run.
-            kind = kinds[0];
         }
+
+        // If the configured Git provider is invalid, continue with the first supported provider, so that the remaining options are
+        // validated in the same run.
+        var kind = configuredKind ?? kinds[0];
 
         if (FindBranch(repository) is null)
         {

@@ -19,12 +19,12 @@ internal static class SettingsTree
         root?[section] is YamlMapping options && GetText(options, option) is { Length: > 0 };
 
     /// <param name="differingPaths">Receives the paths of the options whose values differ between the file and the operator.</param>
-    public static YamlMapping Merge(YamlMapping file, YamlMapping fallback, ICollection<string> differingPaths)
+    public static YamlMapping Merge(YamlMapping fileSettings, YamlMapping operatorSettings, ICollection<string> differingPaths)
     {
-        var merged = MergeSection(file, fallback, pathPrefix: "", differingPaths);
-        if (file[RepositoriesKey] is YamlSequence fileRepositories)
+        var merged = MergeSection(fileSettings, operatorSettings, pathPrefix: "", differingPaths);
+        if (fileSettings[RepositoriesKey] is YamlSequence fileRepositories)
         {
-            var operatorRepositories = GetItems(fallback, RepositoriesKey).OfType<YamlMapping>().ToList();
+            var operatorRepositories = GetItems(operatorSettings, RepositoriesKey).OfType<YamlMapping>().ToList();
             var mergedRepositories = fileRepositories
                 .Items.OfType<YamlMapping>()
                 .Select(repository => MergeRepository(repository, operatorRepositories, differingPaths));
@@ -34,27 +34,33 @@ internal static class SettingsTree
         return merged;
     }
 
-    private static YamlMapping MergeSection(YamlMapping file, YamlMapping fallback, string pathPrefix, ICollection<string> differingPaths)
+    private static YamlMapping MergeSection(
+        YamlMapping fileSettings,
+        YamlMapping operatorSettings,
+        string pathPrefix,
+        ICollection<string> differingPaths
+    )
     {
-        var merged = new YamlMapping(file.Location);
-        merged.Entries.AddRange(fallback.Entries);
-        foreach (var (key, fileValue) in file.Entries)
+        var merged = new YamlMapping(fileSettings.Location);
+        merged.Entries.AddRange(operatorSettings.Entries);
+        foreach (var (key, fileValue) in fileSettings.Entries)
         {
             var path = $"{pathPrefix}{key.Text}";
-            var fallbackValue = fallback[key.Text];
-            if (fileValue is YamlMapping fileSection && fallbackValue is YamlMapping fallbackSection)
+            var operatorValue = operatorSettings[key.Text];
+            var hasFileValue = fileValue is not YamlScalar { Text: "" };
+            if (fileValue is YamlMapping fileSection && operatorValue is YamlMapping operatorSection)
             {
-                SetEntry(merged, key.Text, MergeSection(fileSection, fallbackSection, $"{path}.", differingPaths));
+                SetEntry(merged, key.Text, MergeSection(fileSection, operatorSection, $"{path}.", differingPaths));
             }
-            else if (fallbackValue is null)
+            else if (operatorValue is null)
             {
                 SetEntry(merged, key.Text, fileValue);
             }
-            else if (fileValue is not YamlScalar { Text: "" })
+            else if (hasFileValue)
             {
                 // An empty value in the file counts as omitted, so only other values replace the running operator's value.
                 SetEntry(merged, key.Text, fileValue);
-                if (path != RepositoriesKey && !AreEqual(fallbackValue, fileValue))
+                if (path != RepositoriesKey && !AreEqual(operatorValue, fileValue))
                 {
                     differingPaths.Add(path);
                 }
@@ -115,13 +121,7 @@ internal static class SettingsTree
             return nameMatches.FirstOrDefault();
         }
 
-        var urlMatches = operatorRepositories.FindAll(candidate => GetNormalizedUrl(candidate) == GetNormalizedUrl(fileRepository));
-        if (urlMatches.Count == 0)
-        {
-            urlMatches = operatorRepositories.FindAll(candidate =>
-                ListCurrentAndFormerUrls(candidate).Intersect(ListCurrentAndFormerUrls(fileRepository)).Any()
-            );
-        }
+        var urlMatches = ListUrlMatches(fileRepository, operatorRepositories);
 
         if (urlMatches.Count == 1)
         {
@@ -130,12 +130,25 @@ internal static class SettingsTree
 
         return urlMatches.Find(candidate => HasSameName(candidate, fileRepository))
             ?? nameMatches.FirstOrDefault(candidate =>
-                HaveSamePathOnDifferentHosts(GetNormalizedUrl(candidate), GetNormalizedUrl(fileRepository))
+                HaveSamePathSuffixOnDifferentHosts(GetNormalizedUrl(candidate), GetNormalizedUrl(fileRepository))
             );
     }
 
+    private static List<YamlMapping> ListUrlMatches(YamlMapping fileRepository, List<YamlMapping> operatorRepositories)
+    {
+        var currentUrlMatches = operatorRepositories.FindAll(candidate => GetNormalizedUrl(candidate) == GetNormalizedUrl(fileRepository));
+        if (currentUrlMatches.Count > 0)
+        {
+            return currentUrlMatches;
+        }
+
+        return operatorRepositories.FindAll(candidate =>
+            ListCurrentAndFormerUrls(candidate).Intersect(ListCurrentAndFormerUrls(fileRepository)).Any()
+        );
+    }
+
     /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>
-    private static bool HaveSamePathOnDifferentHosts(string firstUrl, string secondUrl)
+    private static bool HaveSamePathSuffixOnDifferentHosts(string firstUrl, string secondUrl)
     {
         static (string Host, string Path) SplitHostAndPath(string url)
         {

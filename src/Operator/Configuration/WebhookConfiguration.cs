@@ -23,7 +23,8 @@ public sealed class WebhookConfiguration
     /// <summary>Returns the signature scheme of the configured Git provider, or null if the provider is unknown.</summary>
     internal WebhookSignature? FindSignatureScheme(PullRequestConfiguration? pullRequests)
     {
-        var forge = Forge.Length > 0 ? Forge : (pullRequests ?? new()).Forge;
+        var pullRequestsOrDefaults = pullRequests ?? new PullRequestConfiguration();
+        var forge = Forge.Length > 0 ? Forge : pullRequestsOrDefaults.Forge;
         return WebhookSignature.All.FirstOrDefault(signature => signature.Forge == forge);
     }
 

@@ -33,8 +33,8 @@ internal sealed class LeadershipSession : IAsyncDisposable
                 .Zip(acquisitions, (election, acquisition) => RenewAfterAcquisitionAsync(election, acquisition, stopSource.Token))
                 .ToArray();
             var leaseLost = elections.IsEmpty ? Task.Delay(Timeout.Infinite, stopSource.Token) : Task.WhenAny(renewals).Unwrap();
-            var firstCompleted = await Task.WhenAny(Task.WhenAll(acquisitions), leaseLost);
-            await firstCompleted;
+            var allAcquired = Task.WhenAll(acquisitions);
+            await Task.WhenAny(allAcquired, leaseLost).Unwrap();
             cancellationToken.ThrowIfCancellationRequested();
             if (!acquisitions.All(task => task.IsCompletedSuccessfully))
             {

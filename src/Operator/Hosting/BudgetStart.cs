@@ -80,7 +80,7 @@ internal sealed partial class BudgetStart(
         catch (Exception exception)
             when (exception is HttpOperationException or HttpRequestException || IsTimeout(exception, cancellationToken))
         {
-            var assumedBytes = ComputeHelmVolumeBytes();
+            var assumedBytes = ComputeDefaultVolumeBytes();
             var reason = (exception as HttpOperationException)?.Response.StatusCode.ToString() ?? exception.Message;
             LogPodUnread(assumedBytes, reason);
             return assumedBytes;
@@ -88,12 +88,13 @@ internal sealed partial class BudgetStart(
     }
 
     /// <summary>Returns the volume size that the Helm chart sets.</summary>
-    private long ComputeHelmVolumeBytes()
+    private long ComputeDefaultVolumeBytes()
     {
         const long Gibibyte = 1L << 30;
         const long Pebibyte = 1L << 50;
-        var mirrorBytes = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, Pebibyte));
-        return 2 * Math.Max(mirrorBytes, Gibibyte);
+        const int HeadroomFactor = 2;
+        var totalMirrorBytes = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, Pebibyte));
+        return HeadroomFactor * Math.Max(totalMirrorBytes, Gibibyte);
     }
 
     private static bool IsTimeout(Exception error, CancellationToken cancellationToken) =>

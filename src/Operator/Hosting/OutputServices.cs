@@ -150,8 +150,13 @@ internal static class OutputServices
     )
     {
         var clusterUid = await provider.GetRequiredService<KubernetesIdentity>().ReadUidAsync(cancellationToken);
-        var mayBeShared = repository.StatusBranch.Length > 0 && configuration.Shard.Of > 1;
-        return clusterUid is not null && mayBeShared ? $"{clusterUid} shard {configuration.Shard.Index}" : clusterUid;
+        if (clusterUid is null)
+        {
+            return null;
+        }
+
+        var shardsMayShareBranch = repository.StatusBranch.Length > 0 && configuration.Shard.Of > 1;
+        return shardsMayShareBranch ? $"{clusterUid} shard {configuration.Shard.Index}" : clusterUid;
     }
 
     public static IServiceCollection AddHttp(this IServiceCollection services, OperatorConfiguration configuration)

@@ -17,7 +17,7 @@ internal sealed partial class StartReport(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task<string>? _firstVersionRequest;
+    private Task<string>? _prefetchedVersion;
 
     public Task Connected => _connected.Task;
 
@@ -27,7 +27,7 @@ internal sealed partial class StartReport(
     /// </summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _firstVersionRequest = Task.Run(() => GetVersionAsync(CancellationToken.None), cancellationToken);
+        _prefetchedVersion = Task.Run(() => GetVersionAsync(CancellationToken.None), cancellationToken);
         return Task.CompletedTask;
     }
 
@@ -59,8 +59,10 @@ internal sealed partial class StartReport(
         {
             try
             {
-                var versionRequest = _firstVersionRequest?.WaitAsync(cancellationToken) ?? GetVersionAsync(cancellationToken);
-                LogApiServer(connection.Client.BaseUri, await versionRequest);
+                var version = _prefetchedVersion is { } startedRequest
+                    ? await startedRequest.WaitAsync(cancellationToken)
+                    : await GetVersionAsync(cancellationToken);
+                LogApiServer(connection.Client.BaseUri, version);
                 _connected.SetResult();
                 return;
             }
@@ -73,7 +75,7 @@ internal sealed partial class StartReport(
                 }
             }
 
-            _firstVersionRequest = null;
+            _prefetchedVersion = null;
             await Task.Delay(RetryDelay, time, cancellationToken);
         }
     }

@@ -51,9 +51,14 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     {
         await _signal.Reader.ReadAsync(cancellationToken);
         await Task.Delay(window, time, cancellationToken);
+        DiscardPendingSignals();
+    }
+
+    private void DiscardPendingSignals()
+    {
         while (_signal.Reader.TryRead(out _))
         {
-            // Discard signals that arrived during the window, because the next batch includes their changes.
+            // The next batch includes the changes that these signals announce.
         }
     }
 

@@ -210,12 +210,13 @@ internal sealed class ClusterReportStore
         List<ClusterKey> changedClusters;
         lock (_lock)
         {
-            var (previousFindings, previousTextsByCluster) = _findingsByRepository.GetValueOrDefault(repository);
-            var isUnchanged = previousTextsByCluster is not null && previousFindings == findings;
-            if (isUnchanged)
+            var hasPreviousFindings = _findingsByRepository.TryGetValue(repository, out var previousFindings);
+            if (hasPreviousFindings && previousFindings.All == findings)
             {
                 return;
             }
+
+            var previousTextsByCluster = hasPreviousFindings ? previousFindings.Texts : null;
 
             var textsByCluster = findings
                 .Where(finding => finding.Subject is not null)
@@ -328,12 +329,9 @@ internal sealed class ClusterReportStore
 
     private bool IsOrphan(ClusterReport report)
     {
-        if (_repositoriesByCluster.ContainsKey(report.Cluster))
-        {
-            return false;
-        }
-
-        return report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.ManifestUnread;
+        var isManaged = _repositoriesByCluster.ContainsKey(report.Cluster);
+        var lacksManifest = report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.ManifestUnread;
+        return lacksManifest && !isManaged;
     }
 
     private ClusterReport WithFindings(string repository, ClusterReport report) =>

@@ -60,7 +60,9 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     {
         var owningRepository = state.Clusters.Find(cluster)?.Repository;
         var candidates = ListAll(state).Where(candidate => candidate.Report.Cluster == cluster);
-        return candidates.FirstOrDefault(candidate => owningRepository is null || candidate.Repository == owningRepository);
+        return owningRepository is null
+            ? candidates.FirstOrDefault()
+            : candidates.FirstOrDefault(candidate => candidate.Repository == owningRepository);
     }
 
     /// <summary>

@@ -23,7 +23,7 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     /// <summary>Schedules the poll and returns without waiting for it.</summary>
     public async Task RequestPollAsync(string repository, CancellationToken cancellationToken)
     {
-        if (ReservePollTime(repository) is not { } pollTime)
+        if (ReservePollTimeUnlessScheduled(repository) is not { } pollTime)
         {
             return;
         }
@@ -56,13 +56,14 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         && await scheduler.GetTrigger(triggerKey, cancellationToken) is { NextFireTimeUtc: not null };
 
     /// <returns>The time for the early poll, or null if an early poll is already scheduled.</returns>
-    private DateTimeOffset? ReservePollTime(string repository)
+    private DateTimeOffset? ReservePollTimeUnlessScheduled(string repository)
     {
         lock (_lock)
         {
             var now = time.GetUtcNow();
             var lastReservedTime = _pollTimesByRepository.GetValueOrDefault(repository);
-            if (lastReservedTime > now)
+            var isPollAlreadyScheduled = lastReservedTime > now;
+            if (isPollAlreadyScheduled)
             {
                 return null;
             }

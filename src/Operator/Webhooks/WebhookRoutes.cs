@@ -93,7 +93,7 @@ internal sealed partial class WebhookRoutes(
     private async Task<IResult> VerifyAndRequestPollAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
     {
         var (secrets, secretFileError) = await webhook.ReadSecretsAsync(cancellationToken);
-        LogSecretFileStateIfChanged(webhook.Repository, secretFileError);
+        LogSecretFileErrorOrRecoveryOnce(webhook.Repository, secretFileError);
         if (secrets.IsEmpty)
         {
             return CreateResponse(StatusCodes.Status404NotFound, "not found");
@@ -123,7 +123,7 @@ internal sealed partial class WebhookRoutes(
         return CreateResponse(StatusCodes.Status202Accepted, "scheduled a poll of the repository");
     }
 
-    private void LogSecretFileStateIfChanged(string repository, string? error)
+    private void LogSecretFileErrorOrRecoveryOnce(string repository, string? error)
     {
         if (_secretFileErrorsByRepository.GetValueOrDefault(repository) != error)
         {
@@ -137,8 +137,8 @@ internal sealed partial class WebhookRoutes(
 
     private async Task<IResult> ForwardToLeaderAsync(string repository, ImmutableArray<string> secrets, HttpContext context)
     {
-        var isFromStandby = LeaderClient.IsForwardedByReplica(context.Request);
-        var wasAccepted = !isFromStandby && await _forwarder.ForwardAsync(repository, secrets, context.RequestAborted);
+        var canForward = !LeaderClient.IsForwardedByReplica(context.Request);
+        var wasAccepted = canForward && await _forwarder.ForwardAsync(repository, secrets, context.RequestAborted);
         return wasAccepted
             ? CreateResponse(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
             : CreateResponse(

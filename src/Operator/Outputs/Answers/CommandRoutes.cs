@@ -38,16 +38,23 @@ internal sealed class CommandRoutes(
         + $"{Uri.EscapeDataString(cluster.Name)}/{query}";
 
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
-    public static CommandResponse RenderDrift(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
-    {
-        var noDriftVerdict = drifts.Any(drift => drift.Fact.IsNotChecked) ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
-        var verdict = drifts.Any(drift => drift.IsOpen) ? PlanVerdict.Changes : noDriftVerdict;
-        return new(
-            verdict,
+    public static CommandResponse RenderDrift(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true) =>
+        new(
+            GetDriftVerdict(drifts),
             DriftFiles.RenderText(cluster, drifts, isConverged),
             DriftFiles.RenderMarkdown(cluster, drifts, isConverged),
             DriftFiles.RenderJson(cluster, drifts)
         );
+
+    private static PlanVerdict GetDriftVerdict(ImmutableArray<DriftEntry> drifts)
+    {
+        if (drifts.Any(drift => drift.IsOpen))
+        {
+            return PlanVerdict.Changes;
+        }
+
+        var hasUncheckedFields = drifts.Any(drift => drift.Fact.IsNotChecked);
+        return hasUncheckedFields ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
     }
 
     public void Map(IEndpointRouteBuilder routes)

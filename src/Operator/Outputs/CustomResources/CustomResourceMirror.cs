@@ -157,7 +157,7 @@ internal sealed partial class CustomResourceMirror
 
     private async Task SyncChangedClustersAsync(CancellationToken cancellationToken)
     {
-        string? error = null;
+        string? latestError = null;
         var batch = _debouncer.TakeBatch();
         var pendingClusters = batch.HaveAllChanged ? batch.Clusters.Union(ListClusters()) : batch.Clusters;
         foreach (var cluster in pendingClusters.Where(IsManagedHere))
@@ -176,18 +176,19 @@ internal sealed partial class CustomResourceMirror
             }
             catch (Exception exception) when (IsApiErrorOrTimeout(exception, cancellationToken))
             {
-                error = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+                latestError = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
                 _debouncer.AddToNextBatch([cluster]);
             }
         }
 
         // If several writes fail in a row, log only the first failure. The next change triggers a retry.
-        if (error is not null && _lastWriteError is null)
+        var wasAlreadyFailing = _lastWriteError is not null;
+        if (latestError is not null && !wasAlreadyFailing)
         {
-            LogNotWritten(_kind.Name, error);
+            LogNotWritten(_kind.Name, latestError);
         }
 
-        _lastWriteError = error;
+        _lastWriteError = latestError;
     }
 
     private static bool IsApiErrorOrTimeout(Exception exception, CancellationToken cancellationToken)
@@ -210,19 +211,19 @@ internal sealed partial class CustomResourceMirror
             return;
         }
 
-        var live = _cache.Find(cluster.Namespace, cluster.Name);
-        if (live is null)
+        var resource = _cache.Find(cluster.Namespace, cluster.Name);
+        if (resource is null)
         {
             _rejectedGenerationsByCluster.Remove(cluster);
         }
-        else if (UserCreatedObjects.IsUserCreated(live, _owner))
+        else if (UserCreatedObjects.IsUserCreated(resource, _owner))
         {
-            await WriteRejectionAsync(cluster, live, cancellationToken);
+            await WriteRejectionAsync(cluster, resource, cancellationToken);
         }
-        else if (IsClusterRemoved(live))
+        else if (IsClusterRemoved(resource))
         {
             _mirrorsByCluster.TryRemove(cluster, out _);
-            await _calls.DeleteAsync(live, cancellationToken);
+            await _calls.DeleteAsync(resource, cancellationToken);
         }
     }
 
@@ -231,9 +232,9 @@ internal sealed partial class CustomResourceMirror
     /// only once per <c>metadata.generation</c>. Otherwise, two operators with different repositories would keep overwriting each other's
     /// message.
     /// </summary>
-    private async Task WriteRejectionAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
+    private async Task WriteRejectionAsync(ClusterKey cluster, CustomObject resource, CancellationToken cancellationToken)
     {
-        var uidAndGeneration = $"{live.Metadata.Uid} {live.Metadata.Generation}";
+        var uidAndGeneration = $"{resource.Metadata.Uid} {resource.Metadata.Generation}";
         var isAlreadyRejected = _rejectedGenerationsByCluster.GetValueOrDefault(cluster) == uidAndGeneration;
         if (isAlreadyRejected || !AreClusterListsComplete(_state.Repositories.All))
         {
@@ -241,7 +242,7 @@ internal sealed partial class CustomResourceMirror
         }
 
         var status = CustomResourceRenderer.RenderUnmanagedStatus(
-            live,
+            resource,
             _userObjects.DescribeRejection(cluster.Namespace),
             _time.GetUtcNow()
         );

@@ -48,28 +48,43 @@ internal sealed class MirroredObject(
         CancellationToken cancellationToken
     )
     {
-        var version = live?.Metadata.ResourceVersion;
-        var isUnchanged = _lastWrite is { } lastWrite && version == lastWrite.Version && report.EqualsIgnoringFigures(lastWrite.Report);
+        var versionBeforeWrite = live?.Metadata.ResourceVersion;
+        var isUnchanged =
+            _lastWrite is { } lastWrite && versionBeforeWrite == lastWrite.Version && report.EqualsIgnoringFigures(lastWrite.Report);
         if (isUnchanged && ManualEdits.IsEmpty)
         {
             // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
         }
 
-        if (CustomResourceRenderer.Render(report, kind, owner, repositoryUrl) is { } desired)
+        var updatedResource = await SyncSpecAndMetadataAsync(report, repositoryUrl, live, cancellationToken);
+        if (updatedResource is not null)
         {
-            live =
-                live is not null && DeliveryTools.IsManagedByFluxOrArgo(live)
-                    ? await ReleaseSpecOwnershipAsync(desired, live, cancellationToken)
-                    : await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
+            await WriteStatusAsync(report, updatedResource, cancellationToken);
         }
 
-        if (live is not null)
+        _lastWrite = (report, versionBeforeWrite);
+    }
+
+    /// <returns>The resource after any write, or null if the resource does not exist.</returns>
+    private async Task<CustomObject?> SyncSpecAndMetadataAsync(
+        ClusterReport report,
+        string repositoryUrl,
+        CustomObject? live,
+        CancellationToken cancellationToken
+    )
+    {
+        if (CustomResourceRenderer.Render(report, kind, owner, repositoryUrl) is not { } desired)
         {
-            await WriteStatusAsync(report, live, cancellationToken);
+            return live;
         }
 
-        _lastWrite = (report, version);
+        if (live is not null && DeliveryTools.IsManagedByFluxOrArgo(live))
+        {
+            return await ApplyMetadataAndReleaseSpecAsync(desired, live, cancellationToken);
+        }
+
+        return await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
     }
 
     /// <summary>
@@ -77,7 +92,11 @@ internal sealed class MirroredObject(
     /// times than the operator and format values differently. If the operator also wrote the spec, the two writers would keep reverting
     /// each other's changes.
     /// </summary>
-    private async Task<CustomObject> ReleaseSpecOwnershipAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
+    private async Task<CustomObject> ApplyMetadataAndReleaseSpecAsync(
+        CustomObject desired,
+        CustomObject live,
+        CancellationToken cancellationToken
+    )
     {
         _appliedSpec = null;
         _driftLedger.RecordObservation([]);
@@ -102,7 +121,7 @@ internal sealed class MirroredObject(
         }
     }
 
-    private async Task<CustomObject?> WriteSpecAndRevertEditsAsync(
+    private async Task<CustomObject> WriteSpecAndRevertEditsAsync(
         ClusterKey cluster,
         CustomObject desired,
         CustomObject? live,
@@ -110,18 +129,24 @@ internal sealed class MirroredObject(
     )
     {
         var desiredSpecJson = desired.Spec!.ToJsonString();
+        if (live is null)
+        {
+            return await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
+        }
 
         // If a user created the resource before the manifest existed in Git, the operator adopts the resource. The resource's differences
         // from Git are not reported as manual edits.
-        var isUserCreated = live is not null && UserCreatedObjects.IsUserCreated(live, owner);
-        var ownedLive = isUserCreated ? null : live;
-        var manualEdits = ownedLive is null
-            ? []
-            : _driftLedger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, ownedLive, _appliedSpec?.Stored));
-        var hasDesiredMetadata = ownedLive is not null && HasSameMetadata(desired, ownedLive);
-        if (_appliedSpec is null && hasDesiredMetadata && JsonNode.DeepEquals(desired.Spec, ownedLive!.Spec))
+        if (UserCreatedObjects.IsUserCreated(live, owner))
         {
-            _appliedSpec = new(desiredSpecJson, ownedLive.Spec);
+            await calls.ReplaceSpecAsync(desired, cancellationToken);
+            return await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
+        }
+
+        var manualEdits = _driftLedger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, live, _appliedSpec?.Stored));
+        var hasDesiredMetadata = HasSameMetadata(desired, live);
+        if (_appliedSpec is null && hasDesiredMetadata && JsonNode.DeepEquals(desired.Spec, live.Spec))
+        {
+            _appliedSpec = new(desiredSpecJson, live.Spec);
         }
 
         var isApplied = hasDesiredMetadata && _appliedSpec?.Desired == desiredSpecJson;
@@ -133,20 +158,25 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        if (isUserCreated)
-        {
-            await calls.ReplaceSpecAsync(desired, cancellationToken);
-        }
-
-        var response = await calls.ApplyAsync(desired, cancellationToken);
-        _appliedSpec = new(desiredSpecJson, response.Spec);
+        var updatedResource = await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
         if (editToRevert is not null)
         {
             _driftLedger.RecordRevert(editToRevert.Target);
             notify(CreateRevertEvent(cluster, editToRevert));
         }
 
-        return response;
+        return updatedResource;
+    }
+
+    private async Task<CustomObject> ApplyAndRecordSpecAsync(
+        CustomObject desired,
+        string desiredSpecJson,
+        CancellationToken cancellationToken
+    )
+    {
+        var updatedResource = await calls.ApplyAsync(desired, cancellationToken);
+        _appliedSpec = new(desiredSpecJson, updatedResource.Spec);
+        return updatedResource;
     }
 
     private static ClusterEvent CreateRevertEvent(ClusterKey cluster, DriftFact edit) =>
@@ -170,7 +200,10 @@ internal sealed class MirroredObject(
             return;
         }
 
-        var isAlreadyApplied = _statusDigests == (ComputeDigest(desiredStatus), ComputeDigest(liveCopy.Status));
+        var desiredDigest = ComputeDigest(desiredStatus);
+        var liveDigest = ComputeDigest(liveCopy.Status);
+        var isAlreadyApplied =
+            _statusDigests is { } lastDigests && lastDigests.Applied == desiredDigest && lastDigests.Stored == liveDigest;
         if (isAlreadyApplied)
         {
             return;
@@ -178,7 +211,7 @@ internal sealed class MirroredObject(
 
         var response = await calls.ApplyStatusAsync(report.Cluster, desiredStatus, cancellationToken);
         var wasStoredUnchanged = JsonNode.DeepEquals(desiredStatus, response.Status);
-        _statusDigests = wasStoredUnchanged ? null : (ComputeDigest(desiredStatus), ComputeDigest(response.Status));
+        _statusDigests = wasStoredUnchanged ? null : (Applied: ComputeDigest(desiredStatus), Stored: ComputeDigest(response.Status));
     }
 
     private static string ComputeDigest(JsonObject? status) =>

@@ -22,7 +22,13 @@ internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(stri
             return false;
         }
 
-        return DeliveryTools.IsManagedByFluxOrArgo(live) || !new FieldOwners(live.Metadata).IsOwned(Spec);
+        if (DeliveryTools.IsManagedByFluxOrArgo(live))
+        {
+            return true;
+        }
+
+        var doesOperatorOwnSpec = new FieldOwners(live.Metadata).IsOwned(Spec);
+        return !doesOperatorOwnSpec;
     }
 
     public string DescribeRejection(string @namespace)

@@ -18,18 +18,18 @@ internal static class ForwardedNames
             async (context, next) =>
             {
                 var isLoopbackGet = HttpMethods.IsGet(context.Request.Method) && IsFromLoopback(context.Connection);
-                if (!isLoopbackGet || IsKnownHost(context.Request.Host.Host, publicHost))
+                if (isLoopbackGet && !IsKnownHost(context.Request.Host.Host, publicHost))
                 {
-                    await next(context);
+                    context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
+                    context.Response.ContentType = "text/plain; charset=utf-8";
+                    await context.Response.WriteAsync(
+                        "unknown host name. Use localhost, or set http.pageUrl to this URL in the operator's configuration\n",
+                        context.RequestAborted
+                    );
                     return;
                 }
 
-                context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
-                context.Response.ContentType = "text/plain; charset=utf-8";
-                await context.Response.WriteAsync(
-                    "unknown host name. Use localhost, or set http.pageUrl to this URL in the operator's configuration\n",
-                    context.RequestAborted
-                );
+                await next(context);
             }
         );
 

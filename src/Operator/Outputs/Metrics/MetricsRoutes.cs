@@ -49,11 +49,12 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
     {
         lock (_gate)
         {
-            var series = SeriesCapacity.CollectSeriesHashes(_meters);
-            if (!_currentExporter!.Capacity.ReserveSeriesAndCheckFit(series))
+            var seriesHashesByGauge = SeriesCapacity.CollectSeriesHashes(_meters);
+            var allSeriesFit = _currentExporter!.Capacity.ReserveSeriesAndCheckFit(seriesHashesByGauge);
+            if (!allSeriesFit)
             {
                 var fullExporter = _currentExporter;
-                _currentExporter = CreateExporter(web, new(series));
+                _currentExporter = CreateExporter(web, new SeriesCapacity(seriesHashesByGauge));
                 DisposeExporterIfUnused(fullExporter);
             }
 

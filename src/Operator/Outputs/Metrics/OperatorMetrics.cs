@@ -301,7 +301,8 @@ internal sealed class OperatorMetrics : IDisposable
             foreach (var checkResult in cluster.Health)
             {
                 var problemCount = checkResult.Confirmed.Count();
-                if (problemCount > 0 || checkResult is { IsObserved: true, HasVerdict: true })
+                var isResultKnown = problemCount > 0 || checkResult is { IsObserved: true, HasVerdict: true };
+                if (isResultKnown)
                 {
                     yield return Measure(problemCount, cluster, ("check", checkResult.Check.Type));
                 }

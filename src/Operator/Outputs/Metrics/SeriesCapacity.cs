@@ -50,7 +50,7 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
             GetOrAddSeries(_usedSeriesByGauge, gauge).UnionWith(series);
         }
 
-        return _usedSeriesByGauge.All(gauge => gauge.Value.Count <= GetCapacity(gauge.Key));
+        return _usedSeriesByGauge.Keys.All(gauge => _usedSeriesByGauge[gauge].Count <= GetCapacity(gauge));
     }
 
     private static int HashLabelValues(ReadOnlySpan<KeyValuePair<string, object?>> labels)
@@ -77,7 +77,10 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
 
     private int GetCapacity(string gauge)
     {
-        var seriesPerCluster = gauge == OperatorMetrics.PhaseName ? Enum.GetValues<ClusterPhase>().Length : 2;
-        return Math.Max(MinClusters * seriesPerCluster, 2 * _initialCountsByGauge.GetValueOrDefault(gauge));
+        const int DefaultSeriesPerCluster = 2;
+        const int GrowthFactor = 2;
+        var seriesPerCluster = gauge == OperatorMetrics.PhaseName ? Enum.GetValues<ClusterPhase>().Length : DefaultSeriesPerCluster;
+        var minCapacity = MinClusters * seriesPerCluster;
+        return Math.Max(minCapacity, GrowthFactor * _initialCountsByGauge.GetValueOrDefault(gauge));
     }
 }

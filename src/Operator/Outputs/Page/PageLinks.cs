@@ -8,14 +8,21 @@ internal static class PageLinks
     public const string Style = "/page.css";
     public const string Script = "/page.js";
 
-    public static string ToOverview(OverviewFilter filter) =>
-        (filter.Text, filter.Phase) switch
+    public static string ToOverview(OverviewFilter filter)
+    {
+        List<string> queryParameters = [];
+        if (filter.Phase is { } phase)
         {
-            ("", null) => Overview,
-            ("", var phase) => $"{Overview}?phase={phase}",
-            (var text, null) => $"{Overview}?q={Uri.EscapeDataString(text)}",
-            var (text, phase) => $"{Overview}?phase={phase}&q={Uri.EscapeDataString(text)}",
-        };
+            queryParameters.Add($"phase={phase}");
+        }
+
+        if (filter.Text.Length > 0)
+        {
+            queryParameters.Add($"q={Uri.EscapeDataString(filter.Text)}");
+        }
+
+        return queryParameters.Count == 0 ? Overview : $"{Overview}?{string.Join('&', queryParameters)}";
+    }
 
     public static string ToCluster(ClusterKey cluster) =>
         $"/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/{Uri.EscapeDataString(cluster.Name)}";

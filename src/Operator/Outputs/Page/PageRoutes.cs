@@ -177,9 +177,9 @@ internal sealed class PageRoutes(
     {
         var pathAndQuery = originalRequest.Path.ToUriComponent() + originalRequest.QueryString.ToUriComponent();
         var request = new HttpRequestMessage(HttpMethod.Get, new Uri(leaderUrl, pathAndQuery));
-        if (originalRequest.Headers.Authorization is [{ } token])
+        if (originalRequest.Headers.Authorization is [{ } authorizationHeader])
         {
-            request.Headers.TryAddWithoutValidation("Authorization", token);
+            request.Headers.TryAddWithoutValidation("Authorization", authorizationHeader);
         }
 
         return request;

@@ -144,14 +144,15 @@ internal static class DriftFiles
 
     public static string RenderSummary(IReadOnlyCollection<string> rows)
     {
-        var text = new StringBuilder(
-            "# Drift\n\nWritten by GitOps Operator. The operator reads back only the time when each difference was first seen.\n\n"
-        );
-        return rows.Count == 0
-            ? text.Append("No drift was found. Clusters in the phase Progressing may be only partly compared.\n").ToString()
-            : text.Append("| cluster | open | corrected | ignored | not checked |\n|---|---|---|---|---|\n")
-                .AppendJoin("", rows)
-                .ToString();
+        const string Introduction =
+            "# Drift\n\nWritten by GitOps Operator. The operator reads back only the time when each difference was first seen.\n\n";
+        const string TableHeader = "| cluster | open | corrected | ignored | not checked |\n|---|---|---|---|---|\n";
+        if (rows.Count == 0)
+        {
+            return Introduction + "No drift was found. Clusters in the phase Progressing may be only partly compared.\n";
+        }
+
+        return Introduction + TableHeader + string.Concat(rows);
     }
 
     private static IEnumerable<DriftEntry> SortEntries(ImmutableArray<DriftEntry> drifts) =>

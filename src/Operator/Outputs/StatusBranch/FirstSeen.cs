@@ -27,7 +27,7 @@ internal sealed class FirstSeen
         var firstSeen = new FirstSeen();
         foreach (var (_, content) in files.Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal)))
         {
-            firstSeen.LoadFile(content);
+            firstSeen.LoadOpenDriftTimes(content);
         }
 
         return firstSeen;
@@ -35,14 +35,14 @@ internal sealed class FirstSeen
 
     public ClusterReport PruneAndRestoreTimes(ClusterReport report)
     {
-        RemoveStaleTimes(report);
+        TrackRepairsAndRemoveStaleTimes(report);
         return report with { Drifts = [.. report.Drifts.Select(driftEntry => WithEarliestTime(report, driftEntry))] };
     }
 
     /// <summary>
     /// Discards the stored times of drift entries that are no longer in the report. If corrected drift recurs, it counts as a new entry.
     /// </summary>
-    private void RemoveStaleTimes(ClusterReport report)
+    private void TrackRepairsAndRemoveStaleTimes(ClusterReport report)
     {
         var openDifferences = report
             .Drifts.Where(drift => drift.ResolvedAt is null)
@@ -84,7 +84,7 @@ internal sealed class FirstSeen
         return drift;
     }
 
-    private void LoadFile(string content)
+    private void LoadOpenDriftTimes(string content)
     {
         var file = ParseDriftFile(content);
         if (file?.Cluster is null || file.Drifts is null)
@@ -92,11 +92,12 @@ internal sealed class FirstSeen
             return;
         }
 
-        foreach (var drift in file.Drifts)
+        var openDrifts = file.Drifts.Where(drift => drift is { CuredAt: null });
+        foreach (var drift in openDrifts)
         {
-            if (drift is { CuredAt: null, Object: { } target, Path: { } path } && DriftTime.Parse(drift.FirstSeen) is { } time)
+            if (drift is { Object: { } target, Path: { } path } && DriftTime.Parse(drift.FirstSeen) is { } firstSeenAt)
             {
-                _timesByDifference[new(file.Cluster, target, path, drift.Live)] = time;
+                _timesByDifference[new Difference(file.Cluster, target, path, drift.Live)] = firstSeenAt;
             }
         }
     }

@@ -110,8 +110,8 @@ internal sealed partial class StatusBranchWriter
     private async Task CommitStatusAsync(CancellationToken cancellationToken)
     {
         var repository = _state.Repositories[_repositoryName];
-        var hasNoStatus = repository is { Applied: null, Report.Error: null };
-        if (!_state.Leadership.IsLeader || hasNoStatus)
+        var hasNothingToReport = repository is { Applied: null, Report.Error: null };
+        if (!_state.Leadership.IsLeader || hasNothingToReport)
         {
             return;
         }
@@ -122,7 +122,7 @@ internal sealed partial class StatusBranchWriter
             return;
         }
 
-        if (repository.Applied is not { } revision)
+        if (repository.Applied is not { } appliedRevisionInfo)
         {
             // Read the branch again before the next write, because the branch may be deleted or replaced in the meantime.
             _firstSeen = null;
@@ -134,7 +134,7 @@ internal sealed partial class StatusBranchWriter
         // erase the cluster's recorded UID. The operator would then treat that cluster as new.
         if (!repository.AwaitsStatuses)
         {
-            await CommitClusterFilesAsync(repository, revision.Revision, firstSeen, cancellationToken);
+            await CommitClusterFilesAsync(repository, appliedRevisionInfo.Revision, firstSeen, cancellationToken);
         }
     }
 
@@ -147,7 +147,8 @@ internal sealed partial class StatusBranchWriter
     {
         _tree.RenderChangedClusters(_debouncer.TakeBatch().Clusters, firstSeen);
         var files = _tree.GetFiles(repository.Report);
-        var changedReports = ReferenceEquals(files, _writtenFiles) ? [] : ListChangedReports(files);
+        var areFilesUnchanged = ReferenceEquals(files, _writtenFiles);
+        var changedReports = areFilesUnchanged ? [] : ListChangedReports(files);
         var hasNewSyncError = repository.Report.Error is { } error && error != _writtenSyncError;
         var commit = new StatusCommit
         {
@@ -278,13 +279,13 @@ internal sealed partial class StatusBranchWriter
         _state.StatusWriteErrors.TryRemove(_repositoryName, out _);
     }
 
-    private List<ClusterReport> ListChangedReports(ImmutableSortedDictionary<string, string> files)
+    private List<ClusterReport> ListChangedReports(ImmutableSortedDictionary<string, string> newFiles)
     {
         List<ClusterReport> changedReports = [];
         foreach (var cluster in _tree.Clusters)
         {
             var paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.BasePath, "yaml"));
-            if (paths.Any(path => HasChanged(files, path)))
+            if (paths.Any(path => HasChanged(newFiles, path)))
             {
                 changedReports.Add(cluster.Report);
             }

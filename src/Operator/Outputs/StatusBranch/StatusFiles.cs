@@ -96,7 +96,12 @@ public static class StatusFiles
             return new("etcd", cluster.Namespace, $"{cluster.Domain}-{cluster.Name}");
         }
 
-        return cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name) : null;
+        if (cluster.Name.Split('-', 2) is not [var domainPrefix, var unprefixedName])
+        {
+            return null;
+        }
+
+        return new ClusterKey(domainPrefix, cluster.Namespace, unprefixedName);
     }
 
     /// <param name="skipErrors">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>

@@ -25,7 +25,7 @@ internal static class StatusSubject
 
         var (report, change) = reports
             .Order(ReportOrder.BySeverity)
-            .Select(candidate => (Report: candidate, Change: FindChange(findPrevious(candidate.Cluster), candidate)))
+            .Select(candidate => (Report: candidate, Change: FindChangeDemotingWaveWait(findPrevious(candidate.Cluster), candidate)))
             .MaxBy(candidate => candidate.Change.Importance);
         if (hasNewSyncError && change.Importance < ChangeImportance.Failure)
         {
@@ -34,12 +34,13 @@ internal static class StatusSubject
 
         // A long subject is truncated, so a problem precedes the summary.
         var summary = report.Summary + DriftFiles.FormatSubjectSuffix(report);
-        string?[] parts = change.Importance >= ChangeImportance.Warning ? [change.Text, summary] : [summary, change.Text];
+        var isProblem = change.Importance >= ChangeImportance.Warning;
+        string?[] subjectParts = isProblem ? [change.Text, summary] : [summary, change.Text];
         var otherClustersSuffix = reports.Count > 1 ? $" (and {Plural.Format(reports.Count - 1, "other cluster")})" : "";
-        return $"status({report.Cluster}): {string.Join("; ", parts.OfType<string>())}{otherClustersSuffix}";
+        return $"status({report.Cluster}): {string.Join("; ", subjectParts.OfType<string>())}{otherClustersSuffix}";
     }
 
-    private static ReportChange FindChange(ClusterReport? previousReport, ClusterReport report)
+    private static ReportChange FindChangeDemotingWaveWait(ClusterReport? previousReport, ClusterReport report)
     {
         var change = ReportChange.FindMostImportant(previousReport, report);
         var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Rule == WaveWaitRule;

@@ -9,10 +9,14 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// class is not thread-safe.
 /// </summary>
 /// <param name="repository">The repository's name in the configuration.</param>
-/// <param name="getExtraDrifts">
+/// <param name="getCustomResourceDrifts">
 /// Returns drift that the cluster's reconcile loop does not detect, such as edits to the custom resource.
 /// </param>
-internal sealed class StatusTree(string repository, ClusterReportStore reports, Func<ClusterKey, ImmutableArray<DriftEntry>> getExtraDrifts)
+internal sealed class StatusTree(
+    string repository,
+    ClusterReportStore reports,
+    Func<ClusterKey, ImmutableArray<DriftEntry>> getCustomResourceDrifts
+)
 {
     private readonly SortedDictionary<ClusterKey, RenderedCluster> _renderedClusters = [];
     private Rendering? _cachedRendering;
@@ -43,7 +47,7 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
             // Each step of a change skips other comparisons, which would add commits without information.
             var isProgressing = report.Phase == ClusterPhase.Progressing;
             var drifts = isProgressing ? report.Drifts.Where(drift => !drift.Fact.IsNotChecked) : report.Drifts;
-            var reportToWrite = firstSeen.PruneAndRestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] });
+            var reportToWrite = firstSeen.PruneAndRestoreTimes(report with { Drifts = [.. drifts, .. getCustomResourceDrifts(cluster)] });
             var hasCollision = HasReport(StatusFiles.GetCollidingKey(cluster));
             _renderedClusters[cluster] = RenderedCluster.Render(reportToWrite, StatusFiles.GetBasePath(cluster, hasCollision));
         }
@@ -58,7 +62,8 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
             return cache.Files;
         }
 
-        var clusters = _renderedClusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster));
+        var unobservedClusters = unobservedKeys.Select(_earlierFiles.GetCluster);
+        var clusters = _renderedClusters.Values.Concat(unobservedClusters);
         var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], repositoryReport);
         _cachedRendering = new(repositoryReport, unobservedKeys, files);
         return files;
@@ -75,7 +80,14 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
             return false;
         }
 
-        return reports.FindRepository(cluster) == repository || !reports.IsFullyListed(repository);
+        var isDefinedInRepository = reports.FindRepository(cluster) == repository;
+        if (isDefinedInRepository)
+        {
+            return true;
+        }
+
+        var mayBeDefinedInUnreadFiles = !reports.IsFullyListed(repository);
+        return mayBeDefinedInUnreadFiles;
     }
 
     /// <param name="clusters">The rendered clusters, in sorted order.</param>

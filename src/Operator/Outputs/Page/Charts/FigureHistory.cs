@@ -50,7 +50,7 @@ internal sealed class FigureHistory
             return;
         }
 
-        foreach (var figure in ListMeasurements(report))
+        foreach (var figure in ListChartFigures(report))
         {
             var buffer = FindOrAddIfNotFull(buffersByFigure, figure.Name, MaxFigures);
             if (buffer is not null)
@@ -79,7 +79,7 @@ internal sealed class FigureHistory
     public ImmutableArray<FigureSeries> GetSeries(ClusterReport report)
     {
         // A sample can be a minute old, so the captions come from the current report.
-        var captionsByFigure = ListMeasurements(report).ToLookup(figure => figure.Name, figure => figure.Text);
+        var captionsByFigure = ListChartFigures(report).ToLookup(figure => figure.Name, figure => figure.Text);
         lock (_lock)
         {
             if (!_buffersByCluster.TryGetValue(report.Cluster, out var buffersByFigure))
@@ -102,7 +102,7 @@ internal sealed class FigureHistory
     /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because the member with that
     /// value is the first to reach a limit or the last to catch up.
     /// </summary>
-    private static IEnumerable<Figure> ListMeasurements(ClusterReport report)
+    private static IEnumerable<Figure> ListChartFigures(ClusterReport report)
     {
         var figuresByName = report.Members.SelectMany(member => member.Figures).GroupBy(figure => figure.Name);
         foreach (var memberFigures in figuresByName)
@@ -117,32 +117,32 @@ internal sealed class FigureHistory
     private sealed class SampleBuffer
     {
         private readonly float[] _samples = [.. Enumerable.Repeat(float.NaN, MaxSamples)];
-        private int _newestPoint = -1;
+        private int _newestRound = -1;
 
         public double? Limit { get; set; }
 
-        public void RecordSample(int point, float value)
+        public void RecordSample(int round, float value)
         {
-            var firstMissedPoint = Math.Max(_newestPoint + 1, point - MaxSamples);
-            for (var missedPoint = firstMissedPoint; missedPoint < point; missedPoint++)
+            var firstMissedRound = Math.Max(_newestRound + 1, round - MaxSamples);
+            for (var missedRound = firstMissedRound; missedRound < round; missedRound++)
             {
-                _samples[missedPoint % MaxSamples] = float.NaN;
+                _samples[missedRound % MaxSamples] = float.NaN;
             }
 
-            _samples[point % MaxSamples] = value;
-            _newestPoint = point;
+            _samples[round % MaxSamples] = value;
+            _newestRound = round;
         }
 
         /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
         public ImmutableArray<float?> ReadSamples(int roundCount)
         {
             var retainedCount = Math.Min(roundCount, MaxSamples);
-            var retainedPoints = Enumerable.Range(roundCount - retainedCount, retainedCount);
-            return [.. retainedPoints.Select(FindSample).SkipWhile(sample => sample is null)];
+            var retainedRounds = Enumerable.Range(roundCount - retainedCount, retainedCount);
+            return [.. retainedRounds.Select(FindSample).SkipWhile(sample => sample is null)];
         }
 
-        private float? FindSample(int point) =>
-            point > _newestPoint || float.IsNaN(_samples[point % MaxSamples]) ? null : _samples[point % MaxSamples];
+        private float? FindSample(int round) =>
+            round > _newestRound || float.IsNaN(_samples[round % MaxSamples]) ? null : _samples[round % MaxSamples];
     }
 }
 
