@@ -44,8 +44,10 @@ internal static class CommandBuilder
         return option;
     }
 
-    /// <param name="isInvalid">Receives a function that returns whether the user set an argument or option.</param>
-    public static void RejectCombination(this Command command, Func<Func<Symbol, bool>, bool> isInvalid, string error) =>
+    /// <summary>Returns whether the combination of arguments and options that the user set is invalid.</summary>
+    public delegate bool CombinationPredicate(Func<Symbol, bool> isSet);
+
+    public static void RejectCombination(this Command command, CombinationPredicate isInvalid, string error) =>
         command.Validators.Add(result =>
         {
             if (isInvalid(symbol => IsSetByUser(symbol, result)))

@@ -27,7 +27,7 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
     /// True if the command runs outside the operator's pod, where mounted files may be missing. See <see cref="ConfigurationReader"/>.
     /// </param>
     public OperatorConfiguration Read(ParseResult parsed, bool isOutsidePod = false) =>
-        ConfigurationReader.Read(GetPath(parsed), Environment.GetEnvironmentVariable, GetOverrides(parsed), modules, isOutsidePod);
+        ConfigurationReader.Read(GetPath(parsed), Environment.GetEnvironmentVariable, CreateOverrideAction(parsed), modules, isOutsidePod);
 
     /// <summary>
     /// Reads an optional configuration file. Uses the defaults if no file is specified and the default file does not exist.
@@ -52,7 +52,7 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
             fallbackYaml,
             differingKeys,
             Environment.GetEnvironmentVariable,
-            GetOverrides(parsed),
+            CreateOverrideAction(parsed),
             modules,
             requireComplete
         );
@@ -64,7 +64,7 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
     public bool HasConfiguredSection(ParseResult parsed, string section) =>
         HasFile(parsed) && ConfigurationReader.Load(GetPath(parsed), modules).FileContent?[section] is YamlMapping;
 
-    private Action<OperatorConfiguration> GetOverrides(ParseResult parsed) =>
+    private Action<OperatorConfiguration> CreateOverrideAction(ParseResult parsed) =>
         configuration =>
         {
             configuration.Kubeconfig = parsed.GetValue(_kubeconfig) ?? configuration.Kubeconfig;

@@ -111,20 +111,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         var operatorId = shards.SharedClient.Id;
         var operatorName = shards.SharedClient.Name;
         var terminal = new Terminal(parsed.InvocationConfiguration);
-        string? settingsYaml = null;
-        var failureReason = $"Cannot read the settings of operator {operatorName}, because the operator is older than this CLI";
-        try
-        {
-            // All shards have the same settings.
-            var shardClients = await shards.ListShardsAsync(cancellationToken);
-            settingsYaml = await shardClients[0].ReadSettingsAsync(cancellationToken);
-        }
-        catch (CommandException exception)
-        {
-            failureReason = exception.Message.TrimEnd('.');
-        }
-
-        if (settingsYaml is null)
+        OperatorConfiguration WarnAndAssumeSettings(string failureReason)
         {
             var sections = FindAssumedSections(parsed);
             if (sections.Count > 0)
@@ -134,6 +121,25 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
 
             // Include the operator ID, because the objects of managed clusters are labeled with that ID.
             return _configurationOptions.ReadWithFallback(parsed, $"operatorId: \"{operatorId}\"\n{ToYaml(sections)}", differingKeys: []);
+        }
+
+        string? settingsYaml;
+        try
+        {
+            // All shards have the same settings.
+            var shardClients = await shards.ListShardsAsync(cancellationToken);
+            settingsYaml = await shardClients[0].ReadSettingsAsync(cancellationToken);
+        }
+        catch (CommandException exception)
+        {
+            return WarnAndAssumeSettings(exception.Message.TrimEnd('.'));
+        }
+
+        if (settingsYaml is null)
+        {
+            return WarnAndAssumeSettings(
+                $"Cannot read the settings of operator {operatorName}, because the operator is older than this CLI"
+            );
         }
 
         var differingKeys = new List<string>();
@@ -158,7 +164,8 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// </summary>
     private List<DomainOptions> FindAssumedSections(ParseResult parsed)
     {
-        if (HasConfigurationFile(parsed) && !_configurationOptions.IsSpecified(parsed))
+        var usesFileAtDefaultPath = HasConfigurationFile(parsed) && !_configurationOptions.IsSpecified(parsed);
+        if (usesFileAtDefaultPath)
         {
             return [];
         }

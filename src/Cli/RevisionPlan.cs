@@ -44,8 +44,12 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             throw new IOException(failed.Error.Message);
         }
 
-        var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
-        var proposedCommit = head ?? throw new IOException(error!.Message);
+        var (proposedCommit, fetchError) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
+        if (proposedCommit is null)
+        {
+            throw new IOException(fetchError!.Message);
+        }
+
         await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
         var (clusters, rollout) = session is null
             ? new LiveState(new NoClusters(), Rollout: null)

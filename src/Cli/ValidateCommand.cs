@@ -196,9 +196,10 @@ internal static class ValidateCommand
     /// <summary>A Kustomize base or component repeats its warnings for each build that includes it.</summary>
     private static ImmutableArray<Finding> CombineWarnings(ImmutableArray<Finding> findings)
     {
-        var findingsWithCauses = WarningGroups
-            .Split(findings)
-            .Select(finding => finding with { Cause = finding.Cause ?? $"{finding.Location} {finding.Field} {finding.Message}" });
+        static string GetDefaultCause(Finding finding) => $"{finding.Location} {finding.Field} {finding.Message}";
+
+        var individualFindings = WarningGroups.Split(findings);
+        var findingsWithCauses = individualFindings.Select(finding => finding with { Cause = finding.Cause ?? GetDefaultCause(finding) });
         return [.. WarningGroups.Combine(findingsWithCauses)];
     }
 

@@ -40,8 +40,14 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         var deniedPermissions = new List<RbacPermission>();
         foreach (var batch in permissions.Distinct().Chunk(BatchSize))
         {
-            var isAllowed = await Task.WhenAll(batch.Select(permission => IsAllowedAsync(permission, cancellationToken)));
-            deniedPermissions.AddRange(batch.Where((_, index) => !isAllowed[index]));
+            var decisions = await Task.WhenAll(batch.Select(permission => IsAllowedAsync(permission, cancellationToken)));
+            foreach (var (permission, isAllowed) in batch.Zip(decisions))
+            {
+                if (!isAllowed)
+                {
+                    deniedPermissions.Add(permission);
+                }
+            }
         }
 
         return deniedPermissions;

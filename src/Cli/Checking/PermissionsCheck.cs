@@ -34,11 +34,11 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     /// <param name="deniedPermissions">The missing permissions for one resource in one namespace.</param>
     private CheckResult CreateDenialResult(List<RbacPermission> deniedPermissions)
     {
-        var permission = deniedPermissions[0];
-        var severity = IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error;
-        var deniedActions = AccessReviews.FormatVerbsAndResource(deniedPermissions, permission.FullResource);
-        var message = $"{reviews.Subject} cannot {deniedActions} in {permission.Namespace ?? "all namespaces"}";
-        return new(severity, CheckName, message, DescribeFix(permission.File, permission.Namespace));
+        var firstPermission = deniedPermissions[0];
+        var severity = IsOptional(firstPermission) ? CheckSeverity.Warning : CheckSeverity.Error;
+        var deniedActions = AccessReviews.FormatVerbsAndResource(deniedPermissions, firstPermission.FullResource);
+        var message = $"{reviews.Subject} cannot {deniedActions} in {firstPermission.Namespace ?? "all namespaces"}";
+        return new(severity, CheckName, message, DescribeFix(firstPermission.File, firstPermission.Namespace));
     }
 
     private static bool IsOptional(RbacPermission permission) =>
@@ -56,8 +56,8 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
             return remedy;
         }
 
-        var suffix = file.Split('/') is [_, var folder, _] ? $"-{folder}" : "";
-        return $"{remedy}. Also apply deploy/namespaced/access{suffix}.yaml in namespace {@namespace}";
+        var moduleSuffix = file.Split('/') is [_, var moduleFolder, _] ? $"-{moduleFolder}" : "";
+        return $"{remedy}. Also apply deploy/namespaced/access{moduleSuffix}.yaml in namespace {@namespace}";
     }
 
     /// <summary>

@@ -46,7 +46,8 @@ internal sealed class TeamAccountCheck(
             }
 
             // Without --service-account, checking the team's permissions requires impersonation.
-            if (!canImpersonate && operatorAccount is null)
+            var canReviewTeamPermissions = canImpersonate || operatorAccount is not null;
+            if (!canReviewTeamPermissions)
             {
                 return results;
             }
@@ -202,13 +203,19 @@ internal sealed class TeamAccountCheck(
     /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
     /// resources and statuses.
     /// </summary>
-    private static bool IsRequiredOfTeamAccount(RbacPermission permission) =>
-        permission switch
+    private static bool IsRequiredOfTeamAccount(RbacPermission permission)
+    {
+        if (permission.Resource == "events")
         {
-            { Resource: "events" } => permission.Verb == "list",
-            { Verb: "list" or "watch" } or { IsClusterScoped: true } or { Group: "gitops-operator.dev" } => false,
-            _ => !permission.Resource.EndsWith("/status", StringComparison.Ordinal),
-        };
+            return permission.Verb == "list";
+        }
+
+        var isForWatch = permission.Verb is "list" or "watch";
+        var isForCustomResource = permission.Group == "gitops-operator.dev";
+        var isForStatus = permission.Resource.EndsWith("/status", StringComparison.Ordinal);
+        var usesOperatorAccount = isForWatch || permission.IsClusterScoped || isForCustomResource || isForStatus;
+        return !usesOperatorAccount;
+    }
 
     /// <summary>
     /// Lists the namespaces that the repository may use. If all namespaces are allowed, the service account's own namespace is checked as a

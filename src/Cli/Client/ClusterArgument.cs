@@ -87,12 +87,11 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     {
         var reports = status.Clusters ?? [];
         var hint = ClusterNameHint.SuggestKnownClusters(selectedKey, [.. reports.Select(report => report.Cluster)]);
-        var syncProblems = string.Concat(
-            (status.Repositories ?? [])
-                .Where(repository => repository.Error is not null || repository.Polled is null)
-                .Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}")
+        var unsyncedRepositories = (status.Repositories ?? []).Where(repository =>
+            repository.Error is not null || repository.Polled is null
         );
-        return $"Unknown cluster {selectedKey}. {hint}{syncProblems}";
+        var syncProblems = unsyncedRepositories.Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}");
+        return $"Unknown cluster {selectedKey}. {hint}{string.Concat(syncProblems)}";
     }
 
     private static string DescribeSyncProblem(RepositoryStatusDto repository) =>

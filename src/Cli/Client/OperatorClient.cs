@@ -136,9 +136,9 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         return new(isMet, lastStatus!);
     }
 
-    /// <param name="poll">Sends one request and returns true if the wait is over.</param>
+    /// <param name="checkCondition">Sends one request and returns true if the wait is over.</param>
     private async Task<bool> RetryUntilAsync(
-        Func<Task<bool>> poll,
+        Func<Task<bool>> checkCondition,
         TimeSpan timeout,
         Action? onUnresponsive,
         CancellationToken cancellationToken
@@ -150,7 +150,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         {
             try
             {
-                var isMet = await poll();
+                var isMet = await checkCondition();
                 if (isMet || time.GetElapsedTime(startedAt) >= timeout)
                 {
                     return isMet;
@@ -174,7 +174,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
             ? ReportRoutes.Status
             : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
         var response =
-            await QueryAsync(path, cancellationToken)
+            await GetBodyIfFoundAsync(path, cancellationToken)
             ?? throw new CommandException(
                 $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
                     + "http.page is false in its configuration"
@@ -194,12 +194,13 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        QueryAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation) + "?omitFindings=true", cancellationToken);
+        GetBodyIfFoundAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation) + "?omitFindings=true", cancellationToken);
 
     /// <summary>
     /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
     /// </summary>
-    public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => QueryAsync(CommandRoutes.Settings, cancellationToken);
+    public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) =>
+        GetBodyIfFoundAsync(CommandRoutes.Settings, cancellationToken);
 
     /// <summary>
     /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
@@ -209,7 +210,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken)
     {
         var queryString = isVerbose ? "?verbose=true" : "";
-        var response = await QueryAsync(CommandRoutes.GetPath(cluster, query) + queryString, cancellationToken);
+        var response = await GetBodyIfFoundAsync(CommandRoutes.GetPath(cluster, query) + queryString, cancellationToken);
         return response is null ? null : JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json);
     }
 
@@ -282,7 +283,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     }
 
     /// <returns>The response body, or null if the operator returns 404.</returns>
-    private async Task<string?> QueryAsync(string path, CancellationToken cancellationToken)
+    private async Task<string?> GetBodyIfFoundAsync(string path, CancellationToken cancellationToken)
     {
         var (code, body) = await Connection.SendAsync(HttpMethod.Get, path, cancellationToken);
         return code == HttpStatusCode.NotFound ? null : body;

@@ -15,17 +15,17 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 
     /// <summary>Sets an annotation. A null value removes the annotation. This method needs no permission to read the ConfigMap.</summary>
     public Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken) =>
-        WriteAnnotationAsync(annotation, _ => value, shouldReadFirst: false, cancellationToken);
+        WriteAnnotationAsync(annotation, _ => value, dependsOnCurrentValue: false, cancellationToken);
 
     /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
     /// <param name="computeValue">Computes the new value from the current value, which is null if the annotation is absent.</param>
     public Task UpdateAnnotationAsync(string annotation, Func<string?, string> computeValue, CancellationToken cancellationToken) =>
-        WriteAnnotationAsync(annotation, computeValue, shouldReadFirst: true, cancellationToken);
+        WriteAnnotationAsync(annotation, computeValue, dependsOnCurrentValue: true, cancellationToken);
 
     private async Task WriteAnnotationAsync(
         string annotation,
         Func<string?, string?> computeValue,
-        bool shouldReadFirst,
+        bool dependsOnCurrentValue,
         CancellationToken cancellationToken
     )
     {
@@ -33,7 +33,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         V1ConfigMap? savedConfigMap = null;
         while (savedConfigMap is null)
         {
-            savedConfigMap = await PatchOrCreateAsync(annotation, computeValue, shouldReadFirst, cancellationToken)
+            savedConfigMap = await PatchOrCreateAsync(annotation, computeValue, dependsOnCurrentValue, cancellationToken)
                 .ReturnNullOnStatusAsync(HttpStatusCode.Conflict)
                 .WrapApiErrorAsync($"annotate the ConfigMap {this}");
         }
@@ -42,14 +42,14 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
     private async Task<V1ConfigMap> PatchOrCreateAsync(
         string annotation,
         Func<string?, string?> computeValue,
-        bool shouldReadFirst,
+        bool dependsOnCurrentValue,
         CancellationToken cancellationToken
     )
     {
         var coreApi = client.CoreV1;
         try
         {
-            var configMap = shouldReadFirst
+            var configMap = dependsOnCurrentValue
                 ? await coreApi.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
                 : null;
             var annotations = new Dictionary<string, string?> { [annotation] = computeValue(configMap?.GetAnnotation(annotation)) };

@@ -82,17 +82,17 @@ internal sealed class OperatorLease(OperatorClient operatorClient, string @names
         return new(lease, holder);
     }
 
-    private string DescribeRenewal(V1LeaseSpec? lease)
+    private string DescribeRenewal(V1LeaseSpec? leaseSpec)
     {
-        if (lease?.RenewTime is not { } renewTime)
+        if (leaseSpec?.RenewTime is not { } renewTime)
         {
             return "";
         }
 
         var age = AgeText.Format(time.GetUtcNow() - renewTime);
-        return string.IsNullOrEmpty(lease.HolderIdentity)
+        return string.IsNullOrEmpty(leaseSpec.HolderIdentity)
             ? $". The Lease was released {age} ago"
-            : $". The Lease was last renewed {age} ago by {lease.HolderIdentity}";
+            : $". The Lease was last renewed {age} ago by {leaseSpec.HolderIdentity}";
     }
 }
 

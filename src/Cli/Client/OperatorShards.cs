@@ -47,11 +47,12 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
     private static void MergeRepository(RepositoryStatusDto repository, List<OperatorStatusDto> statuses)
     {
         var shardCopies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
-        var failedCopy = repository.Error is null ? shardCopies.Find(copy => copy.Error is not null) : repository;
+        var failedCopy = shardCopies.Prepend(repository).FirstOrDefault(copy => copy.Error is not null);
         repository.Error = failedCopy?.Error;
         repository.ErrorKind = failedCopy?.ErrorKind;
         repository.StatusError ??= shardCopies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
-        repository.Polled = shardCopies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
+        var isPolledByAllShards = shardCopies.TrueForAll(copy => copy.Polled is not null);
+        repository.Polled = isPolledByAllShards ? repository.Polled : null;
         repository.Findings = [.. shardCopies.SelectMany(copy => copy.Findings ?? []).Distinct()];
         repository.FindingDetails = [.. shardCopies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
     }

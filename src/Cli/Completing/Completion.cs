@@ -75,8 +75,8 @@ internal static class Completion
         return currentArgument switch
         {
             null => [],
-            { Name: ClusterArgument.Name } => await QueryNamesAsync(arguments, withRepositories: false),
-            { Name: ReconcileCommand.Target } => await QueryNamesAsync(arguments, withRepositories: true),
+            { Name: ClusterArgument.Name } => await QueryTargetNamesAsync(arguments, includeRepositories: false),
+            { Name: ReconcileCommand.Target } => await QueryTargetNamesAsync(arguments, includeRepositories: true),
             _ => ListValues(currentArgument),
         };
     }
@@ -92,7 +92,7 @@ internal static class Completion
     /// Returns the cluster and repository names from all shards of the running operator. Returns an empty list on an error or timeout,
     /// because shell completion cannot display errors.
     /// </summary>
-    private static async Task<IEnumerable<string>> QueryNamesAsync(string[] arguments, bool withRepositories)
+    private static async Task<IEnumerable<string>> QueryTargetNamesAsync(string[] arguments, bool includeRepositories)
     {
         var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
         var options = new OperatorConnectionOptions(command);
@@ -101,7 +101,7 @@ internal static class Completion
         {
             using var shards = options.CreateOperatorShards(command.Parse(arguments));
             var status = await shards.ReadStatusAsync(deadline.Token);
-            var repositoryNames = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
+            var repositoryNames = includeRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
             return repositoryNames.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
         }
         catch (Exception exception)

@@ -44,13 +44,13 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var client = options.CreateOperatorShards(parsed);
+                using var allShards = options.CreateOperatorShards(parsed);
                 var targetName = parsed.GetValue(target);
-                var shards = ClusterKey.TryParse(targetName, out var cluster)
-                    ? [await client.FindShardAsync(cluster, cancellationToken)]
-                    : await client.ListShardsAsync(cancellationToken);
+                var targetShards = ClusterKey.TryParse(targetName, out var cluster)
+                    ? [await allShards.FindShardAsync(cluster, cancellationToken)]
+                    : await allShards.ListShardsAsync(cancellationToken);
                 var verdicts = new List<Verdict>();
-                foreach (var shard in shards)
+                foreach (var shard in targetShards)
                 {
                     var reconcileCommand = new ReconcileCommand(targetName, failedPassVerdict: Verdict.Waiting, terminal);
                     verdicts.Add(await reconcileCommand.RunAsync(shard, cancellationToken));
@@ -65,10 +65,10 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
     {
         var configMap = client.GetConfigMap(await client.ReadStatusAsync(cancellationToken));
         ApiServerProbe.PrintAddress(client.KubernetesClient, terminal);
-        var request = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
-        await configMap.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
+        var annotationValue = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
+        await configMap.AnnotateAsync(ReconcileRequest.Annotation, annotationValue, cancellationToken);
         var (isHandled, status) = await client.WaitForStatusAsync(
-            latestStatus => latestStatus.Operator?.Request?.Value == request,
+            latestStatus => latestStatus.Operator?.Request?.Value == annotationValue,
             ResponseTimeout,
             cancellationToken
         );
@@ -118,7 +118,8 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
         }
 
         problems.AddRange(clusters.Select(FindReconcileProblem).OfType<Problem>());
-        if (outcome.GoesOn is true)
+        var isStillRunning = outcome.GoesOn is true;
+        if (isStillRunning)
         {
             problems.Add(new(Verdict.Waiting, $"{outcome.Error}"));
         }

@@ -28,8 +28,8 @@ internal static class RestartCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 var key = cluster.Read(parsed).Cluster!.Value;
-                using var client = options.CreateOperatorShards(parsed);
-                return await RunAsync(await client.FindShardAsync(key, cancellationToken), key, terminal, cancellationToken);
+                using var shards = options.CreateOperatorShards(parsed);
+                return await RunAsync(await shards.FindShardAsync(key, cancellationToken), key, terminal, cancellationToken);
             }
         );
     }

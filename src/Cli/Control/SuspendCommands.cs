@@ -50,29 +50,29 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var client = options.CreateOperatorShards(parsed);
+                using var shards = options.CreateOperatorShards(parsed);
                 var suspendReason = reasonOption is null ? null : parsed.GetRequiredValue(reasonOption);
-                return await new SuspendCommands(suspendReason, terminal).SetSuspensionAsync(client, cancellationToken);
+                return await new SuspendCommands(suspendReason, terminal).SetSuspensionAsync(shards, cancellationToken);
             }
         );
     }
 
-    private async Task<Verdict> SetSuspensionAsync(OperatorShards client, CancellationToken cancellationToken)
+    private async Task<Verdict> SetSuspensionAsync(OperatorShards operatorShards, CancellationToken cancellationToken)
     {
-        var shards = await client.ListShardsAsync(cancellationToken);
-        ApiServerProbe.PrintAddress(client.SharedClient.KubernetesClient, terminal);
+        var shardClients = await operatorShards.ListShardsAsync(cancellationToken);
+        ApiServerProbe.PrintAddress(operatorShards.SharedClient.KubernetesClient, terminal);
 
         // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
         // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
-        var shouldQueryFirst = IsResume || !client.SharedClient.IsFoundByLease;
+        var shouldQueryFirst = IsResume || !operatorShards.SharedClient.IsFoundByLease;
         var previousStatuses = shouldQueryFirst
-            ? await Task.WhenAll(shards.Select(shard => shard.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync()))
-            : new OperatorStatusDto?[shards.Count];
+            ? await Task.WhenAll(shardClients.Select(shard => shard.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync()))
+            : new OperatorStatusDto?[shardClients.Count];
         var outcomes = new List<Problem>();
-        if (shards.Count > 1)
+        if (shardClients.Count > 1)
         {
             // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
-            var sharedConfigMap = client.SharedClient.GetConfigMap(status: null);
+            var sharedConfigMap = operatorShards.SharedClient.GetConfigMap(status: null);
             var refusal = await AnnotateOrGetRefusalAsync(sharedConfigMap, cancellationToken);
             if (refusal is not null)
             {
@@ -80,7 +80,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
             }
         }
 
-        var shardUpdates = shards.Zip(previousStatuses, (shard, status) => UpdateShardAsync(shard, status, cancellationToken));
+        var shardUpdates = shardClients.Zip(previousStatuses, (shard, status) => UpdateShardAsync(shard, status, cancellationToken));
         outcomes.AddRange(await Task.WhenAll(shardUpdates));
         terminal.Print(outcomes.Where(outcome => outcome.Verdict == Verdict.Done).Select(outcome => outcome.Text).Distinct());
         return Problem.PrintAndCombineVerdicts(terminal, outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done));
@@ -106,9 +106,9 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
             return new(Verdict.Waiting, $"The {requestName} request was saved in ConfigMap {configMap}. {waitError}");
         }
 
-        if (reason is not null)
+        if (reason is { } suspendReason)
         {
-            return new(Verdict.Done, $"All changes are suspended: {StopSwitch.FormatMessage(reason)}");
+            return new(Verdict.Done, $"All changes are suspended: {StopSwitch.FormatMessage(suspendReason)}");
         }
 
         var wasRunning = previousStatus is { Operator.Stopped: null };
@@ -146,7 +146,8 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
 
     private bool IsAcknowledged(OperatorStatusDto status)
     {
-        var isStopped = status.Operator?.Stopped is not null;
-        return IsResume ? !isStopped : isStopped;
+        var isRunning = status.Operator?.Stopped is null;
+        var shouldBeRunning = IsResume;
+        return isRunning == shouldBeRunning;
     }
 }

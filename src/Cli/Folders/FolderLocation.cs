@@ -33,22 +33,30 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     {
         var runningCluster = FindRunningCluster(manifests, reports);
         var checkout = WorkingCopy.Find(folder);
-        var repositories = configuredRepositories
-            .Where(repository => checkout is not null && checkout.MatchesUrl(repository.Url))
-            .ToImmutableArray();
-        var isGuessed = repositories.IsEmpty;
-        if (isGuessed && runningCluster is not null)
+        if (checkout is not null)
         {
-            repositories = [.. configuredRepositories.Where(repository => MayBelongTo(runningCluster.Report, repository))];
+            var matchingRepositories = configuredRepositories.Where(repository => checkout.MatchesUrl(repository.Url)).ToImmutableArray();
+            if (!matchingRepositories.IsEmpty)
+            {
+                return new(checkout.GetRelativePath(folder), IsFile: File.Exists(folder), matchingRepositories);
+            }
         }
 
-        if (repositories.IsEmpty)
+        if (runningCluster is null)
         {
             return null;
         }
 
-        var path = checkout is null ? runningCluster!.FolderPathInRepository : checkout.GetRelativePath(folder);
-        return new(path, IsFile: File.Exists(folder), repositories) { IsGuessed = isGuessed };
+        var guessedRepositories = configuredRepositories
+            .Where(repository => MayBelongTo(runningCluster.Report, repository))
+            .ToImmutableArray();
+        if (guessedRepositories.IsEmpty)
+        {
+            return null;
+        }
+
+        var path = checkout is null ? runningCluster.FolderPathInRepository : checkout.GetRelativePath(folder);
+        return new(path, IsFile: File.Exists(folder), guessedRepositories) { IsGuessed = true };
     }
 
     private static RunningCluster? FindRunningCluster(IEnumerable<ClusterManifest> manifests, IReadOnlyCollection<ClusterReportDto> reports)

@@ -88,27 +88,36 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
     )
     {
         var manifests = folder.Read(configuration, location: null).ParseDesiredState(new(kinds)).Manifests;
-        var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
-        if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
+        if (FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports) is { } location)
         {
-            // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
-            // created from plain files.
-            var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
-                .Read()
-                .ParseDesiredState(new(kinds))
-                .Manifests;
-            location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
+            return location;
         }
 
-        return location;
+        var hasPlainRepository = configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain);
+        if (!hasPlainRepository)
+        {
+            return null;
+        }
+
+        // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
+        // created from plain files.
+        var plainFolder = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain);
+        var plainManifests = plainFolder.Read().ParseDesiredState(new(kinds)).Manifests;
+        return FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
     }
 
     private static Dictionary<ClusterKey, string?> GetManagedPathsByCluster(FolderLocation? location, IEnumerable<ClusterReportDto> reports)
     {
-        var pathsByCluster = new Dictionary<ClusterKey, string?>();
-        foreach (var report in reports.Where(report => report.Revision is not null && report.Phase != nameof(ClusterPhase.Orphaned)))
+        if (location is null)
         {
-            if (location is not null && location.Contains(report) && ClusterKey.TryParse(report.Cluster, out var key))
+            return [];
+        }
+
+        var pathsByCluster = new Dictionary<ClusterKey, string?>();
+        var managedReports = reports.Where(report => report.Revision is not null && report.Phase != nameof(ClusterPhase.Orphaned));
+        foreach (var report in managedReports)
+        {
+            if (location.Contains(report) && ClusterKey.TryParse(report.Cluster, out var key))
             {
                 pathsByCluster[key] = report.Path;
             }

@@ -27,7 +27,7 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             using var shards = operatorClusters.Operator;
             var configuration = await options.ReadConfigurationAsync(parsed, shards, cancellationToken);
             var status = await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
-            AdoptRenderModes(configuration, status);
+            CopyRenderModesFromOperator(configuration, status);
             var folder = FolderManifests.ReadFromFolder(localFolder, configuration, status?.Clusters ?? []);
             folder = ApplyChartOutput(folder);
             result.Warnings.AddRange(StaleCheckout.FindWarnings(localFolder.Path, folder.Files, folder.Location, status));
@@ -35,14 +35,16 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
                 folder.Findings.Where(finding => finding.Subject is null || IsManagedByOperator(finding.Subject.Value))
             );
             folder = folder with { Manifests = folder.Manifests.RemoveAll(manifest => !IsManagedByOperator(manifest.Cluster)) };
-            if (!folder.Manifests.IsEmpty || !folder.RemovedClusters.IsEmpty)
+            var hasClustersToPlan = !folder.Manifests.IsEmpty || !folder.RemovedClusters.IsEmpty;
+            if (hasClustersToPlan)
             {
                 hasPlannedClusters = true;
                 await AddLivePlansAsync(folder, configuration, status, cancellationToken);
             }
         }
 
-        if (!hasPlannedClusters && !result.Findings.Exists(finding => finding.Severity == FindingSeverity.Error))
+        var hasPlansOrErrors = hasPlannedClusters || result.Findings.Exists(finding => finding.Severity == FindingSeverity.Error);
+        if (!hasPlansOrErrors)
         {
             result.Problems.Add(new(Verdict.Unknown, $"cannot create a plan: {localFolder.Path} contains no cluster manifests"));
         }
@@ -126,15 +128,17 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>
-    private static void AdoptRenderModes(OperatorConfiguration configuration, OperatorStatusDto? status)
+    private static void CopyRenderModesFromOperator(OperatorConfiguration configuration, OperatorStatusDto? status)
     {
         foreach (var repository in configuration.Repositories)
         {
             var repositoryStatus = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name);
-            repository.Render = (repository.Render, repositoryStatus) switch
+            var operatorReadsPlain = repositoryStatus is { ReadPlain: true };
+            var operatorReadsKustomizeV1 = repositoryStatus is { ReadAsKustomizeV1: true or null };
+            repository.Render = repository.Render switch
             {
-                (RenderMode.Auto, { ReadPlain: true }) => RenderMode.Plain,
-                (RenderMode.Auto or RenderMode.Kustomize, { ReadAsKustomizeV1: true or null }) => RenderMode.KustomizeV1,
+                RenderMode.Auto when operatorReadsPlain => RenderMode.Plain,
+                RenderMode.Auto or RenderMode.Kustomize when operatorReadsKustomizeV1 => RenderMode.KustomizeV1,
                 _ => repository.Render,
             };
         }

@@ -36,7 +36,8 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
     public IEnumerable<string> DescribeSkippedChecks(FolderManifests folder, int maxChangedClusters)
     {
         var mayExceedLimit = folder.Manifests.Length > maxChangedClusters || !folder.RemovedClusters.IsEmpty;
-        if (maxChangedClusters > 0 && mayExceedLimit)
+        var hasLimit = maxChangedClusters > 0;
+        if (hasLimit && mayExceedLimit)
         {
             yield return $"Not checked: the limit on the number of clusters that one commit may change ({maxChangedClusters}). "
                 + "Use plan --revision to check this limit.";
@@ -97,10 +98,14 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         }
 
         var localScopes = new RepositoryScopes(location.Repositories.Select(repository => repository.Scope));
+        var isFromAnotherRepository = localScopes.FindOwningScope(origin) is null;
+        if (isFromAnotherRepository)
+        {
+            return null;
+        }
+
         var localPaths = folder.Manifests.Select(sourcedManifest => sourcedManifest.Manifest.Entry.Path);
-        return localScopes.FindOwningScope(origin) is null
-            ? null
-            : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
+        return localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
     }
 
     private static bool IsDefinedInGit(ClusterReportDto cluster) =>

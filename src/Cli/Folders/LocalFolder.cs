@@ -186,7 +186,9 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     {
         if (files is RevisionFiles.BuildFailed { Error: var error })
         {
-            return error.Rule == RevisionFiles.LinkRule || IsInFolder(error.Location.Path) || TreePath.IsWithin(localPath, trackedPath);
+            var isLinkError = error.Rule == RevisionFiles.LinkRule;
+            var mayOriginateInFolder = isLinkError || IsInFolder(error.Location.Path);
+            return mayOriginateInFolder || TreePath.IsWithin(localPath, trackedPath);
         }
 
         return files is RevisionFiles.Read revision && revision.Inputs.Any(IsInFolder);

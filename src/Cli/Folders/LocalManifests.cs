@@ -46,14 +46,14 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
     {
         static int CountErrors(ValidatedFolder folder) => folder.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
 
-        var guesses = new List<ValidatedFolder>();
+        var candidateValidations = new List<ValidatedFolder>();
         foreach (var repository in configuration.Repositories)
         {
             var reader = new ManifestReader(kinds, policy: configuration.GetPolicy(repository));
-            guesses.Add(new(ParseDesiredState(reader), [repository.Name], IsGuessed: true));
+            candidateValidations.Add(new(ParseDesiredState(reader), [repository.Name], IsGuessed: true));
         }
 
-        return guesses.MinBy(CountErrors)!;
+        return candidateValidations.MinBy(CountErrors)!;
     }
 
     private ValidatedFolder ValidateEachFileInItsRepository(

@@ -29,8 +29,11 @@ internal static class StaleCheckout
 
         // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
         var repositoryNames = files.Select(file => location.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
+        bool ReadsFiles(RepositoryStatusDto repository) => repository.Name is { } name && repositoryNames.Contains(name);
+        static bool HasCommit(RepositoryStatusDto repository) => repository.Revision is { Length: >= ShortCommitLength };
+
         return (status?.Repositories ?? [])
-            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommitLength } && repositoryNames.Contains(name))
+            .Where(repository => HasCommit(repository) && ReadsFiles(repository))
             .DistinctBy(repository => repository.Revision)
             .Select(repository => FindWarning(checkout, repository.Name!, repository.Revision!))
             .OfType<string>();

@@ -22,21 +22,24 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
 
     public void Print(Terminal terminal, string format)
     {
-        if (format is not ("json" or "markdown"))
+        switch (format)
         {
-            PrintText(terminal);
-            return;
+            case "json":
+                PrintJson(terminal);
+                WarnIfIncomplete(terminal);
+                break;
+            case "markdown":
+                terminal.PrintText(FormatMarkdown());
+                WarnIfIncomplete(terminal);
+                break;
+            default:
+                PrintText(terminal);
+                break;
         }
+    }
 
-        if (format == "json")
-        {
-            PrintJson(terminal);
-        }
-        else
-        {
-            terminal.PrintText(FormatMarkdown());
-        }
-
+    private void WarnIfIncomplete(Terminal terminal)
+    {
         if (summary.Verdict == Verdict.Unknown)
         {
             terminal.Warn(summary.Text);

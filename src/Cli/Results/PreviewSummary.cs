@@ -63,7 +63,12 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
             return new(Verdict.Blocked, $"{invalidRule.Location}: the expression of {invalidRule.Alert} is invalid.");
         }
 
-        return preview.ServerError is null && FindFailedRule(preview, ReplayFailureKind.EvaluationError) is { } failingRule
+        if (preview.ServerError is not null)
+        {
+            return null;
+        }
+
+        return FindFailedRule(preview, ReplayFailureKind.EvaluationError) is { } failingRule
             ? new(Verdict.Blocked, $"{failingRule.Location}: the expression of {failingRule.Alert} fails on the stored samples.")
             : null;
     }
@@ -123,8 +128,8 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
         {
             Rules = preview.Rules.RemoveAll(ChangesOnlyWording),
         };
-        var hasUnknownFiringCount =
-            checkout.HasUnreadRules || preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
+        var hasFailedReplay = preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
+        var hasUnknownFiringCount = checkout.HasUnreadRules || hasFailedReplay;
         if (policy.FailsOnWarnings && HasWarnings(checkout, preview, hasUnknownFiringCount))
         {
             yield return checkout.IsOffline && hasUnknownFiringCount

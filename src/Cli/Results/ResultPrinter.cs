@@ -105,11 +105,11 @@ internal static class ResultPrinter
 
         // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
         var hasUnchangedCluster = result.Clusters.Exists(cluster => cluster.HasNoSteps);
-        var blockedCount = hasUnchangedCluster ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked) : 0;
+        var blockedCountToReport = hasUnchangedCluster ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked) : 0;
         (int Count, string Noun, string Description)[] problemKinds =
         [
             (result.Findings.Distinct().Count(finding => Verdicts.From(finding) == Verdict.Blocked), "error", "in the manifests"),
-            (blockedCount, "cluster", "waiting for a new commit"),
+            (blockedCountToReport, "cluster", "waiting for a new commit"),
             (result.ListProblems(Verdict.Blocked).Count(), "manifest", "rejected or skipped"),
             (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
             (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),

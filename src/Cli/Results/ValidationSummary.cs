@@ -47,7 +47,8 @@ internal sealed class ValidationSummary(
     /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
     public string? ExplainNoManifests()
     {
-        if (_validKeys.Length + _errors.Length > 0)
+        var hasCheckedManifests = !_validKeys.IsEmpty || !_errors.IsEmpty;
+        if (hasCheckedManifests)
         {
             return null;
         }
@@ -60,7 +61,8 @@ internal sealed class ValidationSummary(
             return $"no manifest was checked. Main reason: {mainOmission.Message}";
         }
 
-        return findings.IsEmpty ? "the folder contains no supported manifests. Check the path" : null;
+        var hasFilesOfOtherTools = !findings.IsEmpty;
+        return hasFilesOfOtherTools ? null : "the folder contains no supported manifests. Check the path";
     }
 
     public JsonObject ToJson()

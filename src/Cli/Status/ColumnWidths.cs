@@ -24,13 +24,15 @@ internal static class ColumnWidths
     /// <param name="optionalColumns">The indexes of the columns that may be hidden, least important first.</param>
     public static int[] Fit(int[] naturalWidths, int maxTableWidth, IEnumerable<int> optionalColumns)
     {
+        const int NameColumn = 0;
+        const int HiddenWidth = 0;
         int[] widths = [.. naturalWidths];
         foreach (var column in optionalColumns)
         {
-            var preferredWidths = widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth));
+            var preferredWidths = widths.Select((width, index) => index == NameColumn ? width : Math.Min(width, PreferredWidth));
             if (MeasureTableWidth(preferredWidths) > maxTableWidth)
             {
-                widths[column] = 0;
+                widths[column] = HiddenWidth;
             }
         }
 

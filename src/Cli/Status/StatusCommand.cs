@@ -83,46 +83,47 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
     private void PrintStatus(OperatorStatusDto status, string format, bool showWarnings)
     {
         status.Clusters = [.. selection.SelectReports(status)];
-        var cluster = selection.Cluster is null ? null : status.Clusters.Single();
+        var selectedReport = selection.Cluster is null ? null : status.Clusters.Single();
+        object document = selectedReport is null ? status : selectedReport;
         if (format == "json")
         {
-            terminal.PrintJson(JsonSerializer.Serialize((object?)cluster ?? status, IndentedJson));
+            terminal.PrintJson(JsonSerializer.Serialize(document, IndentedJson));
         }
         else if (format == "yaml")
         {
-            terminal.PrintText(StatusYaml.Write((object?)cluster ?? status));
+            terminal.PrintText(StatusYaml.Write(document));
         }
-        else if (cluster is null)
+        else if (selectedReport is null)
         {
             terminal.PrintText(StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings));
         }
         else
         {
-            terminal.PrintText(StatusText.Format(status, cluster, terminal.Colors, TextTable.TerminalWidth, showWarnings));
+            terminal.PrintText(StatusText.Format(status, selectedReport, terminal.Colors, TextTable.TerminalWidth, showWarnings));
         }
     }
 
     private async Task WatchAsync(OperatorShards shards, OperatorStatusDto status, CancellationToken cancellationToken)
     {
         var lastReportsByCluster = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var wasResponsive = true;
+        var hasLastQuerySucceeded = true;
         using var timer = new PeriodicTimer(WatchInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             try
             {
                 status = await shards.ReadStatusAsync(cancellationToken);
-                wasResponsive = true;
+                hasLastQuerySucceeded = true;
             }
             catch (OperatorUnresponsiveException exception)
             {
                 // The operator does not respond while another replica takes over, so keep watching.
-                if (wasResponsive)
+                if (hasLastQuerySucceeded)
                 {
                     terminal.Warn(exception.Message);
                 }
 
-                wasResponsive = false;
+                hasLastQuerySucceeded = false;
                 continue;
             }
 

@@ -45,9 +45,12 @@ internal static class StatusFindings
         var findings = cluster.Findings ?? [];
         var errorLines = findings.Where(finding => cluster.FindSeverity(finding) == FindingSeverity.Error);
         var errors = errorLines.Concat(cluster.LeftOut ?? []).Distinct().ToList();
-        var warnings = findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        var notes = warnings.Where(finding => cluster.FindSeverity(finding) is null).Take(MaxNotes).ToList();
-        return (errors, notes, [.. warnings.Except(notes)]);
+        bool IsError(string finding) => errors.Contains(finding) || errors.Contains(finding.TrimEnd('.'));
+
+        var notesAndWarnings = findings.Where(finding => !IsError(finding)).ToList();
+        var notes = notesAndWarnings.Where(finding => cluster.FindSeverity(finding) is null).Take(MaxNotes).ToList();
+        var warnings = notesAndWarnings.Except(notes).ToList();
+        return (errors, notes, warnings);
     }
 
     /// <param name="cluster">The cluster that the warnings belong to, or null for the warnings of all repositories.</param>

@@ -40,7 +40,8 @@ internal static class StatusProblems
         var clusterNamesByMessage = status.Reports.GroupBy(report => report.Outage?.Message, report => report.Cluster.ToString());
         foreach (var clusterNames in clusterNamesByMessage)
         {
-            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {Condition.Unavailable}", clusterNames.Key, colors);
+            var outageMessage = clusterNames.Key;
+            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {Condition.Unavailable}", outageMessage, colors);
         }
     }
 
@@ -50,10 +51,10 @@ internal static class StatusProblems
             .Reports.Where(ShouldListBlocker)
             .Order(ReportOrder.BySeverity)
             .GroupBy(report => (report.Phase, report.Activity, report.Remedy), report => report.Cluster.ToString());
-        foreach (var clusterNames in clusterNamesByBlocker)
+        foreach (var blockerGroup in clusterNamesByBlocker)
         {
-            var (phase, activity, remedy) = clusterNames.Key;
-            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {phase}", activity, colors);
+            var (phase, activity, remedy) = blockerGroup.Key;
+            yield return FormatProblem($"{JoinNames([.. blockerGroup])}: {phase}", activity, colors);
             if (!string.IsNullOrEmpty(remedy))
             {
                 yield return $"  {MarkdownText.ToPrintable(remedy)}";
@@ -70,7 +71,8 @@ internal static class StatusProblems
             group report.Cluster.ToString() by failure.Condition.Message;
         foreach (var clusterNames in clusterNamesByMessage)
         {
-            yield return FormatProblem($"{JoinNames([.. clusterNames])}: Degraded", clusterNames.Key, colors);
+            var failureMessage = clusterNames.Key;
+            yield return FormatProblem($"{JoinNames([.. clusterNames])}: Degraded", failureMessage, colors);
         }
     }
 

@@ -109,7 +109,8 @@ internal static class StatusText
         var sourceSuffix = report.Path is null ? "" : $", {report.Path}{revisionSuffix}";
         AppendRow(text, "desired", report.Desired + sourceSuffix);
         AppendRow(text, "repository", DescribeRepository(repository));
-        if (report.Blocker is null && !string.IsNullOrEmpty(report.Activity))
+        var isUnblocked = report.Blocker is null;
+        if (isUnblocked && !string.IsNullOrEmpty(report.Activity))
         {
             AppendRow(text, "activity", report.Activity + FormatDurationSuffix(report.StepSince, now));
         }
@@ -120,7 +121,7 @@ internal static class StatusText
             AppendRow(text, label, step);
         }
 
-        if (report.Blocker is null)
+        if (isUnblocked)
         {
             AppendRow(text, "note", report.Remedy);
         }
@@ -213,9 +214,16 @@ internal static class StatusText
         var showsRepository = StatusFindings.HasSeveralRepositories(status);
         TextCell[] repositoryHeader = showsRepository ? ["REPOSITORY"] : [];
         TextCell[] header = ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. repositoryHeader, "ACTIVITY"];
-        var rows = status
-            .Clusters!.Select(cluster => (Report: cluster.ToReport()!, RepositoryName: cluster.Repository ?? ""))
-            .Where(cluster => cluster.Report is not null)
+        var readableClusters = new List<(ClusterReport Report, string RepositoryName)>();
+        foreach (var cluster in status.Clusters ?? [])
+        {
+            if (cluster.ToReport() is { } report)
+            {
+                readableClusters.Add((report, cluster.Repository ?? ""));
+            }
+        }
+
+        var rows = readableClusters
             .OrderBy(cluster => cluster.Report, ReportOrder.BySeverity)
             .Select(cluster => CreateClusterRow(cluster.Report, cluster.RepositoryName, showsRepository, status.Timestamp));
         return TextTable.Format([header, .. rows], colors, width, optionalHeaders: ["DESIRED", "REPOSITORY", "SINCE"]);
@@ -269,9 +277,14 @@ internal static class StatusText
     /// <summary>Keeps a value on one line, so that it cannot break the layout.</summary>
     private static string ToPrintable(string text) => MarkdownText.ToPrintable(text);
 
-    private static IEnumerable<string> ListBackupFailures(OperatorStatusDto status) =>
-        (status.Clusters ?? [])
-            .Select(cluster => cluster.ToReport())
-            .Where(report => report?.BackupFailure is not null)
-            .Select(report => $"{report!.Cluster}: {report.BackupFailure!.Message}");
+    private static IEnumerable<string> ListBackupFailures(OperatorStatusDto status)
+    {
+        foreach (var cluster in status.Clusters ?? [])
+        {
+            if (cluster.ToReport() is { BackupFailure: { } failure } report)
+            {
+                yield return $"{report.Cluster}: {failure.Message}";
+            }
+        }
+    }
 }

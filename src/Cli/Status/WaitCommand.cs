@@ -85,7 +85,10 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
             var shard = await shards.FindShardAsync(cluster, cancellationToken);
             verdicts.Add(await new WaitCommand(shard, cluster, revision, timeLeft).RunAsync(terminal, cancellationToken));
             timeLeft -= TimeProvider.System.GetElapsedTime(startedAt);
-            timeLeft = timeLeft < MinimumTimeout ? MinimumTimeout : timeLeft;
+            if (timeLeft < MinimumTimeout)
+            {
+                timeLeft = MinimumTimeout;
+            }
         }
 
         return verdicts.Max();
@@ -155,10 +158,10 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
     /// </summary>
     private async Task<OperatorStatusDto> ReadConclusiveStatusAsync(CancellationToken cancellationToken)
     {
-        var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
+        var statusTimeout = timeout < ResponseTimeout ? timeout : ResponseTimeout;
         var (_, status) = await client.WaitForStatusAsync(
             RecordProgressAndCheckIfConclusive,
-            limit,
+            statusTimeout,
             cancellationToken,
             revision,
             onUnresponsive: () => _progressLine.Show(NoResponseMessage)

@@ -99,10 +99,10 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         }
 
         var urlsWithRevision = repositories.Where(HasRevision).Select(GetUrlIdentity).ToHashSet();
-        var candidates = repositories.Where(repository =>
-            urlsWithRevision.Count == 0 || urlsWithRevision.Contains(GetUrlIdentity(repository))
-        );
-        return [.. candidates.Where(repository => !HasRevision(repository))];
+        var repositoriesWithoutRevision = repositories.FindAll(repository => !HasRevision(repository));
+        return urlsWithRevision.Count == 0
+            ? repositoriesWithoutRevision
+            : repositoriesWithoutRevision.FindAll(repository => urlsWithRevision.Contains(GetUrlIdentity(repository)));
     }
 
     private static RepositoryStatusDto? FindFailedRepository(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
@@ -131,12 +131,16 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
 
         // If the newest manifest was rejected, waiting cannot help, even if the cluster is still applying an older manifest.
         var rejection = Verdicts.FindRejectionReason(report);
-        var isRejected = rejection is not null;
         var isUnfinished = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked;
         var canFinishWithoutCommit = isUnfinished && !Verdicts.NeedsCommit(report.Blocker);
+        if (rejection is null)
+        {
+            return new(IsFinal: !canFinishWithoutCommit, verdict, text, report.Blocker?.Remediation);
+        }
+
         var isRejectionOnlyObstacle = canFinishWithoutCommit || report.IsAtRest;
-        var remediation = isRejected && isRejectionOnlyObstacle ? rejection : report.Blocker?.Remediation;
-        return new(IsFinal: isRejected || !canFinishWithoutCommit, verdict, text, remediation);
+        var remediation = isRejectionOnlyObstacle ? rejection : report.Blocker?.Remediation;
+        return new(IsFinal: true, verdict, text, remediation);
     }
 
     private static string DescribeDegradation(ClusterReport report) =>

@@ -109,7 +109,8 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         );
         _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync() : null;
         var waitsForLease = UsesElection && Namespace == _syncLeaseKey.Namespace;
-        if (_status is null && _isLeaseHeld && !waitsForLease)
+        var mayRunConcurrently = _isLeaseHeld && !waitsForLease;
+        if (_status is null && mayRunConcurrently)
         {
             var fix = OperatorConnection.Token is null
                 ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
@@ -134,10 +135,12 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             return;
         }
 
-        var urls = configuration
+        var urlIdentities = configuration
             .Repositories.SelectMany(repository => repository.FormerUrls.Append(repository.Url))
             .Select(RepositoryUrl.GetIdentity);
-        var sharedRepository = status.Repositories?.Find(repository => urls.Contains(RepositoryUrl.GetIdentity(repository.Url ?? "")));
+        var sharedRepository = status.Repositories?.Find(repository =>
+            urlIdentities.Contains(RepositoryUrl.GetIdentity(repository.Url ?? ""))
+        );
         if (sharedRepository is not null)
         {
             throw CreateRefusal($"follows {sharedRepository.Url}. {Fix}");
@@ -200,12 +203,15 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     private V1Lease? SelectOperatorLease(IEnumerable<V1Lease> leases)
     {
+        bool IsInOwnNamespace(V1Lease lease) => lease.Namespace() == _syncLeaseKey.Namespace;
+
         // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
-        var candidates = leases.Where(lease => !UsesElection || lease.Namespace() != _syncLeaseKey.Namespace).ToList();
+        var candidates = leases.ToList();
+        candidates.RemoveAll(lease => UsesElection && IsInOwnNamespace(lease));
         if (candidates.Count > 1)
         {
             // An earlier run with leader election leaves a released Lease in the command's own namespace.
-            candidates.RemoveAll(lease => lease.Namespace() == _syncLeaseKey.Namespace && !IsHeld(lease));
+            candidates.RemoveAll(lease => IsInOwnNamespace(lease) && !IsHeld(lease));
         }
 
         if (candidates.Count <= 1)

@@ -63,8 +63,8 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
     {
         // If the last holder was killed, the Lease must expire first.
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var leaseExpiryTicks = 2 * configuration.LeaderElection.LeaseDuration.Ticks;
-        timeout.CancelAfter(TimeSpan.FromTicks(Math.Max(KubernetesAccess.Timeout.Ticks, leaseExpiryTicks)));
+        var leaseExpiryWait = 2 * configuration.LeaderElection.LeaseDuration;
+        timeout.CancelAfter(leaseExpiryWait > KubernetesAccess.Timeout ? leaseExpiryWait : KubernetesAccess.Timeout);
         try
         {
             return await LeadershipSession.AcquireAsync(elections.All, timeout.Token);

@@ -57,8 +57,8 @@ internal sealed class SyncRun(
         using var timer = new PeriodicTimer(Interval);
         while (true)
         {
-            var canMakeProgress = await AdvanceRolloutsAsync(deadline, cancellationToken);
-            if (!canMakeProgress || Now >= deadline)
+            var isBusy = await AdvanceRolloutsAndCheckIfBusyAsync(deadline, cancellationToken);
+            if (!isBusy || Now >= deadline)
             {
                 return;
             }
@@ -120,7 +120,7 @@ internal sealed class SyncRun(
     }
 
     /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
-    private async Task<bool> AdvanceRolloutsAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    private async Task<bool> AdvanceRolloutsAndCheckIfBusyAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
