@@ -34,6 +34,18 @@ public sealed class AlertPreviewBuilder(
             routesByDestination[destination] = await _routers.ReadRoutesForDestinationAsync(destination, cancellationToken);
         }
 
+        notes.AddRange(DescribeUnusedRouteChanges(changedRoutesByCluster, ruleChanges, routesByDestination));
+
+        var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
+        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
+    }
+
+    private static IEnumerable<string> DescribeUnusedRouteChanges(
+        Dictionary<ClusterKey, RouteChange> changedRoutesByCluster,
+        List<RuleChange> ruleChanges,
+        Dictionary<AlertDestination, List<RouteChange>> routesByDestination
+    )
+    {
         var usedRoutes = ruleChanges
             .Where(change => !change.After.Rules.IsEmpty)
             .SelectMany(change => change.After.Deliveries)
@@ -42,12 +54,9 @@ public sealed class AlertPreviewBuilder(
         {
             if (!usedRoutes.Contains(changedRoutes))
             {
-                notes.Add($"the routes of {routerKey} change, but no alerting rule in these manifests sends alerts to it");
+                yield return $"the routes of {routerKey} change, but no alerting rule in these manifests sends alerts to it";
             }
         }
-
-        var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
-        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
     }
 
     private static async Task<RuleChange?> ReadRuleChangeAsync(

@@ -5,7 +5,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
 {
     private readonly QueryBudget _budget = new(limits, time);
     private TimeSpan _routingTime;
-    private bool _hasPredictedRerouting;
+    private bool _hasUnreplayedUnchangedRules;
     private bool _hasSkippedChecks;
     private string? _serverError;
 
@@ -37,23 +37,31 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
 
         // The diagnoses come last, so that they use only the budget that the counts have left.
-        foreach (var (index, (change, rulePair)) in affectedRules.Index())
+        var diagnosedPreviews = new List<RulePreview>();
+        foreach (var (affectedRule, rulePreview) in affectedRules.Zip(rulePreviews))
         {
-            if (rulePreviews[index].After is { History.Firings: not null } outcome)
-            {
-                var diagnosedOutcome = await AddDiagnosisAsync(change, rulePair.Rule!, outcome, cancellationToken);
-                rulePreviews[index] = rulePreviews[index] with { After = diagnosedOutcome };
-            }
+            diagnosedPreviews.Add(await DiagnoseIfReplayedAsync(affectedRule, rulePreview, cancellationToken));
         }
 
         var recordingWarnings = await CollectRecordingWarningsAsync(changes, cancellationToken);
-        return new([.. rulePreviews], [.. routeComparisons.Where(IsRerouted)], [.. ListNotes(inputNotes, routeComparisons)])
+        return new([.. diagnosedPreviews], [.. routeComparisons.Where(IsRerouted)], [.. ListNotes(inputNotes, routeComparisons)])
         {
             History = limits.History,
             ServerError = _serverError,
             RecordingWarnings = [.. recordingWarnings],
             HasSkippedChecks = _hasSkippedChecks,
         };
+    }
+
+    private async Task<RulePreview> DiagnoseIfReplayedAsync(ServerRule rule, RulePreview preview, CancellationToken cancellationToken)
+    {
+        if (preview.After is not { History.Firings: not null } outcome)
+        {
+            return preview;
+        }
+
+        var diagnosedOutcome = await AddDiagnosisAsync(rule.Change, rule.Pair.Rule!, outcome, cancellationToken);
+        return preview with { After = diagnosedOutcome };
     }
 
     private static IEnumerable<ServerRule> ListServerRules(RuleChange change) =>
@@ -74,7 +82,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             notes.Add("some checks of the changed rules did not finish, so a warning may be missing");
         }
 
-        if (_hasPredictedRerouting)
+        if (_hasUnreplayedUnchangedRules)
         {
             notes.Add("some unchanged rules could not be replayed, so their receivers are predicted from their labels");
         }
@@ -93,8 +101,9 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         {
             foreach (var recording in change.ListCheckableRecordings())
             {
-                var history = await ReplayAsync(change, recording.Rule, change.After, cancellationToken);
-                _hasSkippedChecks |= history is { Failure: not null, MissingMetrics: [] };
+                var history = await ReplayAndRecordServerErrorAsync(change, recording.Rule, change.After, cancellationToken);
+                var isCheckInconclusive = history is { Failure: not null, MissingMetrics: [] };
+                _hasSkippedChecks |= isCheckInconclusive;
                 if (history.Failure is { Kind: ReplayFailureKind.EvaluationError } failure)
                 {
                     warnings.Add((recording.Metric, failure.Reason));
@@ -122,8 +131,8 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     {
         async Task<ReroutedAlert> RouteBeforeAndAfterAsync(AlertLabels labelsBefore, AlertLabels labelsAfter)
         {
-            var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfter: false, cancellationToken);
-            var routeAfter = await RouteAsync(change.After, labelsAfter, isAfter: true, cancellationToken);
+            var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfterChange: false, cancellationToken);
+            var routeAfter = await RouteAsync(change.After, labelsAfter, isAfterChange: true, cancellationToken);
             return new(change.Cluster, rulePair.Title, routeBefore, routeAfter);
         }
 
@@ -133,8 +142,8 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             return [predictedAlert];
         }
 
-        var history = await ReplayAsync(change, rulePair.Rule, change.After, cancellationToken);
-        _hasPredictedRerouting |= history.Failure is not null;
+        var history = await ReplayAndRecordServerErrorAsync(change, rulePair.Rule, change.After, cancellationToken);
+        _hasUnreplayedUnchangedRules |= history.Failure is not null;
         var alertsToReport = new List<ReroutedAlert>();
         foreach (var labels in history.Alerts)
         {
@@ -147,7 +156,8 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             }
         }
 
-        return alertsToReport.Exists(IsRerouted) ? alertsToReport : [.. alertsToReport, predictedAlert];
+        var hasReroutedFiredAlert = alertsToReport.Exists(IsRerouted);
+        return hasReroutedFiredAlert ? alertsToReport : [.. alertsToReport, predictedAlert];
     }
 
     private static bool HaveSameReceivers(ReroutedAlert first, ReroutedAlert second) =>
@@ -160,14 +170,15 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private async Task<RulePreview> PreviewRuleAsync(RuleChange change, RulePair rulePair, CancellationToken cancellationToken)
     {
         var (title, newRule, oldRule) = rulePair;
-        var outcomeAfter = newRule is null ? null : await ReplayAndRouteAsync(change, newRule, isAfter: true, cancellationToken);
-        var outcomeBefore = oldRule is null ? null : await ReplayAndRouteAsync(change, oldRule, isAfter: false, cancellationToken);
+        var outcomeAfter = newRule is null ? null : await ReplayAndRouteAsync(change, newRule, isAfterChange: true, cancellationToken);
+        var outcomeBefore = oldRule is null ? null : await ReplayAndRouteAsync(change, oldRule, isAfterChange: false, cancellationToken);
         var changedFields = oldRule is null || newRule is null ? [] : RuleFieldChange.Compare(oldRule, newRule);
+        var isAffectedOnlyByInputs = !rulePair.IsChanged;
         return new(change.Cluster, title, outcomeBefore, outcomeAfter)
         {
             Name = (newRule ?? oldRule!).Name,
             Location = newRule?.Location,
-            IsDependent = !rulePair.IsChanged,
+            IsDependent = isAffectedOnlyByInputs,
             ChangedFields = [.. changedFields],
         };
     }
@@ -175,21 +186,23 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private async Task<RuleOutcome> ReplayAndRouteAsync(
         RuleChange change,
         AlertRule rule,
-        bool isAfter,
+        bool isAfterChange,
         CancellationToken cancellationToken
     )
     {
-        var ruleSet = isAfter ? change.After : change.Before;
-        var changedInputMetric = isAfter ? change.FindChangedInput(rule) : null;
+        var ruleSet = isAfterChange ? change.After : change.Before;
+        var changedInputMetric = isAfterChange ? change.FindChangedInput(rule) : null;
         var history = changedInputMetric is null
-            ? await ReplayAsync(change, rule, ruleSet, cancellationToken)
+            ? await ReplayAndRecordServerErrorAsync(change, rule, ruleSet, cancellationToken)
             : CreateHistoryForChangedInput(change, rule, changedInputMetric);
-        var predictedRoute = await RouteAsync(ruleSet, rule.Labels, isAfter, cancellationToken);
-        List<AlertRoute> routes = history.Alerts.IsEmpty ? [predictedRoute] : [];
+        var predictedRoute = await RouteAsync(ruleSet, rule.Labels, isAfterChange, cancellationToken);
+        var firedRoutes = new List<AlertRoute>();
         foreach (var labels in history.Alerts)
         {
-            routes.Add(await RouteAsync(ruleSet, labels, isAfter, cancellationToken));
+            firedRoutes.Add(await RouteAsync(ruleSet, labels, isAfterChange, cancellationToken));
         }
+
+        var routes = firedRoutes.Count > 0 ? firedRoutes : [predictedRoute];
 
         // The label values end here, so no output can contain them.
         var historyWithoutLabels = history with
@@ -207,9 +220,14 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         return RuleHistory.CreateUnknown(reason) with { Warnings = [.. warnings] };
     }
 
-    private async Task<RuleHistory> ReplayAsync(RuleChange change, AlertRule rule, AlertRuleSet rules, CancellationToken cancellationToken)
+    private async Task<RuleHistory> ReplayAndRecordServerErrorAsync(
+        RuleChange change,
+        AlertRule rule,
+        AlertRuleSet ruleSet,
+        CancellationToken cancellationToken
+    )
     {
-        var history = await change.Replayer.ReplayAsync(rule, rules, _budget, cancellationToken);
+        var history = await change.Replayer.ReplayAsync(rule, ruleSet, _budget, cancellationToken);
         RecordServerError(history.Failure);
         return history;
     }
@@ -239,7 +257,12 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
     }
 
-    private async Task<AlertRoute> RouteAsync(AlertRuleSet rules, AlertLabels labels, bool isAfter, CancellationToken cancellationToken)
+    private async Task<AlertRoute> RouteAsync(
+        AlertRuleSet ruleSet,
+        AlertLabels labels,
+        bool isAfterChange,
+        CancellationToken cancellationToken
+    )
     {
         if (_routingTime >= limits.Timeout)
         {
@@ -249,14 +272,14 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
 
         var startedAt = time.GetTimestamp();
-        var alertRoutes = rules.Caveats.Select(AlertRoute.CreateUnknown).ToList();
+        var alertRoutes = ruleSet.Caveats.Select(AlertRoute.CreateUnknown).ToList();
         try
         {
-            foreach (var delivery in rules.Deliveries)
+            foreach (var delivery in ruleSet.Deliveries)
             {
                 foreach (var routeChange in findRoutes(delivery.Destination))
                 {
-                    var routingTree = isAfter ? routeChange.After : routeChange.Before;
+                    var routingTree = isAfterChange ? routeChange.After : routeChange.Before;
                     var alertRoute = routingTree is null
                         ? AlertRoute.CreateUnknown(routeChange.UnknownReason)
                         : await delivery.RouteAsync(labels, routingTree, cancellationToken);

@@ -27,10 +27,11 @@ public static partial class PreviewMarkdown
     }
 
     /// <summary>Removes the counts and timelines of a comment, so that comments that differ only in them compare as equal.</summary>
-    public static string RemoveCounts(string comment) => RuleRowsRegex().Replace(CountRegex().Replace(comment, ""), UngroupRows);
+    public static string RemoveCounts(string comment) =>
+        RuleRowsRegex().Replace(CountRegex().Replace(comment, ""), SplitIntoSortedRowPerAlert);
 
     /// <summary>The counts decide which rules share a row, so each rule gets its own row, in a fixed order.</summary>
-    private static string UngroupRows(Match table)
+    private static string SplitIntoSortedRowPerAlert(Match table)
     {
         var rows = new List<string>();
         foreach (var (namesCell, resultCells) in table.Groups["names"].Captures.Zip(table.Groups["result"].Captures))

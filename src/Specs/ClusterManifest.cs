@@ -101,9 +101,13 @@ public abstract record ClusterManifest(
     public static bool IsDesiredField(string path)
     {
         var isOwnAnnotation = path.StartsWith(OwnAnnotationPrefix, StringComparison.Ordinal);
-        return isOwnAnnotation
-            ? !AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal))
-            : !path.StartsWith("metadata", StringComparison.Ordinal);
+        if (isOwnAnnotation)
+        {
+            var onlyAuthorizesAction = AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal));
+            return !onlyAuthorizesAction;
+        }
+
+        return !path.StartsWith("metadata", StringComparison.Ordinal);
     }
 
     private static readonly string[] SuspendFields = ["spec.suspend", "spec.paused"];

@@ -28,6 +28,7 @@ public sealed record DesiredState(ImmutableArray<ClusterManifest> Manifests, Imm
         }
 
         var errors = Findings.Where(finding => finding.Severity == FindingSeverity.Error);
-        return !errors.Any(error => error.Subject is null || error.Subject == cluster);
+        var mayHaveInvalidManifest = errors.Any(error => error.Subject is null || error.Subject == cluster);
+        return !mayHaveInvalidManifest;
     }
 }

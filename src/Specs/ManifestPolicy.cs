@@ -73,7 +73,8 @@ public sealed record ManifestPolicy
     {
         if (ImportFrom is not { } patterns)
         {
-            return isMerged;
+            var isAllowedByDefault = isMerged;
+            return isAllowedByDefault;
         }
 
         if (!Uri.TryCreate(url, UriKind.Absolute, out var server))

@@ -89,16 +89,16 @@ public sealed class ManifestReader
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] truncatedPaths = [.. parsedFiles.Where(file => EndsInInvalidManifest(file.Content)).Select(file => file.CacheKey.Path)];
         var effectiveContents = DeliverySemantics.RemoveOverriddenManifests(yamlFiles, [.. parsedFiles.Select(file => file.Content)]);
-        var desiredState = CombineFiles(
+        var combinedState = CombineFiles(
             effectiveContents,
             findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
             meter
         );
 
         var estimatedBytes = shouldUpdateCache
-            ? desiredState.Bytes + parsedFiles.Sum(file => file.Content.Bytes)
+            ? combinedState.Bytes + parsedFiles.Sum(file => file.Content.Bytes)
             : parsedFiles.Where(file => !cache.ContainsKey(file.CacheKey)).Sum(file => file.Content.Bytes);
-        desiredState = desiredState with { Bytes = estimatedBytes };
+        var desiredState = combinedState with { Bytes = estimatedBytes };
         meter?.Finish(desiredState);
         if (shouldUpdateCache)
         {
@@ -125,7 +125,7 @@ public sealed class ManifestReader
         }
 
         Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
-        return new(cacheKey, AddPolicyFindings(_fileReader.Read(file, trackMemory)));
+        return new(cacheKey, AddPolicyAndSkipAnnotationFindings(_fileReader.Read(file, trackMemory)));
     }
 
     private static bool EndsInInvalidManifest(FileContent content) => content.Manifests is [.., { Key: not null, Manifest: null }];
@@ -154,7 +154,7 @@ public sealed class ManifestReader
     }
 
     /// <summary>Adds policy violations to a file's findings. The result is cached until the file changes.</summary>
-    private FileContent AddPolicyFindings(FileContent content)
+    private FileContent AddPolicyAndSkipAnnotationFindings(FileContent content)
     {
         var findings = content.Findings.ToList();
         foreach (var manifest in content.Manifests.Select(parsedManifest => parsedManifest.Manifest).OfType<ClusterManifest>())
@@ -175,17 +175,12 @@ public sealed class ManifestReader
         var findings = contents.SelectMany(content => content.Findings).ToList();
         findings.AddRange(FindDuplicateDefinitionErrors(parsedManifests));
         var rejectedKeys = ListRejectedKeys(findings).ToHashSet();
-        var individuallyValidManifests = parsedManifests
-            .Select(parsedManifest => parsedManifest.Manifest)
-            .OfType<ClusterManifest>()
-            .Where(manifest => !rejectedKeys.Contains(manifest.Key))
-            .OrderBy(manifest => manifest.Key)
-            .ToArray();
+        var individuallyValidManifests = ListAcceptedManifests(parsedManifests, rejectedKeys);
 
         // Validation across manifests and assembly compare each manifest with every other manifest, so they can use much more memory than
         // parsing does.
         var memory = new MemoryTally(meter);
-        var conflicts = FindConflicts(individuallyValidManifests, memory);
+        var conflicts = FindConflictsAndTrackMemory(individuallyValidManifests, memory);
         findings.AddRange(conflicts);
         rejectedKeys.UnionWith(ListRejectedKeys(conflicts));
 
@@ -212,7 +207,16 @@ public sealed class ManifestReader
         };
     }
 
-    private List<Finding> FindConflicts(ClusterManifest[] manifests, MemoryTally memory)
+    private static ClusterManifest[] ListAcceptedManifests(ParsedManifest[] parsedManifests, HashSet<ClusterKey?> rejectedKeys) =>
+        [
+            .. parsedManifests
+                .Select(parsedManifest => parsedManifest.Manifest)
+                .OfType<ClusterManifest>()
+                .Where(manifest => !rejectedKeys.Contains(manifest.Key))
+                .OrderBy(manifest => manifest.Key),
+        ];
+
+    private List<Finding> FindConflictsAndTrackMemory(ClusterManifest[] manifests, MemoryTally memory)
     {
         var conflicts = new List<Finding>();
         foreach (var manifest in manifests)
@@ -314,10 +318,16 @@ public sealed class ManifestReader
 
         public void AddAssembledCluster(ClusterManifest cluster)
         {
-            var resourceFileCount = meter is null ? 0 : cluster.ResourceFiles.Count();
+            if (meter is null)
+            {
+                return;
+            }
+
+            var resourceFileCount = cluster.ResourceFiles.Count();
             if (resourceFileCount > 0)
             {
-                AddBytes((resourceFileCount * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(cluster.Fields.Keys));
+                var referenceBytes = resourceFileCount * (long)IntPtr.Size;
+                AddBytes(referenceBytes + MemoryEstimate.MeasurePaths(cluster.Fields.Keys));
             }
         }
     }

@@ -14,7 +14,7 @@ public static partial class MarkdownText
     /// <summary>Escapes text for a paragraph, a list item or a table cell.</summary>
     public static string Escape(string text)
     {
-        var escaped = EscapeRunes(text, FindMarkupEscape);
+        var escaped = EscapeRunesAndIssueReferences(text, FindMarkupEscape);
 
         // Git providers turn bare URLs into links. An HTML entity inside the URL prevents this.
         return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
@@ -32,7 +32,8 @@ public static partial class MarkdownText
     }
 
     /// <summary>Escapes text for an HTML element, in which Markdown is not interpreted.</summary>
-    public static string EscapeHtml(string text) => EscapeRunes(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
+    public static string EscapeHtml(string text) =>
+        EscapeRunesAndIssueReferences(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string ToPrintable(string text) =>
@@ -42,7 +43,7 @@ public static partial class MarkdownText
         rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null;
 
     /// <param name="findReplacement">Returns the replacement for a character, or null to keep the character.</param>
-    private static StringBuilder EscapeRunes(string input, Func<Rune, string?> findReplacement)
+    private static StringBuilder EscapeRunesAndIssueReferences(string input, Func<Rune, string?> findReplacement)
     {
         var escaped = new StringBuilder(input.Length + 16);
         foreach (var rune in input.EnumerateRunes())

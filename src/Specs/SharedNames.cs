@@ -60,7 +60,7 @@ internal static class SharedNames
     private static IEnumerable<Finding> CreateConflictFindings(
         ClusterManifest manifest,
         ClusterManifest prefixOwner,
-        string name,
+        string objectName,
         OwnObject sharedObject
     )
     {
@@ -68,8 +68,8 @@ internal static class SharedNames
         {
             // The manifests do not show which cluster existed first, so both are reported.
             const string Advice = "Rename one of the two clusters";
-            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, name, "metadata.name", Advice);
-            yield return CreateFinding(sharedObject.Severity, prefixOwner, manifest, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, objectName, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, prefixOwner, manifest, objectName, "metadata.name", Advice);
         }
         else if (sharedObject.SourceField is { } field)
         {
@@ -77,14 +77,14 @@ internal static class SharedNames
                 sharedObject.Severity,
                 prefixOwner,
                 manifest,
-                name,
+                objectName,
                 field,
                 "Change this field, or rename one of the two clusters"
             );
         }
         else
         {
-            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, name, "metadata.name", "Rename this cluster");
+            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, objectName, "metadata.name", "Rename this cluster");
         }
     }
 

@@ -33,10 +33,15 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
             return false;
         }
 
+        if (path is null)
+        {
+            return true;
+        }
+
         // If a commit both renames a file and makes it unreadable, the missing manifest is in an unread file with a new path.
         var hasNewUnreadFile = unread.Any(file => !previousPaths.Contains(file) && !skipped.Contains(file));
-        var mayBeRenamed = path is not null && !present.Contains(path) && hasNewUnreadFile;
-        return path is null || IsUnread(path) || mayBeRenamed;
+        var mayBeRenamed = !present.Contains(path) && hasNewUnreadFile;
+        return IsUnread(path) || mayBeRenamed;
     }
 
     /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>

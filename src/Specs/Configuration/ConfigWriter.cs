@@ -15,15 +15,15 @@ public static partial class ConfigWriter
     public static string Write(ConfigMapping configuration)
     {
         var output = new StringBuilder();
-        WriteMapping(output, configuration, indent: 0, startsInLine: false);
+        WriteMapping(output, configuration, indent: 0, startsOnCurrentLine: false);
         return output.ToString();
     }
 
-    private static void WriteMapping(StringBuilder output, ConfigMapping mapping, int indent, bool startsInLine)
+    private static void WriteMapping(StringBuilder output, ConfigMapping mapping, int indent, bool startsOnCurrentLine)
     {
         foreach (var (index, (key, value)) in mapping.Index())
         {
-            var continuesLine = startsInLine && index == 0;
+            var continuesLine = startsOnCurrentLine && index == 0;
             if (!continuesLine)
             {
                 output.Append(' ', indent);
@@ -47,11 +47,11 @@ public static partial class ConfigWriter
         {
             case ConfigMapping { Count: > 0 } mapping:
                 output.Append('\n');
-                WriteMapping(output, mapping, indent + 2, startsInLine: false);
+                WriteMapping(output, mapping, indent + 2, startsOnCurrentLine: false);
                 break;
             case ConfigSequence { Count: > 0 } sequence:
                 output.Append('\n');
-                WriteSequence(output, sequence, indent, startsInLine: false);
+                WriteSequence(output, sequence, indent, startsOnCurrentLine: false);
                 break;
             default:
                 output.Append(' ').Append(FormatInline(value)).Append('\n');
@@ -59,11 +59,11 @@ public static partial class ConfigWriter
         }
     }
 
-    private static void WriteSequence(StringBuilder output, ConfigSequence sequence, int indent, bool startsInLine)
+    private static void WriteSequence(StringBuilder output, ConfigSequence sequence, int indent, bool startsOnCurrentLine)
     {
         foreach (var (index, item) in sequence.Index())
         {
-            var continuesLine = startsInLine && index == 0;
+            var continuesLine = startsOnCurrentLine && index == 0;
             if (!continuesLine)
             {
                 output.Append(' ', indent);
@@ -73,10 +73,10 @@ public static partial class ConfigWriter
             switch (item)
             {
                 case ConfigMapping { Count: > 0 } mapping:
-                    WriteMapping(output, mapping, indent + 2, startsInLine: true);
+                    WriteMapping(output, mapping, indent + 2, startsOnCurrentLine: true);
                     break;
                 case ConfigSequence { Count: > 0 } nestedSequence:
-                    WriteSequence(output, nestedSequence, indent + 2, startsInLine: true);
+                    WriteSequence(output, nestedSequence, indent + 2, startsOnCurrentLine: true);
                     break;
                 default:
                     output.Append(FormatInline(item)).Append('\n');

@@ -17,7 +17,8 @@ public static class PossibleSelection
         ClusterManifest manifest
     )
     {
-        if (!resourceSelectorNode.Exists || new LabelSelector(resourceSelectorNode).FindMismatch(manifest.Labels) is not null)
+        var matchesLabels = resourceSelectorNode.Exists && new LabelSelector(resourceSelectorNode).FindMismatch(manifest.Labels) is null;
+        if (!matchesLabels)
         {
             return false;
         }
@@ -28,8 +29,8 @@ public static class PossibleSelection
         }
 
         var namespaceSelector = new LabelSelector(namespaceSelectorNode);
-        return !NamespaceLabels.UsesOnlyName(namespaceSelector)
-            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltInLabels(manifest.Key.Namespace)) is null;
+        var dependsOnUnknownLabels = !NamespaceLabels.UsesOnlyName(namespaceSelector);
+        return dependsOnUnknownLabels || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltInLabels(manifest.Key.Namespace)) is null;
     }
 
     /// <summary>

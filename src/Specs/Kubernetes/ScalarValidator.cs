@@ -35,7 +35,7 @@ internal static class ScalarValidator
                 json.WriteStringValue(quantity is null ? null : fields.Mapping[field.Name].GetText());
                 break;
             default:
-                json.WriteStringValue(ReadText(fields, field, rule));
+                json.WriteStringValue(ReadAndValidateText(fields, field, rule));
                 break;
         }
     }
@@ -78,7 +78,7 @@ internal static class ScalarValidator
         return null;
     }
 
-    private static string? ReadText(Fields fields, FieldDefinition field, Rule rule)
+    private static string? ReadAndValidateText(Fields fields, FieldDefinition field, Rule rule)
     {
         var allowsNumbers =
             field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.AllowsNumbers: true };
@@ -108,7 +108,8 @@ internal static class ScalarValidator
         }
 
         var isUnlistedChoice = field.Type is FieldType.Text choice && !choice.Allowed.Contains(text);
-        return isUnlistedChoice && field.Details.ErrorText is not null ? FormatInvalidTextError(field, text) : null;
+        var rejectsUnlistedChoices = field.Details.ErrorText is not null;
+        return isUnlistedChoice && rejectsUnlistedChoices ? FormatInvalidTextError(field, text) : null;
     }
 
     private static string FormatInvalidTextError(FieldDefinition field, string text) =>

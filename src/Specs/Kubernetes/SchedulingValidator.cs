@@ -30,30 +30,36 @@ internal static class SchedulingValidator
     /// <c>ruleSelector</c> never reach the API server, because the operator evaluates them.
     /// </summary>
     private static bool IsKubernetesSelector(string path) =>
-        path.Contains("ffinity", StringComparison.Ordinal)
+        IsInAffinity(path)
         || path.Contains("volumeClaimTemplate", StringComparison.Ordinal)
         || path.Contains("networkPolicy", StringComparison.Ordinal)
         || path.Contains("topologySpreadConstraints", StringComparison.Ordinal);
 
-    private static IEnumerable<StructureError> ValidateRequirement(YamlMapping condition, string path)
+    private static bool IsInAffinity(string path)
     {
-        if (condition["operator"].GetText() is not { } operatorName)
+        const string AffinityWithoutInitial = "ffinity";
+        return path.Contains(AffinityWithoutInitial, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<StructureError> ValidateRequirement(YamlMapping requirement, string path)
+    {
+        if (requirement["operator"].GetText() is not { } operatorName)
         {
             yield break;
         }
 
         var isNodeAffinity = path.Contains("nodeAffinity", StringComparison.Ordinal);
-        var values = GetItems(condition["values"]);
+        var values = GetItems(requirement["values"]);
         var isFieldSelector = path.Contains("matchFields", StringComparison.Ordinal);
         var operatorError = isFieldSelector
-            ? FindFieldSelectorError(condition, operatorName, values.Count)
-            : FindOperatorError(condition, operatorName, values.Count, isNodeAffinity);
-        if (operatorError is { } failure)
+            ? FindFieldSelectorError(requirement, operatorName, values.Count)
+            : FindOperatorError(requirement, operatorName, values.Count, isNodeAffinity);
+        if (operatorError is { } foundError)
         {
-            yield return failure;
+            yield return foundError;
         }
 
-        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateLabelKeys("key", [key]) : [];
+        var keyErrors = IsKubernetesSelector(path) && requirement["key"] is { } key ? ValidateLabelKeys("key", [key]) : [];
         var valueErrors = isNodeAffinity ? ValidateLabelValues("values", values) : [];
         foreach (var error in keyErrors.Concat(valueErrors))
         {
@@ -61,33 +67,33 @@ internal static class SchedulingValidator
         }
     }
 
-    private static StructureError? FindFieldSelectorError(YamlMapping condition, string operatorName, int valueCount)
+    private static StructureError? FindFieldSelectorError(YamlMapping requirement, string operatorName, int valueCount)
     {
         const string Message = "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value";
-        var isSupported = operatorName is "In" or "NotIn" && valueCount == 1 && condition["key"].GetText() == "metadata.name";
-        return isSupported ? null : StructureError.ForValue(condition, "key", Message);
+        var isSupported = operatorName is "In" or "NotIn" && valueCount == 1 && requirement["key"].GetText() == "metadata.name";
+        return isSupported ? null : StructureError.ForValue(requirement, "key", Message);
     }
 
-    private static StructureError? FindOperatorError(YamlMapping condition, string operatorName, int valueCount, bool isNodeAffinity) =>
+    private static StructureError? FindOperatorError(YamlMapping requirement, string operatorName, int valueCount, bool isNodeAffinity) =>
         operatorName switch
         {
             "In" or "NotIn" when valueCount == 0 => StructureError.ForValue(
-                condition,
+                requirement,
                 "values",
                 $"operator {operatorName} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
             ),
             "Exists" or "DoesNotExist" when valueCount > 0 => StructureError.ForValue(
-                condition,
+                requirement,
                 "values",
                 $"must be empty if operator is {operatorName}. To match specific values, use In or NotIn"
             ),
             "Gt" or "Lt" when !isNodeAffinity => StructureError.ForValue(
-                condition,
+                requirement,
                 "operator",
                 $"{operatorName} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
             ),
             "Gt" or "Lt" when valueCount != 1 => StructureError.ForValue(
-                condition,
+                requirement,
                 "values",
                 $"operator {operatorName} requires a list with exactly one number, such as [\"4\"]"
             ),
@@ -96,7 +102,9 @@ internal static class SchedulingValidator
 
     private static IEnumerable<StructureError> ValidateSelector(YamlMapping selector)
     {
-        var values = GetItems(selector["matchExpressions"]).OfType<YamlMapping>().SelectMany(condition => GetItems(condition["values"]));
+        var values = GetItems(selector["matchExpressions"])
+            .OfType<YamlMapping>()
+            .SelectMany(requirement => GetItems(requirement["values"]));
         return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateLabelValues("matchExpressions", values));
     }
 

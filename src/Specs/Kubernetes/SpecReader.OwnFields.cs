@@ -36,7 +36,7 @@ public sealed partial class SpecReader
             return cachedValue;
         }
 
-        var fieldValue = BuildNode(json => WriteOwnField(json, spec, field, ManifestRules.FieldValue));
+        var fieldValue = BuildNode(json => ValidateAndWriteOwnField(json, spec, field, ManifestRules.FieldValue));
         cachedValuesByName.Add(field.Name, fieldValue);
         return fieldValue;
     }
@@ -44,9 +44,11 @@ public sealed partial class SpecReader
     /// <summary>Reads the fields that were not accessed, and reports unknown fields.</summary>
     public void ValidateRemainingFields(SpecSection spec)
     {
+        void ValidateOnFirstAccess(string fieldName) => _ = spec[fieldName];
+
         foreach (var field in table.GetFields(spec.Type))
         {
-            _ = spec[field.Name];
+            ValidateOnFirstAccess(field.Name);
         }
 
         ReportUnknownFields(spec, spec.Type);
@@ -64,7 +66,7 @@ public sealed partial class SpecReader
         foreach (var field in table.GetFields(type).Where(field => !IsDisabledByOtherField(fields, field)))
         {
             json.WritePropertyName(field.Name);
-            WriteOwnField(json, fields, field, rule);
+            ValidateAndWriteOwnField(json, fields, field, rule);
         }
 
         json.WriteEndObject();
@@ -72,7 +74,7 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Writes exactly one JSON value for the field. Writes null if the field is absent or unusable.</summary>
-    private void WriteOwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule parentRule)
+    private void ValidateAndWriteOwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule parentRule)
     {
         var rule = field.Details.RuleId is { } id ? Rules.Single(candidate => candidate.Id == id) : parentRule;
         if (!field.Details.IsKubernetes)
@@ -183,13 +185,10 @@ public sealed partial class SpecReader
         }
 
         var maxItems = field.Details.MaxItems;
-        if (node is YamlSequence { Items: var items } && items.Count <= maxItems)
+        bool HasExpectedType(YamlNode item) => !expectsMappings || item is YamlMapping or YamlRefused;
+        if (node is YamlSequence { Items: var items } && items.Count <= maxItems && items.TrueForAll(HasExpectedType))
         {
-            var hasExpectedItemTypes = !expectsMappings || items.TrueForAll(item => item is YamlMapping or YamlRefused);
-            if (hasExpectedItemTypes)
-            {
-                return items;
-            }
+            return items;
         }
 
         var noun = expectsMappings ? "mappings" : "names";
@@ -210,7 +209,8 @@ public sealed partial class SpecReader
         }
 
         var isAmbiguous = otherValue.Plain && CoreSchema.IsAmbiguous(otherValue.Text);
-        return !isAmbiguous && !condition.Excepted.Contains(otherValue.Text);
+        var keepsFieldEnabled = isAmbiguous || condition.Excepted.Contains(otherValue.Text);
+        return !keepsFieldEnabled;
     }
 
     /// <summary>

@@ -107,7 +107,9 @@ public sealed partial class SpecReader(
         {
             var parentPath = error.Parent is null ? path : $"{path}.{error.Parent}";
             var errorPath = FindingList.JoinPath(parentPath, error.Field);
-            findings.AddRejection(new(ClaimValidator.GetSeverity(errorPath), error.Node.Location, errorPath, error.Message, error.Rule.Id));
+            var severity = ClaimValidator.GetSeverity(errorPath);
+            var apiServerRejection = new Finding(severity, error.Node.Location, errorPath, error.Message, error.Rule.Id);
+            findings.AddRejection(apiServerRejection);
         }
     }
 
@@ -207,11 +209,17 @@ public sealed partial class SpecReader(
 
     private static void WriteScalar(Utf8JsonWriter json, YamlScalar? scalar, FieldType type)
     {
-        // A quantity such as 0.5 remains a string, so that it keeps its exact digits.
-        var shouldWriteAsString = scalar?.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number };
-        if (scalar is null || shouldWriteAsString)
+        if (scalar is null)
         {
-            json.WriteStringValue(scalar?.Text);
+            json.WriteNullValue();
+            return;
+        }
+
+        // A quantity such as 0.5 remains a string, so that it keeps its exact digits.
+        var shouldWriteAsString = scalar.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number };
+        if (shouldWriteAsString)
+        {
+            json.WriteStringValue(scalar.Text);
         }
         else
         {

@@ -119,7 +119,8 @@ internal static partial class VolumeFileValidator
     private static bool IsAllowedDivisor(string text, bool isCpu)
     {
         // Skip invalid quantities, which SpecReader reports. Also skip zero, which Kubernetes treats as absent.
-        if (!Quantity.TryParse(text, out var divisor) || divisor.Approximate == 0)
+        var isMalformedOrUnset = !Quantity.TryParse(text, out var divisor) || divisor.Approximate == 0;
+        if (isMalformedOrUnset)
         {
             return true;
         }

@@ -45,19 +45,28 @@ public static class ProcessLimits
 
     private static void LowerLimit(int processId, int resource, ulong maxValue)
     {
-        var hasSucceeded = GetLimit(processId, resource, limit: 0, out var oldLimit) == 0;
-        if (hasSucceeded)
+        if (TryLowerLimit(processId, resource, maxValue))
         {
-            // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
-            var newValue = Math.Min(maxValue, oldLimit.Hard);
-            hasSucceeded = SetLimit(processId, resource, new() { Soft = newValue, Hard = newValue }, oldLimit: 0) == 0;
+            return;
         }
 
         var errno = Marshal.GetLastPInvokeError();
-        if (!hasSucceeded && errno != NoSuchProcess)
+        if (errno != NoSuchProcess)
         {
             throw new IOException($"Cannot set resource limits for a child process (errno {errno}).");
         }
+    }
+
+    private static bool TryLowerLimit(int processId, int resource, ulong maxValue)
+    {
+        if (GetLimit(processId, resource, limit: 0, out var oldLimit) != 0)
+        {
+            return false;
+        }
+
+        // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
+        var newValue = Math.Min(maxValue, oldLimit.Hard);
+        return SetLimit(processId, resource, new() { Soft = newValue, Hard = newValue }, oldLimit: 0) == 0;
     }
 
     /// <summary>ESRCH, which means that the process has already exited. The exit code of the process reports the cause.</summary>

@@ -49,7 +49,7 @@ internal static class DeliverySemantics
             var laterUnreadableFiles = new List<ArgoFile>();
             foreach (var argoFile in applicationFiles)
             {
-                var remainingContent = RemoveOverriddenInFile(
+                var remainingContent = RemoveOverriddenAndRecordDefinitions(
                     contents[argoFile.FileIndex],
                     lastLocationsByKey,
                     key => FindUnreadableOverride(key, argoFile.SourceIndex, laterUnreadableFiles)
@@ -66,7 +66,7 @@ internal static class DeliverySemantics
     }
 
     /// <param name="findUnreadableOverride">Returns a later file that is unreadable and may override a resource.</param>
-    private static FileContent RemoveOverriddenInFile(
+    private static FileContent RemoveOverriddenAndRecordDefinitions(
         FileContent content,
         Dictionary<ClusterKey, SourceLocation> lastLocationsByKey,
         Func<ClusterKey, string?> findUnreadableOverride

@@ -151,10 +151,7 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
         }
         else if (!document.IsComplete && _recognizer.IsForeign(part.Text))
         {
-            var syntaxErrors = document
-                .Findings.ListFindings(subject: null, limit: 1)
-                .Where(finding => !LimitRuleIds.Contains(finding.Rule));
-            findings.AddRange(syntaxErrors.Select(ToWarning));
+            findings.AddRange(ListSyntaxErrorsAsWarnings(document));
         }
         else if (documentBytes > limits.MemoryPerDocument)
         {
@@ -178,15 +175,17 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
     private static FileContent CreateEmptyContent() => new(Manifests: [], Findings: []);
 
-    private Finding CreateSizeError(SourceLocation location, long documentBytes) =>
-        new(
-            FindingSeverity.Error,
-            location,
-            "",
-            $"the manifest needs {documentBytes >> 20} MiB after its YAML aliases are expanded, "
-                + $"but the limit is {limits.MemoryPerDocument >> 20} MiB. Split the manifest",
-            ManifestRules.TooManyNodes.Id
-        );
+    private Finding CreateSizeError(SourceLocation location, long documentBytes)
+    {
+        const int BytesPerMebibyte = 1024 * 1024;
+        var message =
+            $"the manifest needs {documentBytes / BytesPerMebibyte} MiB after its YAML aliases are expanded, "
+            + $"but the limit is {limits.MemoryPerDocument / BytesPerMebibyte} MiB. Split the manifest";
+        return new(FindingSeverity.Error, location, Field: "", message, ManifestRules.TooManyNodes.Id);
+    }
+
+    private static IEnumerable<Finding> ListSyntaxErrorsAsWarnings(YamlDocument document) =>
+        document.Findings.ListFindings(subject: null, limit: 1).Where(finding => !LimitRuleIds.Contains(finding.Rule)).Select(ToWarning);
 
     private IEnumerable<Finding> ListForeignManifestWarnings(YamlDocument document)
     {

@@ -35,7 +35,7 @@ public static class ManifestFields
 
                 break;
             case YamlScalar scalar:
-                valuesByPath[path] = DisplayText.Shorten(scalar.Text, int.MaxValue);
+                valuesByPath[path] = DisplayText.EscapeInvisible(scalar.Text);
                 break;
             case YamlMapping:
                 valuesByPath[path] = "{}";

@@ -59,7 +59,13 @@ public sealed partial class ManifestFilter
 
         // The search for apiVersion and kind can also match text that is nested in a CRD or a JSON schema, so check the top-level fields.
         var document = YamlDocument.Read(path: "", part, Limits, IsIdentifiedAsSingleManifest);
-        return document.Root is YamlMapping root ? IsOwnManifestRoot(root, document.IsComplete) : document.Root is null;
+        if (document.Root is YamlMapping root)
+        {
+            return IsOwnManifestRoot(root, document.IsComplete);
+        }
+
+        var mayBeMalformedManifest = document.Root is null;
+        return mayBeMalformedManifest;
     }
 
     private bool IsOwnManifestRoot(YamlMapping root, bool isDocumentComplete)
@@ -74,7 +80,9 @@ public sealed partial class ManifestFilter
             return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, needsKind: false));
         }
 
-        return root["apiVersion"] is not null || root["kind"] is not null || !isDocumentComplete;
+        var hasTypeField = root["apiVersion"] is not null || root["kind"] is not null;
+        var mayHaveUnparsedTypeField = !isDocumentComplete;
+        return hasTypeField || mayHaveUnparsedTypeField;
     }
 
     private bool IsIdentifiedAsSingleManifest(YamlMapping root) =>

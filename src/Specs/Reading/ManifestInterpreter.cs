@@ -14,7 +14,7 @@ public sealed class ManifestInterpreter(
 {
     private const int MaxErrorLength = 200;
 
-    public IEnumerable<(ParsedManifest Document, FindingList Findings)> Read(
+    public IEnumerable<(ParsedManifest Manifest, FindingList Findings)> Read(
         YamlDocument document,
         SourceLocation documentStart,
         string blobId
@@ -84,10 +84,16 @@ public sealed class ManifestInterpreter(
         }
 
         var key = MetadataReader.IdentifyCluster(root, kind);
-        var manifest = root.IsComplete ? ReadManifest(rootFields, kind, blobId) : null;
+        var invalidManifest = new ParsedManifest(key, root.Location, Manifest: null) { IsRequest = kind.IsRequest };
+        if (!root.IsComplete)
+        {
+            return invalidManifest;
+        }
+
+        var manifest = ReadManifest(rootFields, kind, blobId);
         if (manifest is null || findings.HasErrors)
         {
-            return new(key, root.Location, Manifest: null) { IsRequest = kind.IsRequest };
+            return invalidManifest;
         }
 
         if (rendering is not { IsSubstituted: true })
@@ -111,12 +117,9 @@ public sealed class ManifestInterpreter(
             RejectFieldsOfExternalSpec(spec);
         }
 
-        ClusterManifest? manifest = null;
-        if (spec is not null)
-        {
-            manifest = ReadSpec(rootFields, kind, metadata, spec);
-        }
-        else if (!rootFields.Has("spec"))
+        var manifest = spec is null ? null : ReadSpec(rootFields, kind, metadata, spec);
+        var isSpecMissing = spec is null && !rootFields.Has("spec");
+        if (isSpecMissing)
         {
             rootFields.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
         }
@@ -206,7 +209,8 @@ public sealed class ManifestInterpreter(
             return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
         }
 
-        if (apiVersion is null && !manifest.Has("apiVersion"))
+        var isVersionMissing = apiVersion is null && !manifest.Has("apiVersion");
+        if (isVersionMissing)
         {
             ReportMissingVersion(manifest, versionAdvice);
             return null;
@@ -219,7 +223,8 @@ public sealed class ManifestInterpreter(
             return null;
         }
 
-        if (kindName is null && !manifest.Has("kind"))
+        var isKindMissing = kindName is null && !manifest.Has("kind");
+        if (isKindMissing)
         {
             manifest.ReportMissing("kind", kindAdvice);
         }
@@ -244,7 +249,7 @@ public sealed class ManifestInterpreter(
         }
     }
 
-    private ManifestKind? ResolveKind(Fields manifest, string apiVersion, string kindName, string[] kindNames)
+    private ManifestKind? ResolveKind(Fields manifest, string apiVersion, string kindName, string[] suggestedKindNames)
     {
         var group = ManifestRecognizer.GetGroup(apiVersion);
         var kindVersions = kinds.Where(kind => kind.ApiGroup == group && kind.Name == kindName).ToArray();
@@ -253,7 +258,7 @@ public sealed class ManifestInterpreter(
             manifest.AddError(
                 "kind",
                 $"unknown kind {DisplayText.Quote(kindName)} in API group {group}. "
-                    + $"{DisplayText.AsSentence(NearestName.FormatHint(kindName, kindNames))}",
+                    + $"{DisplayText.AsSentence(NearestName.FormatHint(kindName, suggestedKindNames))}",
                 ManifestRules.UnknownKind
             );
             return null;

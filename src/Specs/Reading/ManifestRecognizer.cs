@@ -32,11 +32,12 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// Returns whether a malformed document certainly belongs to another tool. The text must have an <c>apiVersion</c> and must not mention
     /// the operator's groups or kinds. Without an <c>apiVersion</c>, the text could be a damaged manifest of this operator.
     /// </summary>
-    public bool IsForeign(string text) =>
-        ApiVersionRegex().IsMatch(text)
-        && !text.Contains("gitops", StringComparison.OrdinalIgnoreCase)
-        && !_ownKindNames.Any(name => text.Contains(name, StringComparison.OrdinalIgnoreCase))
-        && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
+    public bool IsForeign(string text) => ApiVersionRegex().IsMatch(text) && !MentionsOwnGroupOrKind(text);
+
+    private bool MentionsOwnGroupOrKind(string text) =>
+        text.Contains("gitops", StringComparison.OrdinalIgnoreCase)
+        || _ownKindNames.Any(name => text.Contains(name, StringComparison.OrdinalIgnoreCase))
+        || kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
     /// Returns true if the fields that were parsed so far show that the manifest belongs to another tool. In a third-party API group, such
@@ -62,7 +63,8 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
         var kindName = (root["kind"] as YamlScalar)?.Text;
         if (kindName is null)
         {
-            return !needsKind && !isKnownGroup;
+            var dependsOnKind = needsKind || isKnownGroup;
+            return !dependsOnKind;
         }
 
         var concernsOperator =
@@ -145,7 +147,8 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
         var productName = ExtractLowercaseLetters(ManifestKind.Group.Split('.')[0]);
         var isTypo = NearestName.ComputeDistance(group.ToLowerInvariant(), ManifestKind.Group) <= MaxTypoDistance;
-        return isTypo || ExtractLowercaseLetters(group).StartsWith(productName, StringComparison.Ordinal);
+        bool StartsWithProductName(string text) => ExtractLowercaseLetters(text).StartsWith(productName, StringComparison.Ordinal);
+        return isTypo || StartsWithProductName(group);
     }
 
     public static bool IsOwnGroup(string apiVersion) => GetGroup(apiVersion) == ManifestKind.Group;

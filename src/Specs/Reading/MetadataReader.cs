@@ -241,7 +241,8 @@ public static partial class MetadataReader
 
     private static void ValidateKey(Fields mapFields, YamlScalar key, Rule rule)
     {
-        var normalizedKey = rule == ManifestRules.Annotation ? ToLowerCase(key.Text) : key.Text;
+        var isAnnotationKey = rule == ManifestRules.Annotation;
+        var normalizedKey = isAnnotationKey ? ToLowerCase(key.Text) : key.Text;
         if (key.Text.StartsWith(ReservedPrefix, StringComparison.Ordinal))
         {
             mapFields.Findings.AddError(

@@ -51,18 +51,12 @@ internal static partial class UnresolvedVariables
 
     private static bool IsCaptureGroupOrEnvironmentVariable(YamlMapping manifest, string name)
     {
-        bool MentionsName(string text) => text == name || text.Contains($"<{name}>", StringComparison.Ordinal);
-        foreach (var (field, scalar) in YamlScalars.Find(manifest["spec"], "spec", MentionsName, skippedKeys: []))
-        {
-            var isCaptureGroup = scalar.Text != name;
-            var isEnvironmentVariable = field.Contains(".env[", StringComparison.Ordinal);
-            if (isCaptureGroup || isEnvironmentVariable)
-            {
-                return true;
-            }
-        }
+        bool DefinesCaptureGroup(string text) => text.Contains($"<{name}>", StringComparison.Ordinal);
+        bool MentionsName(string text) => text == name || DefinesCaptureGroup(text);
+        static bool IsEnvironmentField(string field) => field.Contains(".env[", StringComparison.Ordinal);
 
-        return false;
+        var mentions = YamlScalars.Find(manifest["spec"], "spec", MentionsName, skippedKeys: []);
+        return mentions.Exists(mention => DefinesCaptureGroup(mention.Scalar.Text) || IsEnvironmentField(mention.Field));
     }
 
     /// <summary>Matches <c>${NAME}</c>, <c>${NAME:=default}</c>, and Flux's escaped capture group <c>$${1}</c>.</summary>

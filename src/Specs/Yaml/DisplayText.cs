@@ -20,6 +20,8 @@ public static class DisplayText
         return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
     }
 
+    public static string EscapeInvisible(string text) => Shorten(text, maxLength: int.MaxValue);
+
     public static string Shorten(string text, int maxLength = 60)
     {
         var output = new StringBuilder();

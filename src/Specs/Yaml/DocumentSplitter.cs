@@ -24,7 +24,9 @@ public static class DocumentSplitter
         return parts;
     }
 
-    private static void VisitDocuments(string fileText, Action<int, int, int> onDocument)
+    private delegate void DocumentVisitor(int startIndex, int endIndex, int firstLineNumber);
+
+    private static void VisitDocuments(string fileText, DocumentVisitor onDocument)
     {
         var documentStart = 0;
         var firstLineNumber = 1;

@@ -43,7 +43,9 @@ internal static class NoBreakSpace
             return -1;
         }
 
-        var isAtEdge = text[..index].Trim(" -").IsEmpty || text[index..].Trim().IsEmpty;
-        return isAtEdge || text[index - 1] == ':' ? index : -1;
+        var isIndentation = text[..index].Trim(" -").IsEmpty;
+        var isTrailing = text[index..].Trim().IsEmpty;
+        var followsColon = text[..index] is [.., ':'];
+        return isIndentation || isTrailing || followsColon ? index : -1;
     }
 }

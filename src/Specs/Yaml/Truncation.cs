@@ -24,7 +24,8 @@ public static class Truncation
             || IsMarker(firstRemovedLine, "---")
             || IsMarker(firstRemovedLine, "...")
             || IsMarker(lastKeptLine, "...");
-        return !endsManifest || EndsAbruptly(file, previousFile);
+        var endsInsideManifest = !endsManifest;
+        return endsInsideManifest || EndsAbruptly(file, previousFile);
     }
 
     /// <summary>
@@ -39,9 +40,18 @@ public static class Truncation
         }
 
         var lines = SplitLines(file);
-        var endsInsideLine = lines[^1].Length > 0 && !string.IsNullOrWhiteSpace(SplitLines(previousFile[file.Length..])[0]);
-        return endsInsideLine || IsMarker(lines.LastOrDefault(HasContent) ?? "", "---");
+        var lacksFinalLineBreak = lines[^1].Length > 0;
+        var removedBytes = previousFile[file.Length..];
+        if (lacksFinalLineBreak && HasTextOnFirstLine(removedBytes))
+        {
+            return true;
+        }
+
+        var lastContentLine = lines.LastOrDefault(HasContent) ?? "";
+        return IsMarker(lastContentLine, "---");
     }
+
+    private static bool HasTextOnFirstLine(ReadOnlySpan<byte> text) => !string.IsNullOrWhiteSpace(SplitLines(text)[0]);
 
     private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previousFile) =>
         file.Length < previousFile.Length && previousFile.StartsWith(file);

@@ -24,7 +24,7 @@ public sealed class YamlDocument
     private int _maxDepthReached;
     private int _templateLine;
     private bool _hasAliases;
-    private bool _hasNoBreakSpace;
+    private bool _hasWarnedOfNoBreakSpace;
     private bool _isStopped;
 
     private YamlDocument(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign, bool isManifest)
@@ -84,20 +84,20 @@ public sealed class YamlDocument
     {
         // YamlDotNet reports a tab error at the start of the enclosing mapping, so search for the tab's real position.
         var tabPosition = exception.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.FindIndentingTab(_text) : null;
-        var position = tabPosition ?? exception.Start;
+        var errorPosition = tabPosition ?? exception.Start;
         if (MergeConflict.FindMarker(_text) is var (markerLine, conflictMessage))
         {
             ReportError(ToLocation(markerLine, 1), conflictMessage, ManifestRules.MergeConflict);
             return;
         }
 
-        if (Template.FindNearSyntaxError(_text, checked((int)position.Line)) is var (line, column, explanation))
+        if (Template.FindNearSyntaxError(_text, checked((int)errorPosition.Line)) is var (line, column, explanation))
         {
-            ReportTemplateError(ToLocation(line, column), explanation);
+            ReportTemplateErrorOncePerLine(ToLocation(line, column), explanation);
             return;
         }
 
-        if (NoBreakSpace.FindNearSyntaxError(_text, checked((int)position.Line)) is { } noBreakSpace)
+        if (NoBreakSpace.FindNearSyntaxError(_text, checked((int)errorPosition.Line)) is { } noBreakSpace)
         {
             ReportError(
                 ToLocation(noBreakSpace.Line, noBreakSpace.Column),
@@ -108,7 +108,7 @@ public sealed class YamlDocument
         }
 
         ReportError(
-            ToLocation(position),
+            ToLocation(errorPosition),
             $"invalid YAML: {DisplayText.Shorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
             ManifestRules.BrokenYaml
         );
@@ -135,11 +135,11 @@ public sealed class YamlDocument
     }
 
     /// <summary>Warns only about the first no-break space, because text copied from a web page has one on every line.</summary>
-    private void WarnOfNoBreakSpace(Scalar scalar, SourceLocation location)
+    private void WarnOfFirstNoBreakSpace(Scalar scalar, SourceLocation location)
     {
-        if (_isManifest && !_hasNoBreakSpace && scalar.Style == ScalarStyle.Plain && NoBreakSpace.IsMisread(scalar.Value))
+        if (_isManifest && !_hasWarnedOfNoBreakSpace && scalar.Style == ScalarStyle.Plain && NoBreakSpace.IsMisread(scalar.Value))
         {
-            _hasNoBreakSpace = true;
+            _hasWarnedOfNoBreakSpace = true;
             Findings.Warn(location, "", NoBreakSpace.Explanation, ManifestRules.ControlCharacter);
         }
     }
@@ -205,24 +205,25 @@ public sealed class YamlDocument
 
     private YamlNode ReadContent(ParsingEvent currentEvent, int depth, SourceLocation location, Action<YamlNode> attachToParent)
     {
-        var isRefused = false;
-        if (currentEvent is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node))
+        var taggedNode = currentEvent is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node) ? node : null;
+        if (taggedNode is not null)
         {
-            ReportUnsupportedTag(node, location);
-            // The operator cannot determine the value of a tagged node in a manifest.
-            isRefused = _isManifest;
+            ReportUnsupportedTag(taggedNode, location);
         }
+
+        // The operator cannot determine the value of a tagged node in a manifest.
+        var isRefused = _isManifest && taggedNode is not null;
 
         switch (currentEvent)
         {
             case Scalar scalar:
                 _events.Advance();
-                WarnOfNoBreakSpace(scalar, location);
+                WarnOfFirstNoBreakSpace(scalar, location);
                 return isRefused ? new YamlRefused(location) : CreateScalarNode(scalar, location);
             case SequenceStart:
                 return ReadSequence(depth, location, attachToParent);
             case MappingStart when Template.ExplainAt(_text, checked((int)currentEvent.Start.Index)) is { } explanation:
-                ReportTemplateError(location, explanation);
+                ReportTemplateErrorOncePerLine(location, explanation);
                 _events.SkipStructure();
                 return new YamlRefused(location);
             case MappingStart:
@@ -303,14 +304,15 @@ public sealed class YamlDocument
             // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
             // that the aliases cannot expand too far.
             var isKubernetesList = depth == 1 && _fieldPath is ["items"];
-            if (isKubernetesList && !_hasAliases)
+            var hasNodeLimitPerItem = isKubernetesList && !_hasAliases;
+            if (hasNodeLimitPerItem)
             {
                 _nodeCount = 0;
             }
 
             _fieldPath.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));
-            PopField();
+            PopFieldUnlessStopped();
         }
 
         if (!_isStopped)
@@ -402,22 +404,22 @@ public sealed class YamlDocument
             ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", ManifestRules.YamlKey);
         }
 
-        var isAttached = false;
+        var isValueAttached = false;
         void AttachValue(YamlNode valueNode)
         {
-            isAttached = true;
+            isValueAttached = true;
             AddEntryOrReportDuplicate(mapping, locationsByKey, key, valueNode);
         }
 
         var keyText = (key as YamlScalar)?.Text ?? "?";
         _fieldPath.Add(FindingList.JoinPath(path: "", keyText));
         var value = ReadNode(depth + 1, AttachValue);
-        if (!isAttached)
+        if (!isValueAttached)
         {
             AttachValue(value);
         }
 
-        PopField();
+        PopFieldUnlessStopped();
     }
 
     private void AddEntryOrReportDuplicate(
@@ -453,7 +455,7 @@ public sealed class YamlDocument
         return isForbiddenEmptyKey ? null : key as YamlScalar;
     }
 
-    private void PopField()
+    private void PopFieldUnlessStopped()
     {
         if (!_isStopped)
         {
@@ -477,7 +479,7 @@ public sealed class YamlDocument
     private string FormatFieldPath() => string.Concat(_fieldPath.Select((name, index) => index == 0 || name[0] == '[' ? name : $".{name}"));
 
     /// <summary>Reports at most one template error for a line, because a template expression can cause several parser errors.</summary>
-    private void ReportTemplateError(SourceLocation location, string explanation)
+    private void ReportTemplateErrorOncePerLine(SourceLocation location, string explanation)
     {
         if (_templateLine != location.Line)
         {

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Yaml;
 
 public static class YamlText
 {
-    public static string? DecodeUtf8(ReadOnlySpan<byte> bytes, out int badOffset)
+    public static string? DecodeUtf8(ReadOnlySpan<byte> bytes, out int invalidByteOffset)
     {
         var byteOrderMark = "\uFEFF"u8;
         var contentOffset = bytes.StartsWith(byteOrderMark) ? byteOrderMark.Length : 0;
@@ -16,11 +16,11 @@ public static class YamlText
         var status = Utf8.ToUtf16(content, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false);
         if (status != OperationStatus.Done)
         {
-            badOffset = contentOffset + bytesRead;
+            invalidByteOffset = contentOffset + bytesRead;
             return null;
         }
 
-        badOffset = contentOffset;
+        invalidByteOffset = contentOffset;
         return new(characters, startIndex: 0, charsWritten);
     }
 
