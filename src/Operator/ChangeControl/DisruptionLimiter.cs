@@ -59,8 +59,8 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
             var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
             _waiters[cluster] = new(waitingSince, now, urgent);
-            var holders = _holders.Where(entry => entry.Value.IsUrgent == urgent).Select(entry => entry.Key).Order().ToList();
-            var freeSlotCount = limit - holders.Count;
+            var competingHolders = _holders.Where(entry => entry.Value.IsUrgent == urgent).Select(entry => entry.Key).Order().ToList();
+            var freeSlotCount = limit - competingHolders.Count;
             if (GetQueuePosition(cluster, urgent) < freeSlotCount)
             {
                 _waiters.Remove(cluster);
@@ -69,7 +69,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             }
 
             var verb = urgent ? "repaired" : "changed";
-            var holdersSuffix = holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "";
+            var holdersSuffix = competingHolders.Count > 0 ? $" (in progress: {string.Join(", ", competingHolders)})" : "";
             return $"its turn: only {Plural.Format(limit, "cluster")} can be {verb} at a time{holdersSuffix}";
         }
     }

@@ -34,7 +34,8 @@ internal sealed class OperatorChangeControl(
             return null;
         }
 
-        if (!step.Urgent && !HasStarted(step) && FindStartDenial(step) is { } denial)
+        var skipsStartChecks = step.Urgent || HasStarted(step);
+        if (!skipsStartChecks && FindStartDenial(step) is { } denial)
         {
             return denial;
         }

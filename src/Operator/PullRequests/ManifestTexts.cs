@@ -33,10 +33,10 @@ internal sealed class ManifestTexts(IEnumerable<SourceFile> files)
         }
 
         var lineIndex = Math.Clamp(location.Line - 1, 0, lines.Length - 1);
-        var start = Array.FindLastIndex(lines, lineIndex, IsSeparator) + 1;
+        var firstLineIndex = Array.FindLastIndex(lines, lineIndex, IsSeparator) + 1;
         var nextSeparatorIndex = Array.FindIndex(lines, lineIndex, IsSeparator);
-        var end = nextSeparatorIndex < start ? lines.Length : nextSeparatorIndex;
-        return string.Join('\n', lines[start..end]).Trim();
+        var endLineIndex = nextSeparatorIndex < firstLineIndex ? lines.Length : nextSeparatorIndex;
+        return string.Join('\n', lines[firstLineIndex..endLineIndex]).Trim();
     }
 
     private static bool IsBuilt(SourceFile file) => file.Rendering is { IsBuilt: true };

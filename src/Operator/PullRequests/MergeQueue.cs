@@ -85,8 +85,8 @@ internal sealed class MergeQueue(
 
         // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
         // although enough memory may become available later.
-        var state = proposal.IsOverBudget ? CommitState.Pending : GetCommitState(review);
-        var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.DescribeVerdict(review), null)
+        var commitState = proposal.IsOverBudget ? CommitState.Pending : GetCommitState(review);
+        var status = new CommitStatus(settings.StatusContext, commitState, ReviewMessages.DescribeVerdict(review), null)
         {
             Findings = forge.ShowsFindings ? review.Findings : [],
         };

@@ -114,19 +114,20 @@ internal sealed class MergedPulls(
     )
     {
         var mergeCommit = mergedPull.MergeCommit!;
-        var isReviewed = cache.Proposal is { Blocker: null, Changes.IsEmpty: false } lastProposal && lastProposal.Head == mergedPull.Head;
+        var wasMergedHeadReviewed =
+            cache.Proposal is { Blocker: null, Changes.IsEmpty: false } lastProposal && lastProposal.Head == mergedPull.Head;
         if (!cache.HasMergedManifests && mirror.FindParent(mergeCommit) is { } parentCommit)
         {
-            var proposal = isReviewed
+            var proposal = wasMergedHeadReviewed
                 ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, mergeCommit)
                 : proposals.MeasureOrRejectOverBudget(
                     await FindMergedChangesAsync(mergedPull, parentCommit, cancellationToken),
                     isTrusted: true
                 );
-            CacheMergedProposal(cache, proposal);
+            CacheMergedProposalOrThrow(cache, proposal);
         }
 
-        if (!cache.HasMergedManifests && !isReviewed)
+        if (!cache.HasMergedManifests && !wasMergedHeadReviewed)
         {
             // The commit that was merged is not the commit that the operator reviewed. The merged changes are unknown until the merge
             // commit is fetched.
@@ -147,7 +148,7 @@ internal sealed class MergedPulls(
         }
     }
 
-    private static void CacheMergedProposal(PullRequestCache cache, Proposal proposal)
+    private static void CacheMergedProposalOrThrow(PullRequestCache cache, Proposal proposal)
     {
         if (proposal.IsOverBudget)
         {

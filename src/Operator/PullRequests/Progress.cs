@@ -47,13 +47,8 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var effectiveFields = latestManifest is null
             ? change.Fields
             : ListEffectiveChanges(change.Fields, manifest, latestManifest.WithLastKnownGood(manifest));
-        var isSuperseded = effectiveFields.IsEmpty;
-        if (!isSuperseded && latestManifest is null)
-        {
-            isSuperseded = proposals.IsWithdrawn(revision, change.Cluster);
-        }
-
-        if (isSuperseded)
+        bool IsWithdrawn() => latestManifest is null && proposals.IsWithdrawn(revision, change.Cluster);
+        if (effectiveFields.IsEmpty || IsWithdrawn())
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -93,9 +88,8 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         }
 
         // A failed pass prevents any progress, even if the cluster still uses an older commit because it waits for its wave.
-        return isReportCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
-            ? EvaluateReport(change, report)
-            : new(change.Cluster, ProgressStage.NotYetSeen);
+        var hasPassFailed = report.Blocker?.Kind == ReconcileBlockers.PassFailed;
+        return isReportCurrent || hasPassFailed ? EvaluateReport(change, report) : new(change.Cluster, ProgressStage.NotYetSeen);
     }
 
     /// <summary>
@@ -140,19 +134,22 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
         var isBlockedOrDown = report.Blocker is not null || !report.Members.Any(member => member.Healthy);
         var isInactive = report.IsAtRest && isBlockedOrDown;
-        var plan = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
-        stopReason ??= plan?.Verdict switch
+        var forecast = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
+        stopReason ??= forecast?.Verdict switch
         {
-            PlanVerdict.Refused or PlanVerdict.Unknown => plan.Stop?.Reason,
+            PlanVerdict.Refused or PlanVerdict.Unknown => forecast.Stop?.Reason,
             PlanVerdict.Waits => "the change is on hold, and report mode prevents the repairs that would let it continue",
             _ => null,
         };
-        var isSuspended = report.Phase == ClusterPhase.Suspended || plan?.Verdict == PlanVerdict.Suspended;
+        var isSuspended = report.Phase == ClusterPhase.Suspended || forecast?.Verdict == PlanVerdict.Suspended;
         if (report.IsAtRest || isSuspended)
         {
-            var finalStage = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
-            var restingStage = stopReason is null ? finalStage : ProgressStage.Stopped;
-            return new(change.Cluster, restingStage, report.Summary, stopReason);
+            if (stopReason is not null)
+            {
+                return new(change.Cluster, ProgressStage.Stopped, report.Summary, stopReason);
+            }
+
+            return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary, stopReason);
         }
 
         return EvaluateUnfinishedCluster(change, report, stopReason);

@@ -34,9 +34,9 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
         };
 
     /// <exception cref="OverBudgetException">The target branch's manifests exceed the memory budget.</exception>
-    private void ReserveTargetMemory(string revision, DesiredState state)
+    private void ReserveTargetMemory(string revision, DesiredState desiredState)
     {
-        if (!_targetClaim.TryResize(state.Bytes))
+        if (!_targetClaim.TryResize(desiredState.Bytes))
         {
             throw ReadingMeter.CreateOverBudgetError(
                 $"Target revision {revision[..12]}",

@@ -64,10 +64,12 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             _ => throw new InvalidOperationException("Unknown merge outcome"),
         };
 
+    private void PreloadTarget(string revision) => Targets.Read(revision);
+
     private Proposal CompareWithinBudget(string target, string head, string mergedTree)
     {
         // Read the target branch first, so that only the changed files count against the pull request's memory budget.
-        Targets.Read(target);
+        PreloadTarget(target);
         try
         {
             using var meter = memory?.CreateHeadMeter();
@@ -184,13 +186,19 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     {
         var isLostManifestError =
             error.Rule == RepositoryValidationRules.NothingDefined.Id || error.Rule == RepositoryValidationRules.FileTruncated.Id;
-        if (isLostManifestError && error.Subject is { } cluster && mirror.HasPath(revision, error.Location.Path))
+        if (!isLostManifestError || error.Subject is not { } cluster)
         {
-            var pathsByCluster = new Dictionary<ClusterKey, string> { [cluster] = error.Location.Path };
-            return FindLostManifests(pathsByCluster, desiredState, desiredState.Findings, Targets.Read(revision).Paths, truncations).Any();
+            return false;
         }
 
-        return false;
+        var isFileDeleted = !mirror.HasPath(revision, error.Location.Path);
+        if (isFileDeleted)
+        {
+            return false;
+        }
+
+        var pathsByCluster = new Dictionary<ClusterKey, string> { [cluster] = error.Location.Path };
+        return FindLostManifests(pathsByCluster, desiredState, desiredState.Findings, Targets.Read(revision).Paths, truncations).Any();
     }
 
     private static bool IsOfSameManifest(Finding first, Finding second)

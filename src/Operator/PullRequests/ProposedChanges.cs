@@ -96,7 +96,7 @@ internal static class ProposedChanges
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
         // the manifest remains cached while the pull request is open.
-        var manifest = previousManifest is null ? proposedManifest : proposedManifest.ShareFieldsWith(previousManifest);
-        return new(key, proposedManifest.Location.Path, changeKind, fieldChanges, manifest) { PreviousManifest = previousManifest };
+        var manifestToCache = previousManifest is null ? proposedManifest : proposedManifest.ShareFieldsWith(previousManifest);
+        return new(key, proposedManifest.Location.Path, changeKind, fieldChanges, manifestToCache) { PreviousManifest = previousManifest };
     }
 }

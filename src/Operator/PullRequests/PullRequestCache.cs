@@ -85,7 +85,8 @@ internal sealed class PullRequestCache
         StatusTarget = target;
 
         // GitLab selects the head pipeline asynchronously, so the target is read once more after any activity.
-        StatusTargetCheckedAt = activity == StatusActivity ? now : default;
+        var hasNewActivity = activity != StatusActivity;
+        StatusTargetCheckedAt = hasNewActivity ? default : now;
         StatusActivity = activity;
     }
 

@@ -51,7 +51,7 @@ internal sealed partial class ReviewPublisher(
         var comment = comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
         var status = CreateStatus(review, cache);
         var canSkipComment = comment.Digest == cache.CommentDigest || _commentAttempts.IsPaused(pull);
-        if (canSkipComment && cache.Status == (pull.Head, status))
+        if (canSkipComment && IsStatusPublished(pull, cache, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
             StoreReviewedPlans(pull, proposal, review);
@@ -91,13 +91,13 @@ internal sealed partial class ReviewPublisher(
     )
     {
         var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
-        var wasMuted = cache.IsCommentRejected;
+        var wasAlreadyRejected = cache.IsCommentRejected;
         await _commentAttempts.RunWithBackoffAsync(
             pull.Number,
             pull.Head,
             _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, createIfMissing: needsComment, cancellationToken)
         );
-        if (cache.IsCommentRejected && !wasMuted)
+        if (cache.IsCommentRejected && !wasAlreadyRejected)
         {
             LogLocked(settings.Repository, pull.Number);
         }
@@ -123,7 +123,7 @@ internal sealed partial class ReviewPublisher(
 
     private async Task SetStatusAsync(PullRequest pull, PullRequestCache cache, CommitStatus status, CancellationToken cancellationToken)
     {
-        if (cache.Status == (pull.Head, status))
+        if (IsStatusPublished(pull, cache, status))
         {
             return;
         }
@@ -136,6 +136,9 @@ internal sealed partial class ReviewPublisher(
 
         cache.Status = (pull.Head, status);
     }
+
+    private static bool IsStatusPublished(PullRequest pull, PullRequestCache cache, CommitStatus status) =>
+        cache.Status == (pull.Head, status);
 
     [LoggerMessage(
         Level = LogLevel.Information,

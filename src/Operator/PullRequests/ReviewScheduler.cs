@@ -45,7 +45,8 @@ internal sealed class ReviewScheduler(
         }
 
         // New commits come first, because a rate limit ends the poll.
-        var newCommitsFirst = pulls.OrderBy(pull => tracker.Find(pull.Number)?.Status?.Commit == pull.Head);
+        bool HasNewCommit(PullRequest pull) => tracker.Find(pull.Number)?.Status?.Commit != pull.Head;
+        var newCommitsFirst = pulls.OrderByDescending(HasNewCommit);
         foreach (var pull in newCommitsFirst)
         {
             await tracker.RunWithBackoffAsync(pull.Number, pull.Head, cache => ReviewPullAsync(pull, cache));

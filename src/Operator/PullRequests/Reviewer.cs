@@ -159,17 +159,17 @@ internal sealed partial class Reviewer(
             IsProposal = true,
             Note = windows.FindDenial(change.Cluster)?.Reason,
         };
-        var (plan, drifts) = await clusters.PlanAsync(manifest, manifestRevision, cancellationToken);
-        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, plan, manifestRevision, cancellationToken);
-        PlanForecast? planAfterApproval = null;
-        if (plan.Stop?.Approval is { } approval)
+        var (forecast, drifts) = await clusters.PlanAsync(manifest, manifestRevision, cancellationToken);
+        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, forecast, manifestRevision, cancellationToken);
+        PlanForecast? forecastAfterApproval = null;
+        if (forecast.Stop?.Approval is { } approval)
         {
-            (planAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), manifestRevision, cancellationToken);
+            (forecastAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), manifestRevision, cancellationToken);
         }
 
         // The differences that the pull request itself introduces are not drift.
         var driftFacts = drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift);
-        return reviewWithSkippedResources with { Plan = plan, PlanAfterApproval = planAfterApproval, Drift = [.. driftFacts] };
+        return reviewWithSkippedResources with { Plan = forecast, PlanAfterApproval = forecastAfterApproval, Drift = [.. driftFacts] };
     }
 
     /// <summary>
@@ -180,25 +180,25 @@ internal sealed partial class Reviewer(
     private async Task<ClusterReview> AddSkippedResourcesAsync(
         ClusterReview review,
         ProposedChange change,
-        PlanForecast plan,
+        PlanForecast forecast,
         ManifestRevision manifestRevision,
         CancellationToken cancellationToken
     )
     {
-        if (plan.Skipped.IsEmpty || change.PreviousManifest is null)
+        if (forecast.Skipped.IsEmpty || change.PreviousManifest is null)
         {
-            return review with { Skipped = plan.Skipped };
+            return review with { Skipped = forecast.Skipped };
         }
 
-        var (baselinePlan, _) = await clusters.PlanAsync(change.PreviousManifest, manifestRevision, cancellationToken);
-        if (baselinePlan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        var (baselineForecast, _) = await clusters.PlanAsync(change.PreviousManifest, manifestRevision, cancellationToken);
+        if (baselineForecast is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             return review with { Error = failure.Reason };
         }
 
         return review with
         {
-            Skipped = SkippedByChange.FindNewlySkippedResources(change.Fields, baselinePlan.Skipped, plan.Skipped),
+            Skipped = SkippedByChange.FindNewlySkippedResources(change.Fields, baselineForecast.Skipped, forecast.Skipped),
         };
     }
 

@@ -117,7 +117,7 @@ internal sealed partial class RepositoryRecords(
         var status = await CallApiAsync(() => PatchAsync(configMap, cancellationToken));
         if (status != HttpStatusCode.OK)
         {
-            status = await CallApiAsync(() => CreateAsync(configMap, cancellationToken));
+            status = await CallApiAsync(() => CreateOrPatchAsync(configMap, cancellationToken));
         }
 
         if (status == HttpStatusCode.OK)
@@ -138,7 +138,7 @@ internal sealed partial class RepositoryRecords(
             cancellationToken: cancellationToken
         );
 
-    private async Task CreateAsync(V1ConfigMap configMap, CancellationToken cancellationToken)
+    private async Task CreateOrPatchAsync(V1ConfigMap configMap, CancellationToken cancellationToken)
     {
         try
         {

@@ -12,13 +12,13 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
         RevisionFiles.Read files,
         RevisionManifests manifests,
         IReadOnlyDictionary<ClusterKey, string?> managedPaths,
-        RepositoryManifests repository
+        RepositoryManifests manifestReader
     )
     {
-        bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !repository.WasManaged(cluster);
+        bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !manifestReader.WasManaged(cluster);
 
         ImmutableArray<ClusterManifest> validManifests = [.. manifests.Manifests.Select(manifest => manifest.Manifest)];
-        var previousPaths = FindPreviousPaths(validManifests, managedPaths, repository);
+        var previousPaths = FindPreviousPaths(validManifests, managedPaths, manifestReader);
         var lostManifestErrors = LostManifests
             .FindLostManifestErrors(
                 previousPaths,
@@ -28,7 +28,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
                 manifests.Findings,
                 exists: file => mirror.HasPath(revision, file),
                 IsReleased,
-                repository.CreateTruncationCheck(revision),
+                manifestReader.CreateTruncationCheck(revision),
                 clusters.FindManifestOrigin
             )
             .ToList();
@@ -47,7 +47,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
     private Dictionary<ClusterKey, string> FindPreviousPaths(
         ImmutableArray<ClusterManifest> validManifests,
         IReadOnlyDictionary<ClusterKey, string?> managedPaths,
-        RepositoryManifests repository
+        RepositoryManifests manifestReader
     )
     {
         Dictionary<ClusterKey, string> pathsByCluster = [];
@@ -57,7 +57,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
         )
         {
             // An orphan has no manifest that could be lost, regardless of what its former file contains now.
-            if (managedPaths.ContainsKey(cluster) || !IsKnownOrphan(cluster, repository))
+            if (managedPaths.ContainsKey(cluster) || !IsKnownOrphan(cluster, manifestReader))
             {
                 pathsByCluster.Add(cluster, origin.Path);
             }
@@ -72,6 +72,6 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
     }
 
     /// <summary>This requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.</summary>
-    private bool IsKnownOrphan(ClusterKey cluster, RepositoryManifests repository) =>
-        clusters.IsOrphaned(scope.Name, cluster) || repository.WasOrphaned(cluster);
+    private bool IsKnownOrphan(ClusterKey cluster, RepositoryManifests manifestReader) =>
+        clusters.IsOrphaned(scope.Name, cluster) || manifestReader.WasOrphaned(cluster);
 }

@@ -63,8 +63,8 @@ internal static class ReadingDifference
 
     private static string? DescribeEffect<T>(string verb, IEnumerable<T> items)
     {
-        var names = items.ToList();
-        var suffix = names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "";
-        return names.Count == 0 ? null : $"{verb} {string.Join(", ", names.Take(MaxNames))}{suffix}";
+        var affectedItems = items.ToList();
+        var suffix = affectedItems.Count > MaxNames ? $" and {affectedItems.Count - MaxNames} more" : "";
+        return affectedItems.Count == 0 ? null : $"{verb} {string.Join(", ", affectedItems.Take(MaxNames))}{suffix}";
     }
 }

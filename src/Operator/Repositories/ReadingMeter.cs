@@ -42,13 +42,7 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
     /// <exception cref="OverBudgetException">The read has exceeded its budget.</exception>
     public void TrackMemory(long bytes)
     {
-        if (GetThreadCpuTime() - _startCpuTime > MaxTime)
-        {
-            throw new OverBudgetException(
-                $"{subject} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
-                    + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
-            );
-        }
+        ThrowIfCpuTimeExceeded();
 
         _spentBytes += bytes;
         var chargedBytes = Math.Max(0, _spentBytes - CreditBytes);
@@ -57,6 +51,17 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
         {
             _claim.Set(0);
             throw CreateOverBudgetError(subject, account, Math.Min(MaxBytes, account.AvailableBytes));
+        }
+    }
+
+    private void ThrowIfCpuTimeExceeded()
+    {
+        if (GetThreadCpuTime() - _startCpuTime > MaxTime)
+        {
+            throw new OverBudgetException(
+                $"{subject} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
+                    + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
+            );
         }
     }
 

@@ -116,18 +116,21 @@ internal sealed class RenderChoice(
     {
         var filesV1 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV1);
         var filesV2 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV2);
-        var dependsOnV2 =
-            !hasStoredMode && origins.Exists(cluster => WasRendered(cluster, filesV2) && !DefinesCluster(filesV1, cluster.Key));
+        bool IsDefinedOnlyByV2(KeyValuePair<ClusterKey, ClusterOrigin> clusterOrigin) =>
+            WasRendered(clusterOrigin, filesV2) && !DefinesCluster(filesV1, clusterOrigin.Key);
+
+        var dependsOnV2 = !hasStoredMode && origins.Exists(IsDefinedOnlyByV2);
         if (dependsOnV2)
         {
             return RenderMode.KustomizeV2;
         }
 
-        var wasReadAsPlainYaml = !hasStoredMode && !origins.Exists(cluster => WasRendered(cluster, filesV1));
+        var wasReadAsPlainYaml = !hasStoredMode && !origins.Exists(clusterOrigin => WasRendered(clusterOrigin, filesV1));
         if (wasReadAsPlainYaml)
         {
             var plainFiles = mirror.ReadFiles(effectiveRevision, mode: RenderMode.Plain);
-            return FindDifference(plainFiles, filesV2, meter: null) is null ? null : RenderMode.Plain;
+            var doesModeMatter = FindDifference(plainFiles, filesV2, meter: null) is not null;
+            return doesModeMatter ? RenderMode.Plain : null;
         }
 
         var canSwitch =
@@ -147,12 +150,14 @@ internal sealed class RenderChoice(
             return [];
         }
 
-        if (_lastWarning?.Revision != revision)
+        if (_lastWarning is { } cachedWarning && cachedWarning.Revision == revision)
         {
-            _lastWarning = (revision, CreateEarlierModeWarning(revision, meter));
+            return [cachedWarning.Warning];
         }
 
-        return [_lastWarning.Value.Warning];
+        var warning = CreateEarlierModeWarning(revision, meter);
+        _lastWarning = (revision, warning);
+        return [warning];
     }
 
     private Finding CreateEarlierModeWarning(string revision, IReadingMeter? meter)
@@ -198,17 +203,17 @@ internal sealed class RenderChoice(
             return null;
         }
 
-        var state = reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
-        return state with { Findings = content.Findings.AddRange(state.Findings) };
+        var desiredState = reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
+        return desiredState with { Findings = content.Findings.AddRange(desiredState.Findings) };
     }
 
     /// <summary>
     /// Returns true if a cluster's path annotation points to a Kustomize, Flux or Argo CD source. The operator uses this check if the
     /// render mode is missing from the repository records ConfigMap.
     /// </summary>
-    private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles renderedFiles)
+    private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> clusterOrigin, RevisionFiles renderedFiles)
     {
-        var path = cluster.Value.Path;
+        var path = clusterOrigin.Value.Path;
         if (Path.GetFileNameWithoutExtension(path) is "kustomization" or "Kustomization")
         {
             return true;
@@ -217,7 +222,7 @@ internal sealed class RenderChoice(
         if (renderedFiles is RevisionFiles.Read content && content.Entries.Contains(path))
         {
             var includedFiles = content.Files.Where(file => file.EntryPath == path && file.Path != path);
-            return includedFiles.Any(file => reader.ListClusters(file).Contains(cluster.Key));
+            return includedFiles.Any(file => reader.ListClusters(file).Contains(clusterOrigin.Key));
         }
 
         return false;

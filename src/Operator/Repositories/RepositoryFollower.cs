@@ -60,7 +60,7 @@ internal sealed partial class RepositoryFollower(
     {
         var startedAt = time.GetTimestamp();
         var previousSnapshot = snapshots[Name];
-        var pollError = await PollAsync(shouldAcceptRevision: true, cancellationToken);
+        var pollError = await PollAsync(shouldRecordAcceptedRevision: true, cancellationToken);
         var outcome = new SyncOutcome(previousSnapshot, pollError?.ToString(), pollError?.Kind);
         var revision = _isRevisionLoaded ? mirror.Revision : null;
         if (revision is not null && MustApply(revision, previousSnapshot))
@@ -139,18 +139,18 @@ internal sealed partial class RepositoryFollower(
     /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has never read a revision, the method
     /// loads the stored state instead. The operator uses that state to keep reconciling the clusters.
     /// </summary>
-    private async Task StoreOrRestoreStateAsync(RepositorySnapshot snapshot, string? error, CancellationToken cancellationToken)
+    private async Task StoreOrRestoreStateAsync(RepositorySnapshot snapshot, string? syncError, CancellationToken cancellationToken)
     {
         if (snapshot.Applied is not null)
         {
             await inactiveClusters.WriteAsync(Name, clusters.ListInactiveClusters(Name), cancellationToken);
             await memory.StoreManifestSizeAsync(cancellationToken);
         }
-        else if (error is not null)
+        else if (syncError is not null)
         {
             clusters.KeepAcceptedWhileUnreadable(
                 Name,
-                error,
+                syncError,
                 await inactiveClusters.ReadAsync(Name, cancellationToken),
                 manifestReader.FallbackSource
             );
@@ -161,7 +161,7 @@ internal sealed partial class RepositoryFollower(
     /// <exception cref="IOException">The repository cannot be read. The message contains the cause.</exception>
     public async Task<RevisionManifests> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
-        if (await PollAsync(shouldAcceptRevision: false, cancellationToken) is { } error)
+        if (await PollAsync(shouldRecordAcceptedRevision: false, cancellationToken) is { } error)
         {
             throw new IOException(error.Message);
         }
@@ -186,21 +186,21 @@ internal sealed partial class RepositoryFollower(
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>
-    private async Task<SyncError?> PollAsync(bool shouldAcceptRevision, CancellationToken cancellationToken)
+    private async Task<SyncError?> PollAsync(bool shouldRecordAcceptedRevision, CancellationToken cancellationToken)
     {
-        var source = $"{mirror.Options.Url} {mirror.Options.Ref}";
+        var urlAndRef = $"{mirror.Options.Url} {mirror.Options.Ref}";
         try
         {
-            await LoadAcceptedRevisionOnceAsync(source, cancellationToken);
+            await LoadAcceptedRevisionOnceAsync(urlAndRef, cancellationToken);
 
             if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failure)
             {
                 return failure.Error;
             }
 
-            if (shouldAcceptRevision)
+            if (shouldRecordAcceptedRevision)
             {
-                await acceptedRevisions.WriteAsync(Name, source, mirror.Revision!, cancellationToken);
+                await acceptedRevisions.WriteAsync(Name, urlAndRef, mirror.Revision!, cancellationToken);
             }
 
             return null;
@@ -211,14 +211,14 @@ internal sealed partial class RepositoryFollower(
         }
     }
 
-    private async Task LoadAcceptedRevisionOnceAsync(string source, CancellationToken cancellationToken)
+    private async Task LoadAcceptedRevisionOnceAsync(string urlAndRef, CancellationToken cancellationToken)
     {
         if (_isRevisionLoaded)
         {
             return;
         }
 
-        if (await acceptedRevisions.ReadAsync(Name, source, cancellationToken) is { } lastRevision)
+        if (await acceptedRevisions.ReadAsync(Name, urlAndRef, cancellationToken) is { } lastRevision)
         {
             mirror.SetAcceptedRevisionIfValid(lastRevision);
         }
@@ -296,7 +296,8 @@ internal sealed partial class RepositoryFollower(
         );
         sourceGuard.MarkApplied(content);
         var exceedsBulkLimit = findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
-        if (!exceedsBulkLimit || renderChoice.PreviousMode is null)
+        var isModeSwitchHeld = exceedsBulkLimit && renderChoice.PreviousMode is not null;
+        if (!isModeSwitchHeld)
         {
             await renderChoice.StoreModeAsync(cancellationToken);
         }

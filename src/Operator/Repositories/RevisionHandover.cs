@@ -167,8 +167,10 @@ internal sealed class RevisionHandover(
             Findings = [.. input.Findings, .. outcome.ConflictErrors, .. outcome.BulkErrors, .. outcome.RenameWarnings],
         };
         assignments.Blockers = KeptClusters.CreateBlockersFromErrors(input.Findings, assignments.WasAccepted);
-        var unblockedKeys = assignments.Blockers.Keys.Where(key => definedKeys.Contains(key) || FindConflict(owners, key) is not null);
-        foreach (var cluster in unblockedKeys.ToList())
+        var definedOrForeignKeys = assignments.Blockers.Keys.Where(key =>
+            definedKeys.Contains(key) || FindConflict(owners, key) is not null
+        );
+        foreach (var cluster in definedOrForeignKeys.ToList())
         {
             assignments.Blockers.Remove(cluster);
         }
@@ -278,11 +280,11 @@ internal sealed class RevisionHandover(
             {
                 HoldReason = blocker,
             };
-            if (
+            var mayOwnCluster =
                 manifestReader.MayDefine(cluster)
                 || assignments.RunningKeys.Contains(cluster)
-                || assignments.ManagedPaths.ContainsKey(cluster)
-            )
+                || assignments.ManagedPaths.ContainsKey(cluster);
+            if (mayOwnCluster)
             {
                 clusters.KeepAcceptedManifest(cluster, scope.Name, manifestRevision);
             }
@@ -332,10 +334,10 @@ internal sealed class RevisionHandover(
     private bool TryAssignManifest(SourcedManifest manifest, ClusterOwners owners)
     {
         var (clusterManifest, manifestRevision) = manifest;
-        var origin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, manifestRevision.Repository)
+        var updatedOrigin = owners.HasOutdatedOrigin(clusterManifest, scope.Name, manifestRevision.Repository)
             ? new ClusterOrigin(manifestRevision.Repository, clusterManifest.Entry.Path)
             : null;
-        return clusters.AssignManifestUnlessOwnedElsewhere(scope.Name, clusterManifest, manifestRevision, origin);
+        return clusters.AssignManifestUnlessOwnedElsewhere(scope.Name, clusterManifest, manifestRevision, updatedOrigin);
     }
 
     /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyRevisionAsync"/> refine.</summary>

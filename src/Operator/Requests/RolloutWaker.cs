@@ -60,9 +60,9 @@ internal sealed class RolloutWaker(
         }
 
         var delay = timeUntilDue > PollHints.MinInterval ? timeUntilDue.Value : PollHints.MinInterval;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(Task.Delay(delay, time, stop.Token), _changes.WaitAsync(changeCount, stop.Token));
-        await stop.CancelAsync();
+        using var waitCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await Task.WhenAny(Task.Delay(delay, time, waitCancellation.Token), _changes.WaitAsync(changeCount, waitCancellation.Token));
+        await waitCancellation.CancelAsync();
         cancellationToken.ThrowIfCancellationRequested();
     }
 

@@ -166,8 +166,8 @@ internal static class ChangeLedger
         foreach (var member in editedMembers)
         {
             var recordedPart = parts.GetValueOrDefault(member.Key);
-            var hasRecordedEdits = recordedPart is not null && recordedPart.Edits[0].Field != FieldEdit.Unreadable.Field;
-            var recordedEdits = hasRecordedEdits ? recordedPart!.Edits : [];
+            var partWithKnownEdits = recordedPart?.Edits[0].Field == FieldEdit.Unreadable.Field ? null : recordedPart;
+            var recordedEdits = partWithKnownEdits?.Edits ?? [];
             var matchingEdits = member.Edits.Where(edit => changedValues.Contains((edit.Field, edit.Value)));
             var newEdits = matchingEdits.Where(edit => !recordedEdits.Any(edit.IsSameAs)).ToList();
             if (newEdits.Count == 0)
@@ -176,7 +176,7 @@ internal static class ChangeLedger
             }
 
             var newPart = CreatePart(member, newEdits);
-            var recordedCommits = hasRecordedEdits ? recordedPart!.Commits : [];
+            var recordedCommits = partWithKnownEdits?.Commits ?? [];
             var commits = recordedPart is { IsUnreadable: true } ? recordedPart.Commits : [.. newPart.Commits.Union(recordedCommits)];
             parts[member.Key] = newPart with { Commits = commits, Edits = [.. newPart.Edits.UnionBy(recordedEdits, edit => edit.Field)] };
         }

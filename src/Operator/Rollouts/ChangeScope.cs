@@ -52,7 +52,8 @@ internal sealed class ChangeScope
     {
         var isOfScrapeJob = check == HealthCheck.Targets || check == HealthCheck.Scrapes;
         var isOfIsolatedReceiver = problem.ReceiverConfig is not null && !_hasBaseConfig;
-        return !isOfScrapeJob && !isOfIsolatedReceiver && !problem.DependsOnlyOnServer;
+        var isIndependent = isOfScrapeJob || isOfIsolatedReceiver || problem.DependsOnlyOnServer;
+        return !isIndependent;
     }
 
     private bool DiffersFromEarlierManifest(Predicate<ManifestDigest> isSame) =>

@@ -53,13 +53,14 @@ internal sealed class HealthRegressions
     {
         if (member is { Outcome: ClusterOutcome.Healthy, Entry.Problems: { } baselineDigests } && !HealthApproval.IsApproved(desired))
         {
-            return new HealthRegressions(member, report!, baseManifest, desired, new HealthBaseline(baselineDigests)).CorrectOutcome(soak);
+            var regressions = new HealthRegressions(member, report!, baseManifest, desired, new HealthBaseline(baselineDigests));
+            return regressions.ApplyHealthVerdict(soak);
         }
 
         return member;
     }
 
-    private RolloutMember CorrectOutcome(TimeSpan soak)
+    private RolloutMember ApplyHealthVerdict(TimeSpan soak)
     {
         var newProblems = ListNewProblems();
         if (FindFailure(newProblems) is { } failure)
@@ -73,9 +74,9 @@ internal sealed class HealthRegressions
             return _member with { Outcome = ClusterOutcome.InProgress, SoakEnd = soakEnd };
         }
 
-        if (FindUnreportedLoss() is { } loss)
+        if (FindUnreportedLoss() is { } lossFailure)
         {
-            return MarkFailed(loss, soak);
+            return MarkFailed(lossFailure, soak);
         }
 
         // The phase does not change when a check recovers, so the report does not show that the soak time starts again.
@@ -180,17 +181,17 @@ internal sealed class HealthRegressions
 
     private bool CountsAgainstChange(HealthCheck check, HealthProblem problem)
     {
-        var hasWorked = _baseline.WasWorking(check, problem);
+        var workedBeforeChange = _baseline.WasWorking(check, problem);
         var resourceName = problem.Resource;
         var isOutsideGit = resourceName is not null && !_member.Desired!.HasResource(resourceName);
         if (isOutsideGit)
         {
-            return hasWorked && _hasServerChanged;
+            return workedBeforeChange && _hasServerChanged;
         }
 
-        var hasExisted = resourceName is not null && _baseDigest is not null && _baseDigest.HasResource(resourceName);
-        var isPossiblyUnsampled = hasExisted && !_baseline.ListsAllWork(check);
-        return !check.IsAdvisory || hasWorked || isPossiblyUnsampled;
+        var existedBeforeChange = resourceName is not null && _baseDigest is not null && _baseDigest.HasResource(resourceName);
+        var isPossiblyUnsampled = existedBeforeChange && !_baseline.ListsAllWork(check);
+        return !check.IsAdvisory || workedBeforeChange || isPossiblyUnsampled;
     }
 
     private sealed record CheckProblem(HealthCheck Check, HealthProblem Problem);

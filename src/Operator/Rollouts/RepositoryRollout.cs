@@ -144,12 +144,20 @@ internal sealed class RepositoryRollout(
     /// </summary>
     private async Task ClearRecordAsync(CancellationToken cancellationToken)
     {
-        if (!_isRecordCleared)
+        if (_isRecordCleared)
         {
-            var record = await records.ReadAsync(_key, cancellationToken);
-            _isRecordCleared =
-                string.IsNullOrEmpty(record) || await records.WriteRequiredAsync(_key, "", cancellationToken) == RecordWrite.Stored;
+            return;
         }
+
+        var record = await records.ReadAsync(_key, cancellationToken);
+        if (string.IsNullOrEmpty(record))
+        {
+            _isRecordCleared = true;
+            return;
+        }
+
+        var writeResult = await records.WriteRequiredAsync(_key, "", cancellationToken);
+        _isRecordCleared = writeResult == RecordWrite.Stored;
     }
 
     private ClusterReport? FindReport(ClusterKey cluster) => reports.IsPending(cluster) ? null : reports.Find(repository, cluster);

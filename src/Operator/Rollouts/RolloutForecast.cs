@@ -23,10 +23,10 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     {
         var plan = RolloutPlanner.Decide(input);
         var pendingMembers = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
-        var isAffected =
+        var affectsRollout =
             plan.StartingClusters.Any() || changedClusters.Any(cluster => pendingMembers.ContainsKey(cluster) || IsInChange(plan, cluster));
         var isTrivial = plan.Holds.Count == 0 && pendingMembers.Count <= 1;
-        if (!isAffected || isTrivial)
+        if (!affectsRollout || isTrivial)
         {
             return None;
         }
@@ -88,10 +88,10 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
         {
             var wave = waves.All[members.Key];
             var startingClusters = members.Select(member => member.Key).Where(waveClusters.Contains).ToList();
-            var names = startingClusters.Count > 0 ? RolloutHold.FormatClusterNames(startingClusters, MaxNames) : "in progress";
+            var clustersText = startingClusters.Count > 0 ? RolloutHold.FormatClusterNames(startingClusters, MaxNames) : "in progress";
             var limitSuffix = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
             var waitSuffix = members.Key == lastWaveIndex ? "" : DescribeWait(wave);
-            yield return $"wave {index + 1} of {membersByWave.Count} ({wave.Name}): {names}{limitSuffix}{waitSuffix}";
+            yield return $"wave {index + 1} of {membersByWave.Count} ({wave.Name}): {clustersText}{limitSuffix}{waitSuffix}";
         }
 
         yield return waves.StopAfterFailures == 1

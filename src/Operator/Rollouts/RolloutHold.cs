@@ -63,13 +63,17 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             };
 
     /// <summary>Adds the approval that lets a broken cluster receive its fix, unless the hold already offers an approval.</summary>
-    public RolloutHold WithApprovalAdvice(List<MissingEvidence> missingEvidence) =>
-        Blocker.Approval is null
-            ? this with
-            {
-                Blocker = Blocker with { Remediation = $"{Blocker.Remediation}. {DescribeShortcut(missingEvidence)}" },
-            }
-            : this;
+    public RolloutHold WithApprovalAdvice(List<MissingEvidence> missingEvidence)
+    {
+        var alreadyOffersApproval = Blocker.Approval is not null;
+        if (alreadyOffersApproval)
+        {
+            return this;
+        }
+
+        var remediation = $"{Blocker.Remediation}. {DescribeShortcut(missingEvidence)}";
+        return this with { Blocker = Blocker with { Remediation = remediation } };
+    }
 
     public static RolloutHold CreateForFailures(List<RolloutMember> failedMembers, ImmutableArray<RolloutChange> changes)
     {
@@ -148,8 +152,9 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
     public static string FormatClusterNames(IEnumerable<ClusterKey> clusters, int limit)
     {
-        var names = clusters.Order().ToList();
-        return string.Join(", ", names.Take(limit)) + (names.Count > limit ? $" and {names.Count - limit} more" : "");
+        var sortedClusters = clusters.Order().ToList();
+        return string.Join(", ", sortedClusters.Take(limit))
+            + (sortedClusters.Count > limit ? $" and {sortedClusters.Count - limit} more" : "");
     }
 
     private static RolloutHold CreateWait(string reason) =>

@@ -55,8 +55,8 @@ internal sealed class RolloutInput(
     /// before this index therefore repeat their soak time.
     /// </summary>
     private int RetestedWaveCount =>
-        _retestedWaveCount ??= target.Manifests.Max(sourced =>
-            rollout.IsMissing && target.IsLive(sourced.Manifest) ? waves.IndexOf(sourced.Manifest) : 0
+        _retestedWaveCount ??= target.Manifests.Max(sourcedManifest =>
+            rollout.IsMissing && target.IsLive(sourcedManifest.Manifest) ? waves.IndexOf(sourcedManifest.Manifest) : 0
         );
 
     public RolloutInput WithTarget(RolloutTarget newTarget) =>
@@ -78,9 +78,9 @@ internal sealed class RolloutInput(
     public bool HasActiveBase(ClusterKey cluster) =>
         ReadRevision(rollout.Base).GetValueOrDefault(cluster) is { Manifest.IsSuspended: false };
 
-    private RolloutMember CreateValidMember(SourcedManifest sourced)
+    private RolloutMember CreateValidMember(SourcedManifest sourcedManifest)
     {
-        var manifest = sourced.Manifest;
+        var manifest = sourcedManifest.Manifest;
         var baseManifest = FindBaseManifest(manifest);
         var effectiveManifest = baseManifest?.Key == manifest.Key ? manifest.WithLastKnownGood(baseManifest) : manifest;
         var member = CreateMemberInWave(manifest, baseManifest, ManifestDigest.FromManifest(effectiveManifest));
@@ -107,22 +107,22 @@ internal sealed class RolloutInput(
         var isRevisionUnrecorded = member.RunningSpec is not null && rollout.SeenRevision != target.Revision;
         if (isRevisionUnrecorded)
         {
-            member = AddNewestRevisionEdits(member, sourced, baseManifest);
+            member = AddNewestRevisionEdits(member, sourcedManifest, baseManifest);
         }
 
-        return AddUnrecordedEdits(member, sourced);
+        return AddUnrecordedEdits(member, sourcedManifest);
     }
 
     private RolloutMember CreateMemberInWave(ClusterManifest manifest, ClusterManifest? baseManifest, ManifestDigest desired)
     {
         var entry = rollout.Entries.GetValueOrDefault(manifest.Key);
-        var runningSpec = entry?.Spec ?? FindBaseSpec(manifest, baseManifest);
+        var runningSpecDigest = entry?.Spec ?? FindBaseSpecDigest(manifest, baseManifest);
         var manifestBeforeRollout = FindSettledManifest(manifest.Key) ?? baseManifest;
         var waveIndex = waves.IndexOf(manifest, manifestBeforeRollout);
-        var isRetested = runningSpec is null && waveIndex < RetestedWaveCount;
-        var assumedSpec = isRetested ? RolloutEntry.UnknownSpec : runningSpec;
+        var isRetested = runningSpecDigest is null && waveIndex < RetestedWaveCount;
+        var assumedSpecDigest = isRetested ? RolloutEntry.UnknownSpec : runningSpecDigest;
         var settledManifest = entry?.SettledRevision is null ? baseManifest : FindSettledManifest(manifest.Key);
-        var member = CreateMember(manifest.Key, waveIndex, desired, assumedSpec, baseManifest);
+        var member = CreateMember(manifest.Key, waveIndex, desired, assumedSpecDigest, baseManifest);
 
         // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
         var isRenamed = entry is null && baseManifest is not null && baseManifest.Key != manifest.Key;
@@ -172,7 +172,7 @@ internal sealed class RolloutInput(
         ClusterKey cluster,
         int waveIndex,
         ManifestDigest? desired,
-        string? runningSpec,
+        string? runningSpecDigest,
         ClusterManifest? baseManifest
     )
     {
@@ -185,7 +185,7 @@ internal sealed class RolloutInput(
         var reportedTime = since ?? now;
         var outcomeTime = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.ChangedAt : reportedTime;
         var soakStart = entry?.ChangedAt > outcomeTime ? entry.ChangedAt : outcomeTime;
-        return new(cluster, waveIndex, desired, runningSpec)
+        return new(cluster, waveIndex, desired, runningSpecDigest)
         {
             Entry = entry,
             FormerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []),
@@ -199,31 +199,32 @@ internal sealed class RolloutInput(
         };
     }
 
-    private RolloutMember AddNewestRevisionEdits(RolloutMember member, SourcedManifest sourced, ClusterManifest? baseManifest)
+    private RolloutMember AddNewestRevisionEdits(RolloutMember member, SourcedManifest sourcedManifest, ClusterManifest? baseManifest)
     {
         var previousManifest = ReadRevision(PreviousRevision).GetValueOrDefault(member.Key);
-        var baseline = ComputeDigest(previousManifest?.Manifest, baseManifest);
-        var wasReadable = previousManifest is not null && ManifestDigest.FromManifest(previousManifest.Manifest).Spec == baseline?.Spec;
-        if (baseline is null && member.IsBehind)
+        var baselineDigest = ComputeDigest(previousManifest?.Manifest, baseManifest);
+        var wasReadable =
+            previousManifest is not null && ManifestDigest.FromManifest(previousManifest.Manifest).Spec == baselineDigest?.Spec;
+        if (baselineDigest is null && member.IsBehind)
         {
             // The manifest was invalid, missing or named differently in the previous revision.
-            baseline = FindRunningOrBaseDigest(member, baseManifest);
+            baselineDigest = FindRunningOrBaseDigest(member, baseManifest);
         }
 
-        var edits = baseline is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baseline);
+        var edits = baselineDigest is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baselineDigest);
         var isFromEarlierRelease = rollout.SeenRevision is null;
         if (
             isFromEarlierRelease
-            && baseline is not null
+            && baselineDigest is not null
             && member.RunningManifest.Value is { } runningManifest
-            && runningManifest.Spec != baseline.Spec
+            && runningManifest.Spec != baselineDigest.Spec
         )
         {
             // An earlier release started this rollout. The cluster is part of it even if the newest revision reverts the cluster.
-            edits = [.. edits.UnionBy(runningManifest.ListEditsSince(baseline), edit => edit.Field)];
-            if (!member.FormerSpecs.Contains(baseline.Spec))
+            edits = [.. edits.UnionBy(runningManifest.ListEditsSince(baselineDigest), edit => edit.Field)];
+            if (!member.FormerSpecs.Contains(baselineDigest.Spec))
             {
-                member = member with { FormerSpecs = member.FormerSpecs.Insert(0, baseline.Spec) };
+                member = member with { FormerSpecs = member.FormerSpecs.Insert(0, baselineDigest.Spec) };
             }
         }
 
@@ -232,22 +233,17 @@ internal sealed class RolloutInput(
             return member;
         }
 
-        var hasUnreadableEdits = false;
-        if (member.IsUnreadable)
-        {
-            hasUnreadableEdits = wasReadable || ChangesInvalidFiles(member.Key, sourced.Manifest.WithLastKnownGood(baseManifest!));
-        }
+        bool HasEditedInvalidFiles() => ChangesInvalidFiles(member.Key, sourcedManifest.Manifest.WithLastKnownGood(baseManifest!));
+        var hasUnreadableEdits = member.IsUnreadable && (wasReadable || HasEditedInvalidFiles());
 
+        string? FindReplacedList(FieldEdit edit) => baselineDigest?.FindDifferentList(edit.Field, member.RunningManifest.Value);
         return member with
         {
-            Edits =
-            [
-                .. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.RunningManifest.Value) }),
-            ],
+            Edits = [.. edits.Select(edit => edit with { Replaces = FindReplacedList(edit) })],
             HasUnreadableEdits = hasUnreadableEdits,
             IsReturning = previousManifest is null,
-            PreviousManifest = previousManifest is null ? null : baseline,
-            Commits = ListCommits(sourced, previousManifest),
+            PreviousManifest = previousManifest is null ? null : baselineDigest,
+            Commits = ListCommits(sourcedManifest, previousManifest),
         };
     }
 
@@ -265,7 +261,7 @@ internal sealed class RolloutInput(
     /// Ensures that every difference between the running spec and Git belongs to a change. A difference is unrecorded if the manifest was
     /// invalid when it was committed, and has become valid without a commit.
     /// </summary>
-    private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedManifest sourced)
+    private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedManifest sourcedManifest)
     {
         if (!member.IsBehind || member.RunningManifest.Value is null)
         {
@@ -283,7 +279,7 @@ internal sealed class RolloutInput(
             return member;
         }
 
-        var commits = member.Commits.Union(ListCommits(sourced, FindRunningManifest(member.Key)));
+        var commits = member.Commits.Union(ListCommits(sourcedManifest, FindRunningManifest(member.Key)));
         return member with { Edits = member.Edits.AddRange(unrecordedEdits), Commits = [.. commits] };
     }
 
@@ -319,7 +315,7 @@ internal sealed class RolloutInput(
         );
     }
 
-    private string? FindBaseSpec(ClusterManifest manifest, ClusterManifest? baseManifest)
+    private string? FindBaseSpecDigest(ClusterManifest manifest, ClusterManifest? baseManifest)
     {
         if (baseManifest is not null)
         {

@@ -73,23 +73,23 @@ internal sealed class RolloutPlanner
             return new(RolloutTransitions.EndRollout(_input, _members, _changes), Members: [], _holds, Report: null, NextSoakEnd: null);
         }
 
-        var waves = activeMembers.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
-        HoldMembersWaveByWave(waves);
+        var membersByWave = activeMembers.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
+        HoldMembersWaveByWave(membersByWave);
 
         var stopHold = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
         var rollout = RolloutTransitions.ContinueRollout(_input, _members, _changes, isHeld: _holds.ContainsKey);
-        var report = new RolloutReport(_input.Target.Revision, [.. waves.Select(SummarizeWave)]) { Stopped = stopHold?.Text };
+        var report = new RolloutReport(_input.Target.Revision, [.. membersByWave.Select(SummarizeWave)]) { Stopped = stopHold?.Text };
         var nextSoakEnd = activeMembers.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd);
         return new(rollout, activeMembers, _holds, report, nextSoakEnd);
     }
 
-    private void HoldMembersWaveByWave(List<IGrouping<int, RolloutMember>> waves)
+    private void HoldMembersWaveByWave(List<IGrouping<int, RolloutMember>> membersByWave)
     {
         RolloutHold? earlierHold = null;
-        foreach (var (index, members) in waves.Index())
+        foreach (var (index, members) in membersByWave.Index())
         {
             var wave = _input.Waves.All[members.Key];
-            var waveLabel = $"wave {index + 1} of {waves.Count} ({wave.Name})";
+            var waveLabel = $"wave {index + 1} of {membersByWave.Count} ({wave.Name})";
             HoldPendingMembers(wave, waveLabel, members, earlierHold?.ToLaterWaveHold(waveLabel));
             var waveHold = FindHoldOfLaterWaves(wave, waveLabel, members);
             var isMoreSevere = earlierHold is { NeedsPerson: false } && waveHold is { NeedsPerson: true };
@@ -105,8 +105,9 @@ internal sealed class RolloutPlanner
         var changingCount = members.Count(member => member.IsChanging);
         foreach (var member in members.Where(member => member.Stage == RolloutStage.Pending))
         {
-            var limitHold = wave.AtOnce > 0 && changingCount >= wave.AtOnce ? RolloutHold.CreateForLimit(waveLabel, wave) : null;
-            var hold = member.IsWithdrawal ? null : FindHold(member, waveLabel, earlierHold, limitHold) ?? _input.Pause;
+            var isWaveAtLimit = wave.AtOnce > 0 && changingCount >= wave.AtOnce;
+            var limitHold = isWaveAtLimit ? RolloutHold.CreateForLimit(waveLabel, wave) : null;
+            var hold = member.IsWithdrawal ? null : (FindHold(member, waveLabel, earlierHold, limitHold) ?? _input.Pause);
             if (hold is not null)
             {
                 _holds[member.Key] = hold with { Blocker = hold.Blocker with { SupersedesManifest = member.IsSuperseded } };

@@ -83,9 +83,13 @@ internal static class RolloutRecord
                 case ["change", var id]:
                     changes.Add((id, ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>()));
                     break;
-                case ["part", var wave, var commits, var edits, .. var clusterNames]
-                    when changes.Count > 0 && int.TryParse(wave, NumberStyles.None, CultureInfo.InvariantCulture, out var index):
-                    AddParts(changes[^1].Parts, clusterNames, new(index, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)]));
+                case ["part", var waveText, var commits, var edits, .. var clusterNames]
+                    when changes.Count > 0 && int.TryParse(waveText, NumberStyles.None, CultureInfo.InvariantCulture, out var waveIndex):
+                    AddParts(
+                        changes[^1].Parts,
+                        clusterNames,
+                        new(waveIndex, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)])
+                    );
                     break;
                 case [var name, { Length: > 0 } fromSpec, var spec, var timestamp, .. var flags]
                     when ClusterKey.TryParse(name, out var cluster)

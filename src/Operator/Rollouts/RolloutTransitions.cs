@@ -62,13 +62,13 @@ internal static class RolloutTransitions
     )
     {
         var revision = input.Target.Revision;
-        var isNewBase = input.Target.IsComplete && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
+        var targetBecomesBase = input.Target.IsComplete && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
         var continuedRollout = ContinueRollout(input, members, ChangeLedger.ListUnfinishedChanges(changes, members), isHeld: _ => false);
         var entries = continuedRollout.Entries.ToBuilder();
         foreach (var member in members.Values)
         {
             var entry = entries.GetValueOrDefault(member.Key);
-            if (isNewBase && member.Stage is (RolloutStage.Settled or RolloutStage.Done))
+            if (targetBecomesBase && member.Stage is (RolloutStage.Settled or RolloutStage.Done))
             {
                 entries.Remove(member.Key);
             }
@@ -76,7 +76,7 @@ internal static class RolloutTransitions
             {
                 entries[member.Key] = RolloutEntry.CreateSettled(entry.Revision, entry.Spec);
             }
-            else if (isNewBase && entry is null)
+            else if (targetBecomesBase && entry is null)
             {
                 // The suspended cluster still runs the old base.
                 entries[member.Key] = RolloutEntry.CreateSettled(continuedRollout.Base ?? NoRevision, member.RunningSpec!);
@@ -84,14 +84,16 @@ internal static class RolloutTransitions
         }
 
         bool IsForgotten(ClusterKey cluster) =>
-            isNewBase && !members.ContainsKey(cluster) && !continuedRollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
+            targetBecomesBase
+            && !members.ContainsKey(cluster)
+            && !continuedRollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
 
         var newestFormerSpecs = continuedRollout
             .PreviousSpecs.Where(clusterSpecs => !IsForgotten(clusterSpecs.Key))
             .ToImmutableSortedDictionary(clusterSpecs => clusterSpecs.Key, clusterSpecs => clusterSpecs.Value[^1..]);
         return continuedRollout with
         {
-            Base = isNewBase ? revision : continuedRollout.Base,
+            Base = targetBecomesBase ? revision : continuedRollout.Base,
             Entries = entries.ToImmutable().RemoveRange(continuedRollout.Entries.Keys.Where(IsForgotten)),
             PreviousSpecs = newestFormerSpecs,
         };
@@ -162,8 +164,8 @@ internal static class RolloutTransitions
         }
 
         // If the cluster must wait later, it needs a revision that defines it, places it in its current wave and does not suspend it.
-        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations || member.HasMoved;
+        var needsOwnEntry = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations || member.HasMoved;
         var isCurrent = member.Stage == RolloutStage.Settled || member is { Desired: not null, RunningSpec: null };
-        return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Desired!.Spec) : member.Entry;
+        return needsOwnEntry && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Desired!.Spec) : member.Entry;
     }
 }

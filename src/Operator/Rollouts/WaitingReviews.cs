@@ -47,10 +47,10 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         }
 
         _plansByManifestDigest = plansByDigest;
-        var groups = _plansByManifestDigest
+        var planGroups = _plansByManifestDigest
             .GroupBy(entry => entry.Value, entry => entry.Key)
             .Select(group => new PlanGroup(group.Key, [.. group]));
-        await records.WriteRequiredAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
+        await records.WriteRequiredAsync(_key, JsonSerializer.Serialize(planGroups), cancellationToken);
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>

@@ -53,7 +53,7 @@ internal sealed class WaveEvidence(
     public List<MissingEvidence> FindMissingEvidence(RolloutMember member)
     {
         List<MissingEvidence> missingEvidence = [];
-        foreach (var (index, change) in changes.Index())
+        foreach (var (changeIndex, change) in changes.Index())
         {
             if (change.Parts.GetValueOrDefault(member.Key) is not { } part)
             {
@@ -64,8 +64,8 @@ internal sealed class WaveEvidence(
             var droppedFields = ListFields(part, edit => !member.MayContainEdit(edit));
             var restoredFields = ListFields(part, edit => member.SettledManifest?.HasEdit(edit) == true);
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
-            var fields = $"{string.Join(',', awaitedFields)} {string.Join(',', droppedFields)} {string.Join(',', restoredFields)}";
-            var cacheKey = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
+            var fieldsKey = $"{string.Join(',', awaitedFields)} {string.Join(',', droppedFields)} {string.Join(',', restoredFields)}";
+            var cacheKey = (changeIndex, member.Key.Domain, member.WaveIndex, fieldsKey, isRetry);
             if (!_cache.TryGetValue(cacheKey, out var evidence))
             {
                 evidence = FindMissingEvidence(
@@ -140,8 +140,8 @@ internal sealed class WaveEvidence(
             }
         }
 
-        var isStopped = !isRetry && failedWaves.Sum(failure => failure.Tests.Length) >= waves.StopAfterFailures;
-        return isStopped ? [.. failedWaves, .. untestedWaves] : untestedWaves;
+        var hasTooManyFailures = !isRetry && failedWaves.Sum(failure => failure.Tests.Length) >= waves.StopAfterFailures;
+        return hasTooManyFailures ? [.. failedWaves, .. untestedWaves] : untestedWaves;
     }
 
     /// <summary>
@@ -155,13 +155,13 @@ internal sealed class WaveEvidence(
         List<string> droppedFields
     )
     {
-        var hasDomain = waveParts.Any(part => part.Key.Domain == domain);
-        var candidateParts = waveParts.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
-        var hasField = candidateParts.SelectMany(part => part.Value.Edits).Any(edit => edit.Field == fieldName);
+        var waveHasDomain = waveParts.Any(part => part.Key.Domain == domain);
+        var candidateParts = waveParts.Where(part => !waveHasDomain || part.Key.Domain == domain).ToList();
+        var waveEditsField = candidateParts.SelectMany(part => part.Value.Edits).Any(edit => edit.Field == fieldName);
         List<ClusterPart> tests = [];
         foreach (var (cluster, part) in candidateParts)
         {
-            var testedEdits = hasField
+            var testedEdits = waveEditsField
                 ? part.Edits.RemoveAll(edit => edit.Field != fieldName)
                 : part.Edits.RemoveAll(edit => droppedFields.Contains(edit.Field));
             if (!testedEdits.IsEmpty)
@@ -191,16 +191,16 @@ internal sealed class WaveEvidence(
         }
 
         var readableEdits = openEdits.Where(edit => edit != FieldEdit.Unreadable);
-        var isDesired = member.Desired is null || readableEdits.All(member.Desired.HasEdit);
-        var isStopped = isDesired && member.Desired is not null && !readableEdits.All(member.Desired.CanTestEdit);
+        var areEditsInGit = member.Desired is null || readableEdits.All(member.Desired.HasEdit);
+        var isClusterStopped = areEditsInGit && member.Desired is not null && !readableEdits.All(member.Desired.CanTestEdit);
         var isInProgress = member.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
         return member.Stage switch
         {
-            _ when isInProgress && isDesired && !isStopped => TestState.Running,
+            _ when isInProgress && areEditsInGit && !isClusterStopped => TestState.Running,
             _ when hasFailedEdit => TestState.Failed,
-            RolloutStage.Failed when isDesired => TestState.Failed,
-            RolloutStage.Suspended when isDesired => TestState.Suspended,
-            _ when isStopped => TestState.Stopped,
+            RolloutStage.Failed when areEditsInGit => TestState.Failed,
+            RolloutStage.Suspended when areEditsInGit => TestState.Suspended,
+            _ when isClusterStopped => TestState.Stopped,
             _ => TestState.Reverted,
         };
     }
