@@ -154,7 +154,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         }
 
         var hasRecentMemoryError = _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod;
-        return hasRecentMemoryError ? primary! with { IsFull = true } : primary;
+        return primary is not null && hasRecentMemoryError ? primary with { IsFull = true } : primary;
     }
 
     /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
