@@ -494,6 +494,24 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
+    public async Task Plan_of_the_last_pass_includes_a_forbidden_write()
+    {
+        await using var loop = Start(
+            (_, _) => Task.FromResult(0),
+            (_, _) => new Act(new("apply")),
+            _ => throw RefusedWriteTests.Refused(403, "forbidden")
+        );
+        loop.Desire("x");
+        await ExpectAsync("write-forbidden");
+        await Eventually.TrueAsync(() => loop.Plan() is not null, "the pass is stored", Token);
+
+        var plan = loop.Plan()!;
+
+        Assert.Equal(PlanVerdict.Waits, plan.Verdict);
+        Assert.Equal("write-forbidden", plan.Stop?.Rule);
+    }
+
+    [Fact]
     public async Task Only_a_completed_step_renews_the_cluster_slot()
     {
         var live = 0;

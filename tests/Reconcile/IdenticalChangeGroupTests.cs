@@ -30,11 +30,22 @@ public sealed class IdenticalChangeGroupTests
         );
     }
 
-    private static ClusterReview CreateReview(string name, string sentence)
+    [Theory]
+    [InlineData("orders has no maintenance window", 1)]
+    [InlineData("the maintenance window is closed", 2)]
+    public void Grouped_plans_have_the_same_assumptions(string ordersAssumption, int groups)
+    {
+        var etcdReview = CreateReview("etcd", "restart etcd-0", "etcd has no maintenance window");
+        var ordersReview = CreateReview("orders", "restart orders-0", ordersAssumption);
+
+        Assert.Equal(groups, IdenticalChangeGroup.Group([etcdReview, ordersReview]).Count());
+    }
+
+    private static ClusterReview CreateReview(string name, string sentence, params string[] assumptions)
     {
         var cluster = NumberDomain.Cluster with { Name = name };
         var step = PlannedStep.FromStep(new NumberStep(sentence), new NumberLive(0), []);
-        var plan = new PlanForecast(cluster, "", "", [], [step], default, [], PlanVerdict.Changes, null) { Noun = "member" };
+        var plan = new PlanForecast(cluster, "", "", [], [step], default, [.. assumptions], PlanVerdict.Changes, null) { Noun = "member" };
         return new(cluster, default, [], plan);
     }
 }

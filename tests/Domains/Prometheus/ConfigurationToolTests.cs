@@ -21,4 +21,39 @@ public sealed class ConfigurationToolTests
         Assert.True(isDone);
         Assert.Contains("64 MiB", error, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("echo bad rule >&2; exit 1", true)]
+    [InlineData("echo duplicate rule >&2; exit 3", true)]
+    [InlineData("echo panic: nil pointer dereference >&2; exit 2", true)]
+    [InlineData("echo runtime: failed to create new OS thread >&2; exit 2", false)]
+    [InlineData("echo no version is set >&2; exit 126", false)]
+    public async Task Broken_tool_does_not_reject_the_configuration(string script, bool isRejected)
+    {
+        var (isDone, error) = await ConfigurationTool.ValidateAsync(
+            "/bin/sh",
+            [script],
+            [],
+            new(TimeSpan.FromMinutes(1), 1 << 30),
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal(isRejected, isDone);
+        Assert.NotNull(error);
+    }
+
+    [Theory]
+    [InlineData("azure_sd_configs", false)]
+    [InlineData("azure_sd_configs ec2_sd_configs", false)]
+    [InlineData("kubernets_sd_configs", true)]
+    [InlineData("azure_sd_configs scrape_intervall", true)]
+    public void Unknown_fields_are_invalid_unless_all_are_service_discoveries(string fieldNames, bool isInvalid)
+    {
+        var fieldErrors = fieldNames.Split(' ').Select(name => $"line 4: field {name} not found in type config.ScrapeConfig");
+        var error = $"parsing YAML file the file: yaml: unmarshal errors: {string.Join(' ', fieldErrors)}";
+
+        var toolResult = ToolResult.Interpret("promtool 3.5.3", versionOrder: 0, isDone: true, error);
+
+        Assert.IsType(isInvalid ? typeof(ToolResult.Invalid) : typeof(ToolResult.NotChecked), toolResult);
+    }
 }

@@ -174,6 +174,27 @@ public sealed class TlsPlanningTests
         Assert.Equal(because, Decide(left, new EtcdModel(left, EtcdHashes.Rendered).ApplyTo(due, renewal.Step)).Decision.Blocker?.Rule);
     }
 
+    /// <summary>The emergency stop denies every step, including a renewal that is due while another step is postponed.</summary>
+    [Fact]
+    public void Renewal_replaces_a_postponed_step_only_if_it_may_run()
+    {
+        var desired = Desired(3, new());
+        var running = AtRest(desired, Nothing);
+        var due = running with
+        {
+            Certificates = running.Certificates! with
+            {
+                Members = running.Certificates.Members.SetItem(1, running.Certificates.Members[1] with { IsRenewalDue = true }),
+            },
+        };
+
+        var allowedDecision = EtcdPlanner.DecideWhilePostponed(desired, due, EtcdHashes.Rendered, mayRun: _ => true)?.Decision;
+        var deniedDecision = EtcdPlanner.DecideWhilePostponed(desired, due, EtcdHashes.Rendered, mayRun: _ => false)?.Decision;
+
+        Assert.IsType<EtcdStep.IssueCertificate>(Assert.IsType<Decision<EtcdStep>.Act>(allowedDecision).Step);
+        Assert.False(deniedDecision is Decision<EtcdStep>.Act, $"{deniedDecision}");
+    }
+
     [Theory]
     [InlineData(null, 3)]
     [InlineData(0, 6)]
