@@ -64,6 +64,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
             review.Error,
             $"{plan?.Verdict} {plan?.Stop} {plan?.Faults?.Verdict}",
             .. plan?.Warnings ?? [],
+            .. plan?.Assumptions ?? [],
             .. plan?.Change ?? [],
             .. steps.Select(FormatStep),
         ];

@@ -15,8 +15,8 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     /// <summary>The step that <c>IChangeControl</c> or the repository's policy postponed, or null if no step was postponed.</summary>
     public TStep? PostponedStep { get; init; }
 
-    /// <summary>The reason why the restart gate stopped the planner's step, or null. The planner and its plans do not know it.</summary>
-    public Blocker? RestartBlocker { get; init; }
+    /// <summary>True if the restart gate or the API server rejected the planner's step. Plans cannot predict that blocker.</summary>
+    public bool IsStepRejected { get; init; }
 
     public bool IsPostponed => PostponedStep is not null;
 

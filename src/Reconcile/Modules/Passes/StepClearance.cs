@@ -132,12 +132,12 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
 
         if (waitDecision.Blocker is null)
         {
-            return pass with { Decision = waitDecision, RestartBlocker = null };
+            return pass with { Decision = waitDecision };
         }
 
         // A typo can block a restart for weeks, so renewals, backups and repairs continue.
         var alternativePass = SwitchToAlternativeStep(pass, mayRun: candidate => MayRunWhileRestartIsBlocked(pass, candidate));
-        return alternativePass ?? pass with { Decision = waitDecision, RestartBlocker = waitDecision.Blocker };
+        return alternativePass ?? pass with { Decision = waitDecision, IsStepRejected = true };
     }
 
     private bool MayRunWhileRestartIsBlocked(Pass<TDesired, TLive, TStep> pass, TStep step) =>
@@ -170,7 +170,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return CreateWaitingPass(secondBlocker: alternativeDecision.Blocker);
         }
 
-        if (FindPolicyViolation(pass, alternativeStep) is not null)
+        if (FindPolicyViolation(pass, alternativeStep) is not null || !MayRun(alternativeStep))
         {
             return CreateWaitingPass(secondBlocker: null);
         }

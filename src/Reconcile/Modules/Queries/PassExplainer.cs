@@ -13,7 +13,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
         var explanation = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
-        var isStepHeld = lastPass.IsPostponed || lastPass.RestartBlocker is not null;
+        var isStepHeld = lastPass.IsPostponed || lastPass.IsStepRejected;
         var postponedNote = isStepHeld ? DescribePostponedStep(lastPass) : "";
         var pendingNote = target.HoldReason is { } holdReason ? DescribePendingChange(holdReason) : "";
         var notes = postponedNote + pendingNote;
@@ -38,7 +38,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
             return plan.WithNote(note);
         }
 
-        var isUnknownToPlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.RestartBlocker is not null;
+        var isUnknownToPlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.IsStepRejected;
         return isUnknownToPlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
     }
 
