@@ -68,7 +68,7 @@ public static class EtcdPlanner
         }
 
         var context = new EtcdPlanningContext(desired, live, hashes, QuorumGateChecks.CheckStep) { IsPostponed = true };
-        if (CertificateRules.DecideCertificateRenewal(context) is { } renewal)
+        if (CertificateRules.DecideCertificateRenewal(context) is { } renewal && mayRun(renewal.Step))
         {
             return (renewal, PlannerRules.Certificates);
         }

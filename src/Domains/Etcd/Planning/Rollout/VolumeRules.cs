@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -44,7 +45,9 @@ internal static class VolumeRules
             return DecideIntentRemoval(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
-        var member = context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate));
+        var member = context.Live.Members.FirstOrDefault(candidate =>
+            HasOutdatedTemplate(context, candidate) && !IsRecreationRefused(context, candidate)
+        );
         if (member is not { StatefulSet: { } statefulSet })
         {
             return null;
@@ -61,6 +64,14 @@ internal static class VolumeRules
     /// </summary>
     public static Decision<EtcdStep>? DecideExpansionWait(EtcdPlanningContext context)
     {
+        var refusedMember = context.Live.Members.FirstOrDefault(member =>
+            IsRecreationRefused(context, member) && HasOutdatedTemplate(context, member)
+        );
+        if (refusedMember?.RefusedRecreation is { } refusal)
+        {
+            return new Blocked(refusal.Reason);
+        }
+
         var volume = FindSmallVolume(context, (claim, desiredSize) => (claim.Capacity ?? claim.Size) < desiredSize);
         if (volume is null)
         {
@@ -96,6 +107,9 @@ internal static class VolumeRules
         context.Accepted.Spec.Storage is MemberStorage.Persistent desired
         && member.StatefulSet is { } statefulSet
         && !EtcdVolume.CanKeepVolume(member.Claim, statefulSet.Storage, desired);
+
+    private static bool IsRecreationRefused(EtcdPlanningContext context, MemberLive member) =>
+        OutdatedMember.IsRecreationRefused(context.Accepted, member, context.Hashes);
 
     private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member)
     {

@@ -60,6 +60,11 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
                 // The planner proceeds with other steps until the expansion is retried.
                 refusals?.RecordExpansionError(grow.ClaimUid, new(message, grow.To));
                 return new(message);
+            case EtcdStep.OrphanStatefulSet orphan:
+                // The member keeps its StatefulSet, and the planner proceeds with other steps until the recreation is retried.
+                var desiredHash = EtcdHashes.Rendered.Desired(desired.GetEffectiveTarget(live), orphan.Index);
+                refusals?.RecordRefusedRecreation(orphan.Uid, new(desiredHash, blocker));
+                return new(message);
             case EtcdStep.TakeSnapshot snapshot
                 when snapshot.File == live.RequestedSnapshot || snapshot.File == live.Record?.Rescue?.Snapshot:
                 // The snapshot counts as failed. The operator tries again when the next snapshot is due.
