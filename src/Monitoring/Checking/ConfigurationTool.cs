@@ -65,6 +65,9 @@ public static partial class ConfigurationTool
     /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
     private const int MinSignalExitCode = 128;
 
+    private const int InvalidExitCode = 1;
+    private const int LintExitCode = 3;
+
     /// <summary>Returns the path of a program, or null if it is not installed.</summary>
     /// <param name="location">The program, or a folder with <c>PROGRAM</c> or <c>VERSION/PROGRAM</c>. Null to search the PATH.</param>
     /// <param name="imageFolder">The folder in the container image, which is searched after the PATH.</param>
@@ -182,8 +185,8 @@ public static partial class ConfigurationTool
     private static ChildCommand CreateCommand(string program, string[] arguments, ParsingLimits limits) =>
         new(program, arguments)
         {
-            // The shims of version managers such as asdf need PATH and HOME. Programs on Windows need SystemRoot.
-            InheritedVariables = ["HOME", "SystemRoot"],
+            // The shims of version managers such as asdf need PATH and HOME. Programs on Windows need SystemRoot and ZONEINFO.
+            InheritedVariables = ["HOME", "SystemRoot", "ZONEINFO"],
             Variables = { ["GOGC"] = "400", ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
             Timeout = Deadline,
             MaxCpuTime = limits.CpuTime,
@@ -216,9 +219,13 @@ public static partial class ConfigurationTool
             return firstExit;
         }
 
-        await memory.WaitForFreeMemoryAsync(neededBytes, cancellationToken);
-        var secondRun = command with { SharedMemory = claim };
-        return await RunThrottledAsync(RestartQueue, () => ChildProcess.RunAsync(secondRun, cancellationToken), cancellationToken);
+        async Task<ChildExit> WaitForMemoryAndRunAgainAsync()
+        {
+            await memory.WaitForFreeMemoryAsync(neededBytes, cancellationToken);
+            return await ChildProcess.RunAsync(command with { SharedMemory = claim }, cancellationToken);
+        }
+
+        return await RunThrottledAsync(RestartQueue, WaitForMemoryAndRunAgainAsync, cancellationToken);
     }
 
     private static RunResult ClassifyExit(ChildExit exit, string toolName, string[] files, ParsingLimits limits) =>
@@ -241,8 +248,13 @@ public static partial class ConfigurationTool
                 $"{toolName} was terminated by a signal, possibly because its container ran out of memory"
             ),
             { ExitCode: 0 } => new(IsDone: true, Error: null, exit.Output),
-            _ => new(IsDone: true, FormatErrorLine(exit.Errors + exit.Output, files)),
+            _ when IsRejection(exit) => new(IsDone: true, FormatErrorLine(exit.Errors + exit.Output, files)),
+            _ => new(IsDone: false, $"{toolName} failed with exit code {exit.ExitCode} before it validated the configuration"),
         };
+
+    /// <summary>A panic counts as a rejection, because the server parses the configuration with the same code.</summary>
+    private static bool IsRejection(ChildExit exit) =>
+        exit.ExitCode is InvalidExitCode or LintExitCode || exit.Errors.Contains("panic:", StringComparison.Ordinal);
 
     private static string FormatErrorLine(string output, string[] files)
     {

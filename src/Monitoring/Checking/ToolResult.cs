@@ -23,7 +23,7 @@ public abstract partial record ToolResult
         }
 
         var isNewerThanTool = versionOrder < 0 && UnknownNameRegex().IsMatch(error);
-        var isUnknownToTool = isNewerThanTool || UnknownDiscoveryRegex().IsMatch(error);
+        var isUnknownToTool = isNewerThanTool || ListsOnlyUnknownDiscoveries(error);
         return isUnknownToTool
             ? new NotChecked($"{tool} does not recognize a setting that the server may support: {error}")
             : new Invalid(error);
@@ -43,12 +43,27 @@ public abstract partial record ToolResult
             _ => this,
         };
 
+    private static bool ListsOnlyUnknownDiscoveries(string error)
+    {
+        var discoveryCount = UnknownDiscoveryRegex().Count(error);
+        return discoveryCount > 0 && discoveryCount == DecodingErrorRegex().Count(error);
+    }
+
+    /// <summary>Matches once for each error that the YAML library lists in a message.</summary>
+    [GeneratedRegex("not found in type|cannot unmarshal|already set in|already defined", RegexOptions.CultureInvariant)]
+    private static partial Regex DecodingErrorRegex();
+
     /// <summary>Matches the messages of the YAML library and the PromQL parser for unknown fields and functions.</summary>
     [GeneratedRegex("not found in type|unknown function", RegexOptions.CultureInvariant)]
     private static partial Regex UnknownNameRegex();
 
     /// <summary>Some builds of promtool omit service discoveries.</summary>
-    [GeneratedRegex("field [a-z_]+_sd_configs not found in type", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(
+        "field (aws|azure|consul|digitalocean|dns|docker|dockerswarm|ec2|eureka|file|gce|hetzner|http|ionos|kubernetes|kuma|lightsail"
+            + "|linode|marathon|nerve|nomad|openstack|outscale|ovhcloud|puppetdb|scaleway|serverset|stackit|triton|uyuni|vultr)"
+            + "_sd_configs not found in type",
+        RegexOptions.CultureInvariant
+    )]
     private static partial Regex UnknownDiscoveryRegex();
 
     public sealed record Valid(string Tool) : ToolResult;
