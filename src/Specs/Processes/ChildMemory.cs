@@ -98,10 +98,17 @@ public sealed class ChildMemory(long limitBytes, long shareBytes, string optionN
         }
 
         _children.Remove(victim);
-        victim.Terminate(
-            $"{victim.Claim.Program} was terminated because total memory use exceeded {optionName}. This repository is guaranteed only "
-                + ByteCount.Format(shareBytes)
-        );
+        try
+        {
+            victim.Terminate(
+                $"{victim.Claim.Program} was terminated because total memory use exceeded {optionName}. This repository is guaranteed only "
+                    + ByteCount.Format(shareBytes)
+            );
+        }
+        catch (AggregateException)
+        {
+            // Part of the process tree could not be killed. An unhandled exception on this thread would terminate the operator.
+        }
     }
 
     /// <summary>A process that runs alone gains nothing from a restart, because no other process can free memory.</summary>
