@@ -70,10 +70,13 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var live = _observer.ReadObjects(cluster);
         var certificates = new MemberCertificates(new(Services, View, live.Names), live.Names, Services.Time.GetUtcNow());
         live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
-        if (
-            live is { Obstacle: null, Certificate.IsOutdated: true }
-            && Services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false)) is null
-        )
+        if (live is not { Obstacle: null, Certificate.IsOutdated: true })
+        {
+            return ValkeyReport.ListCertificates(live);
+        }
+
+        var denial = Services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false));
+        if (denial is null)
         {
             await new StepExecution(Services, View, accepted, live).RunAsync(
                 new ApplyObject(new(ObjectType.Certificate)),
@@ -118,11 +121,18 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
-        var live = BackupRunner.RejectIfRestoreImageIsMissing(desired, await ObserveAsync(desired, DryRunWait, cancellationToken));
+        var live = BackupRunner.RejectIfRestoreImageIsMissing(
+            desired,
+            await ObserveWithPreflightAndDriftAsync(desired, DryRunWait, cancellationToken)
+        );
         return live with { Backup = _backups.Observe(live) };
     }
 
-    private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, TimeSpan dryRunWait, CancellationToken cancellationToken)
+    private async Task<ValkeyLive> ObserveWithPreflightAndDriftAsync(
+        ValkeyDesired desired,
+        TimeSpan dryRunWait,
+        CancellationToken cancellationToken
+    )
     {
         var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.RequestsDeletionOf(live.Record))
@@ -178,11 +188,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
+        var live = await ObserveWithPreflightAndDriftAsync(desired, BoundedCalls.Limit, cancellationToken);
 
         for (var attempt = 1; attempt < MaxPlanObservations && MayOverlapHandover(live); attempt++)
         {
-            live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
+            live = await ObserveWithPreflightAndDriftAsync(desired, BoundedCalls.Limit, cancellationToken);
         }
 
         return lastObserved is null ? AssumeStable(live) : live;
@@ -214,9 +224,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             && FindViolation(desired.Manifest.Policy, desired, live, step) is { } violation
         )
         {
-            decision = new Decision<ValkeyStep>.Blocked(
-                ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(live).Sentence})", violation)
-            );
+            var blocker = ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(live).Sentence})", violation);
+            return (new Decision<ValkeyStep>.Blocked(blocker), rule);
         }
 
         return (decision, rule);

@@ -82,10 +82,12 @@ internal static class ValkeyReport
             return [];
         }
 
+        var lifetime = storedCertificate.NotAfter - storedCertificate.NotBefore;
+
         // Another issuer has its own schedule, so its renewal counts as late only in the last tenth of the lifetime.
         var renewsAt = tls.MemberSecret is null
             ? CertificateAuthority.ComputeRenewalTime(storedCertificate.NotBefore, storedCertificate.NotAfter)
-            : storedCertificate.NotAfter - ((storedCertificate.NotAfter - storedCertificate.NotBefore) / 10);
+            : storedCertificate.NotAfter - (lifetime / 10);
         return [new(live.Names.Certificate, storedCertificate.NotAfter, renewsAt)];
     }
 

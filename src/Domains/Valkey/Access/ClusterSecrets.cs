@@ -23,7 +23,8 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
     public async Task<V1Secret> ReadRequiredSecretAsync(string name, CancellationToken cancellationToken)
     {
         var (secret, error) = await ReadSecretOrErrorAsync(name, cancellationToken);
-        if (secret is null && error is null)
+        var isApiServerUnavailable = secret is null && error is null;
+        if (isApiServerUnavailable)
         {
             throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable");
         }

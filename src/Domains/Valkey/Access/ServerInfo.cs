@@ -84,9 +84,11 @@ internal sealed class ServerInfo(string text)
         this["maxmemory_policy"]?.Split('-')[0] switch
         {
             "noeviction" => false,
-            "volatile" => databases.Exists(database => !database.First().Split(',').Contains("expires=0")),
+            "volatile" => databases.Exists(database => HasExpiringKeys(database.First())),
             _ => true,
         };
+
+    private static bool HasExpiringKeys(string databaseStatistics) => !databaseStatistics.Split(',').Contains("expires=0");
 
     private bool HasReplicaOutsideCluster(ValkeyNames names) =>
         _valuesByField

@@ -55,13 +55,19 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
         var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
-        V1Container[] containers =
+        V1Container[] initContainers =
         [
             RenderSaveContainer(sourceMember, file, operatorImage),
             RenderCheckContainer(serverContainer, file),
-            ToolPods.RenderOperatorTool(BackupPod.StoreContainer, operatorImage, _settings.Store, storeArguments, RenderVolumeMount()),
         ];
-        foreach (var container in containers)
+        var storeContainer = ToolPods.RenderOperatorTool(
+            BackupPod.StoreContainer,
+            operatorImage,
+            _settings.Store,
+            storeArguments,
+            RenderVolumeMount()
+        );
+        foreach (var container in initContainers.Append(storeContainer))
         {
             container.SecurityContext = serverContainer.SecurityContext;
             container.TerminationMessagePolicy = serverContainer.TerminationMessagePolicy;
@@ -78,7 +84,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         return new V1Pod
         {
             Metadata = RenderMetadata(_names.BackupPod, ListSchedulableLabels(memberPodSpec), annotations.ToDictionary()),
-            Spec = ToolPods.RenderSpec(memberPodSpec, containers[..^1], containers[^1..], [volume]),
+            Spec = ToolPods.RenderSpec(memberPodSpec, initContainers, [storeContainer], [volume]),
         }.Initialize();
     }
 

@@ -23,9 +23,13 @@ internal static class BackupRules
             return null;
         }
 
-        var backups = FindBackups(desired, live);
-        var action = backups?.DecideNextAction();
-        if (action is null || !(desired.RequestsDeletionOf(live.Record) || IsServing(desired, live)))
+        if (FindBackups(desired, live) is not { } backups || backups.DecideNextAction() is not { } action)
+        {
+            return null;
+        }
+
+        var mayAct = desired.RequestsDeletionOf(live.Record) || IsServing(desired, live);
+        if (!mayAct)
         {
             return null;
         }
@@ -38,7 +42,7 @@ internal static class BackupRules
             BackupAction.Start attempt when plannerDecision is not Decision<ValkeyStep>.Progress => DecideBackupStart(
                 desired,
                 live,
-                backups!,
+                backups,
                 attempt
             ),
             _ => null,
@@ -86,8 +90,8 @@ internal static class BackupRules
             return new RecordBackup(backups.CreateFailureRecord($"the repository's policy forbids the pod: {violation.Message}").History);
         }
 
-        return ChooseSourceMember(live) is { } source
-            ? new StartBackup(source.Index, attempt)
+        return ChooseSourceMember(live) is { } sourceMember
+            ? new StartBackup(sourceMember.Index, attempt)
             : new RecordBackup(backups.CreateFailureRecord("no replica has a complete copy of the primary's data").History);
     }
 

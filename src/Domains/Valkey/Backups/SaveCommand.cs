@@ -61,19 +61,19 @@ internal static class SaveCommand
 
     private static async Task ConnectAndSaveAsync(string endpoint, string release, string path, CancellationToken cancellationToken)
     {
-        var importSource = ValkeyFields.ParseEndpoint(endpoint) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
+        var memberAddress = ValkeyFields.ParseEndpoint(endpoint) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
         var password = Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
         try
         {
-            await using var connection = await ConnectWithRetriesAsync(new(importSource.Host, importSource.Port), cancellationToken);
-            await using var server = Environment.GetEnvironmentVariable(AuthorityVariable) is { } trustBundle
+            await using var connection = await ConnectWithRetriesAsync(new(memberAddress.Host, memberAddress.Port), cancellationToken);
+            await using var serverStream = Environment.GetEnvironmentVariable(AuthorityVariable) is { } trustBundle
                 ? await ServerTls.AuthenticateAsync(connection, trustBundle, cancellationToken)
                 : connection;
-            await SaveAsync(server, password, release, path, cancellationToken);
+            await SaveAsync(serverStream, password, release, path, cancellationToken);
         }
         catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
         {
-            throw new CommandException($"cannot copy the data of {importSource}: {error.Message}");
+            throw new CommandException($"cannot copy the data of {memberAddress}: {error.Message}");
         }
     }
 

@@ -121,7 +121,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
 
         // The primary identifies the target by the port of its link, and then connects to that port.
         var usesTls = live.Slots[targetIndex].Server!.HasTlsLink;
-        foreach (var command in CreateLinkTransportCommands(primaryIndex, usesTls))
+        foreach (var command in CreateTlsReplicationCommands(primaryIndex, usesTls))
         {
             await primary.SendAsync(command, cancellationToken);
         }
@@ -157,7 +157,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         [
             CreateCredentialsCommand(ValkeyNames.InternalUser, queries.Secrets.InternalPassword),
             CreateFenceCommand(record.IsFenced),
-            .. CreateLinkTransportCommands(write.Index, live.CanLinkOverTls(write.Index, write.Follows)),
+            .. CreateTlsReplicationCommands(write.Index, live.CanLinkOverTls(write.Index, write.Follows)),
             CreateRoleCommand(write.Index, write.Follows),
             RewriteConfigCommand,
         ];
@@ -171,7 +171,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         };
 
     /// <summary>A build without TLS lacks the setting.</summary>
-    private string[][] CreateLinkTransportCommands(int memberIndex, bool usesTls)
+    private string[][] CreateTlsReplicationCommands(int memberIndex, bool usesTls)
     {
         string[] command = ["CONFIG", "SET", "tls-replication", usesTls ? "yes" : "no"];
         return live.Slots[memberIndex].HasTls ? [command] : [];

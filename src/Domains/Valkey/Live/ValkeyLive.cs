@@ -180,13 +180,18 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
     public bool IsStalled(MemberLive member)
     {
-        if (HasPrimary && member.Server is { IsLoading: false, IsCopying: false } server && !IsHealthy(member))
+        if (!HasPrimary || member.Server is not { IsLoading: false, IsCopying: false } server || IsHealthy(member))
         {
-            var hasOwnFault = server.HasDiskError || member.Pod is { HasUnreadySidecar: true };
-            return member.Index == Primary.Index ? hasOwnFault || !IsPrimaryAlone : server.Follows == Primary.Index;
+            return false;
         }
 
-        return false;
+        if (member.Index != Primary.Index)
+        {
+            return server.Follows == Primary.Index;
+        }
+
+        var hasOwnFault = server.HasDiskError || member.Pod is { HasUnreadySidecar: true };
+        return hasOwnFault || !IsPrimaryAlone;
     }
 
     /// <summary>Returns true if the settings lower maxmemory or change which keys are evicted, and leave the primary nearly full.</summary>

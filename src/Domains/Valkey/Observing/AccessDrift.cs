@@ -63,8 +63,9 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
             yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);
         }
 
-        var hasEarlierDefault = user.Name == ValkeyUser.DefaultName && users.HasRules(user.Name, ServerUsers.BasicRules);
-        if (live.Record!.IsApplied && users.Names.Contains(user.Name) && !users.HasRules(user.Name, user.Rules) && !hasEarlierDefault)
+        var hasLegacyDefaultRules = user.Name == ValkeyUser.DefaultName && users.HasRules(user.Name, ServerUsers.BasicRules);
+        bool HasAcceptableRules() => users.HasRules(user.Name, user.Rules) || hasLegacyDefaultRules;
+        if (live.Record!.IsApplied && users.Names.Contains(user.Name) && !HasAcceptableRules())
         {
             yield return CreateUserFact(member, user.Name, "the manifest's permissions", "other permissions");
         }

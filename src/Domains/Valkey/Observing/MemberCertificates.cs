@@ -45,12 +45,15 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     {
         if (tls.MemberSecret is { } name)
         {
-            var source = await ReadValidatedUserSecretAsync(name, cancellationToken);
-            return CertificateSecret.CreateData(CertificateSecret.ReadKeyPair(source)!, AddPreviousIssuers(ReadTrustBundle(source)));
+            var userSecret = await ReadValidatedUserSecretAsync(name, cancellationToken);
+            return CertificateSecret.CreateData(
+                CertificateSecret.ReadKeyPair(userSecret)!,
+                AddPreviousIssuers(ReadTrustBundle(userSecret))
+            );
         }
 
-        var secret = FindValidAuthoritySecret() ?? throw new IOException($"Secret {names.Authority} does not exist");
-        var authority = CertificateSecret.ReadKeyPair(secret)!;
+        var authoritySecret = FindAndValidateAuthoritySecret() ?? throw new IOException($"Secret {names.Authority} does not exist");
+        var authority = CertificateSecret.ReadKeyPair(authoritySecret)!;
         var issuedKeyPair = CertificateAuthority.Issue(
             authority,
             new(names.ClientService, tls.ListCertificateNames(names)),
@@ -69,8 +72,8 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     /// <exception cref="IOException">The Secret is missing, or a member could not use it.</exception>
     public async Task<V1Secret> ReadValidatedUserSecretAsync(string name, CancellationToken cancellationToken)
     {
-        var source = await secrets.ReadRequiredSecretAsync(name, cancellationToken);
-        return ServerCertificateValidator.FindError(source, now) is { } error ? throw new IOException(error) : source;
+        var userSecret = await secrets.ReadRequiredSecretAsync(name, cancellationToken);
+        return ServerCertificateValidator.FindError(userSecret, now) is { } error ? throw new IOException(error) : userSecret;
     }
 
     public Blocker CreateBlocker(ValkeyTls tls, string error) =>
@@ -89,17 +92,19 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
 
     private bool NeedsRenewal(StoredCertificate? storedCertificate)
     {
-        if (FindValidAuthoritySecret() is not { } authority)
+        if (FindAndValidateAuthoritySecret() is not { } authority)
         {
             return false;
         }
 
-        return storedCertificate?.Issuer != LoadedAuthority.Load(authority, now).KeyId
+        var authorityKeyId = LoadedAuthority.Load(authority, now).KeyId;
+        return storedCertificate is null
+            || storedCertificate.Issuer != authorityKeyId
             || !storedCertificate.Trusted.Contains(storedCertificate.Issuer)
             || now >= CertificateAuthority.ComputeRenewalTime(storedCertificate.NotBefore, storedCertificate.NotAfter);
     }
 
-    private bool MountedSecretDiffersFrom(V1Secret source)
+    private bool MountedSecretDiffersFrom(V1Secret userSecret)
     {
         var mountedSecret = MountedSecret;
         if (mountedSecret is null || StoredCertificate.Read(mountedSecret) is null)
@@ -107,11 +112,17 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
             return true;
         }
 
-        return ReadCertificate(source) != ReadCertificate(mountedSecret)
-            || !ReadTrustBundle(mountedSecret).StartsWith(FormatBundle(ReadTrustBundle(source), additions: []), StringComparison.Ordinal);
+        if (ReadCertificate(userSecret) != ReadCertificate(mountedSecret))
+        {
+            return true;
+        }
+
+        var mountedBundle = ReadTrustBundle(mountedSecret);
+        var userBundle = FormatBundle(ReadTrustBundle(userSecret), additions: []);
+        return !mountedBundle.StartsWith(userBundle, StringComparison.Ordinal);
     }
 
-    private V1Secret? FindValidAuthoritySecret()
+    private V1Secret? FindAndValidateAuthoritySecret()
     {
         var secret = secrets.FindGeneratedSecret(names.Authority);
         return secret is not null && LoadedAuthority.Load(secret, now).Error is { } error ? throw new IOException(error) : secret;

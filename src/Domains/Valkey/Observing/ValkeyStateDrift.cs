@@ -66,10 +66,11 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         foreach (var (settingName, liveValue, gitValue) in comparisons.Where(comparison => comparison.Live != comparison.Git))
         {
             var path = $"{memberName}.{settingName}";
-            var awaitsRole = isRolePending && settingName is Role or ServerQueries.FenceSetting;
-            var fact = awaitsRole
-                ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
-                : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");
+            var isSetWithRole = settingName is Role or ServerQueries.FenceSetting;
+            var fact =
+                isRolePending && isSetWithRole
+                    ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
+                    : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");
             facts.Add(fact);
         }
 

@@ -24,10 +24,12 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         lock (_lock)
         {
             _lastUid = live.Record?.Uid ?? _lastUid;
-            _lastAheadPrimaryIndex = (live with { LastAhead = _lastAheadPrimaryIndex }).IsPrimaryAhead ? live.Primary.Index : null;
+            var isPrimaryAhead = (live with { LastAhead = _lastAheadPrimaryIndex }).IsPrimaryAhead;
+            _lastAheadPrimaryIndex = isPrimaryAhead ? live.Primary.Index : null;
             var lastPrimaryServer = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
             var cachedLive = live with { Slots = [.. live.Slots.Select(CacheOrRestoreResponse)] };
-            var primaryServer = TrackMemoryErrorsAndMarkIfFull(cachedLive.Primary.Server, lastPrimaryServer);
+            TrackMemoryErrors(cachedLive.Primary.Server, lastPrimaryServer);
+            var primaryServer = MarkFullAfterRecentMemoryError(cachedLive.Primary.Server);
             var timeUnchanged = _timer.Measure("settled", ComputeFingerprint(cachedLive), time);
             var timedLive = live with
             {
@@ -50,7 +52,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         return member with
         {
             IsOverdue = isOverdue && hasFreshResponse,
-            IsBrieflyUnresponsive = MeasureSilence(member) < cachedLive.Record?.Spec.FailoverDelay,
+            IsBrieflyUnresponsive = TrackTimeWithoutResponse(member) < cachedLive.Record?.Spec.FailoverDelay,
         };
     }
 
@@ -126,11 +128,8 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
     /// </summary>
     private MemberLive CacheOrRestoreResponse(MemberLive member)
     {
-        if (
-            MeasureSilence(member) < settlePeriod
-            && _lastResponses.TryGetValue(member.Index, out var lastResponse)
-            && lastResponse.Pod?.Uid == member.Pod!.Uid
-        )
+        var isBrieflySilent = TrackTimeWithoutResponse(member) < settlePeriod;
+        if (isBrieflySilent && _lastResponses.TryGetValue(member.Index, out var lastResponse) && lastResponse.Pod?.Uid == member.Pod?.Uid)
         {
             return member with { Server = lastResponse.Server };
         }
@@ -139,12 +138,14 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         return member;
     }
 
-    private TimeSpan? MeasureSilence(MemberLive member) =>
+    private TimeSpan? TrackTimeWithoutResponse(MemberLive member) =>
         _timer.Measure($"silence {member.Index}", member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null, time);
 
-    private ServerState? TrackMemoryErrorsAndMarkIfFull(ServerState? primary, ServerState? lastPrimary)
+    private void TrackMemoryErrors(ServerState? primary, ServerState? lastPrimary)
     {
-        if ((primary?.RunId, primary?.Follows, primary?.Settings) != (lastPrimary?.RunId, lastPrimary?.Follows, lastPrimary?.Settings))
+        var hasPrimaryChanged =
+            primary?.RunId != lastPrimary?.RunId || primary?.Follows != lastPrimary?.Follows || primary?.Settings != lastPrimary?.Settings;
+        if (hasPrimaryChanged)
         {
             _lastMemoryErrorAt = null;
         }
@@ -152,7 +153,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         {
             _lastMemoryErrorAt = time.GetTimestamp();
         }
+    }
 
+    private ServerState? MarkFullAfterRecentMemoryError(ServerState? primary)
+    {
         var hasRecentMemoryError = _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod;
         return primary is not null && hasRecentMemoryError ? primary with { IsFull = true } : primary;
     }

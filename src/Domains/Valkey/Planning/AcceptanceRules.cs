@@ -53,21 +53,20 @@ internal static class AcceptanceRules
 
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
         var affectsData = record.Spec.Settings != desired.Spec.Settings || record.ChangesPods(desired.Spec);
-        var objection =
-            DecideRefusal(context)
+        return DecideRefusal(context)
             ?? DecideDryRunBlock(context)
             ?? DecideRestoreCancellationBlock(context)
-            ?? DecideImportSourceChangeApproval(context);
-        if (objection is null && affectsData)
-        {
-            objection = DataChecks.DecideDataSafetyBlock(context, desired.Spec);
-        }
-
-        return objection ?? DecideReviewHold(context) ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
+            ?? DecideImportSourceChangeApproval(context)
+            ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, desired.Spec) : null)
+            ?? DecideReviewHold(context)
+            ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
     }
 
     /// <summary>Stores the facts on which the checks of a later manifest depend.</summary>
-    private static WriteRecord? DecideObservationUpdate(PlanningContext context)
+    private static WriteRecord? DecideObservationUpdate(PlanningContext context) =>
+        DecideHighestVersionUpdate(context) ?? DecideHeldMaxMemoryRelease(context);
+
+    private static WriteRecord? DecideHighestVersionUpdate(PlanningContext context)
     {
         var (live, record) = (context.Live, context.Record);
         bool IsRoutedPrimary(MemberLive member) => member.Index == live.Routed && member.Server is { IsPrimary: true };
@@ -80,10 +79,16 @@ internal static class AcceptanceRules
             return new(record with { HighestVersion = primaryVersion }, $"the primary runs {primaryVersion}");
         }
 
-        // The release waits for a restarting member, so that the settings are applied in the order of the plan.
-        var isRestarting = !live.Members.All(member => live.IsHealthy(member) || member.HasLastingFailure);
+        return null;
+    }
+
+    /// <summary>The release waits for a restarting member, so that the settings are applied in the order of the plan.</summary>
+    private static WriteRecord? DecideHeldMaxMemoryRelease(PlanningContext context)
+    {
+        var (live, record) = (context.Live, context.Record);
+        var haveRestartsEnded = live.Members.All(member => live.IsHealthy(member) || member.HasLastingFailure);
         var mayRaiseMaxMemory =
-            record.HeldMaxMemory is not null && !isRestarting && DataChecks.FindHeldMaxMemory(context, record.Spec) is null;
+            record.HeldMaxMemory is not null && haveRestartsEnded && DataChecks.FindHeldMaxMemory(context, record.Spec) is null;
         return mayRaiseMaxMemory ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
     }
 

@@ -68,25 +68,27 @@ internal static class BootstrapRules
             ? context.DecideApprovalBlock(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
             : null;
 
-    private static Decision<ValkeyStep> DecideIncompleteImportPromotion(PlanningContext context, Blocker cause, ServerState copy)
+    private static Decision<ValkeyStep> DecideIncompleteImportPromotion(PlanningContext context, Blocker cause, ServerState importingServer)
     {
-        var loss =
-            $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because the import cannot complete: {cause.Reason}. "
+        var lossDescription =
+            $"the copy has {Plural.Format(importingServer.Keys, "key")} and may lack writes, "
+            + $"because the import cannot complete: {cause.Reason}. "
             + "If possible, fix that instead. If the source has stopped, do not start it without its data, because that can erase the copy";
-        return context.DecideApprovalBlock(new("end import", $"{copy.RunId} {copy.History}", loss))
-            ?? DecidePromotionIfDataFits(context, copy);
+        return context.DecideApprovalBlock(new("end import", $"{importingServer.RunId} {importingServer.History}", lossDescription))
+            ?? DecidePromotionIfDataFits(context, importingServer);
     }
 
-    private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource importSource, ServerState copy)
+    private static Blocked? DecideImportOverwriteBlock(PlanningContext context, ImportSource importSource, ServerState importingServer)
     {
-        var hasUnlinkedData = copy is { Keys: > 0, Follows: not ServerState.ImportedServer };
-        var mayHaveOnlyCopy = copy.IsPrimary || context.Live.Source.State is { Keys: 0 };
-        if (!hasUnlinkedData || !mayHaveOnlyCopy)
+        var hasUnlinkedData = importingServer is { Keys: > 0, Follows: not ServerState.ImportedServer };
+        var mayHaveOnlyCopy = importingServer.IsPrimary || context.Live.Source.State is { Keys: 0 };
+        var mayEraseOnlyCopy = hasUnlinkedData && mayHaveOnlyCopy;
+        if (!mayEraseOnlyCopy)
         {
             return null;
         }
 
-        var (cause, fix) = copy.IsPrimary
+        var (cause, fix) = importingServer.IsPrimary
             ? ("the member was promoted outside Git", "delete its pod and its PVC")
             : ("the source has no keys", "restore the source's data");
         return new Blocked(
@@ -96,7 +98,7 @@ internal static class BootstrapRules
         );
     }
 
-    private static Decision<ValkeyStep> DecideImport(PlanningContext context, ImportSource importSource, ServerState copy)
+    private static Decision<ValkeyStep> DecideImport(PlanningContext context, ImportSource importSource, ServerState importingServer)
     {
         if (context.Live.Source.Error is { } error)
         {
@@ -122,18 +124,22 @@ internal static class BootstrapRules
             );
         }
 
-        return copy switch
+        return importingServer switch
         {
             { Follows: not ServerState.ImportedServer } => DecideImportStart(context, importSource, sourceServer),
-            { IsLinked: false } => DecideWaitForFirstCopy(context, importSource, copy),
-            _ => DecideImportCutover(context, importSource, sourceServer, copy),
+            { IsLinked: false } => DecideWaitForFirstCopy(context, importSource, importingServer),
+            _ => DecideImportCutover(context, importSource, sourceServer, importingServer),
         };
     }
 
-    private static Decision<ValkeyStep> DecideWaitForFirstCopy(PlanningContext context, ImportSource importSource, ServerState copy)
+    private static Decision<ValkeyStep> DecideWaitForFirstCopy(
+        PlanningContext context,
+        ImportSource importSource,
+        ServerState importingServer
+    )
     {
         var logLocation = $"the log of pod {context.Live.Names.GetPod(index: 0)}";
-        if (context.Live.Primary.IsOverdue && !copy.IsCopying)
+        if (context.Live.Primary.IsOverdue && !importingServer.IsCopying)
         {
             return new Blocked(
                 ValkeyBlockers.Importing,
@@ -149,12 +155,12 @@ internal static class BootstrapRules
         PlanningContext context,
         ImportSource importSource,
         ServerState sourceServer,
-        ServerState copy
+        ServerState importingServer
     )
     {
         if (context.AcceptedSpec.Import is not null)
         {
-            return DecidePromotionPrerequisites(context, copy)
+            return DecidePromotionPrerequisites(context, importingServer)
                 ?? new Blocked(
                     ValkeyBlockers.Importing,
                     $"the cluster replicates {importSource} and does not serve yet",
@@ -162,7 +168,7 @@ internal static class BootstrapRules
                 );
         }
 
-        var hasCaughtUp = copy.History == sourceServer.History && copy.Offset >= sourceServer.Offset;
+        var hasCaughtUp = importingServer.History == sourceServer.History && importingServer.Offset >= sourceServer.Offset;
         if (!hasCaughtUp)
         {
             return new Progress(WaitKind.CatchUp, $"the last writes from {importSource}");
@@ -173,8 +179,8 @@ internal static class BootstrapRules
             Before: "",
             $"{importSource} has no keys, so it may have lost its data in a restart"
         );
-        var missingApproval = copy.Keys == 0 ? context.DecideApprovalBlock(emptyStart) : null;
-        return missingApproval ?? DecidePromotionIfDataFits(context, copy);
+        var approvalBlock = importingServer.Keys == 0 ? context.DecideApprovalBlock(emptyStart) : null;
+        return approvalBlock ?? DecidePromotionIfDataFits(context, importingServer);
     }
 
     private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource importSource, ServerState sourceServer)
@@ -211,10 +217,10 @@ internal static class BootstrapRules
             "the copy may differ from its source, because it could not run some commands. See the log of its pod";
         if (
             server.HasSkippedCommands
-            && context.DecideApprovalBlock(new("skipped commands", server.RunId, DivergenceWarning)) is { } approval
+            && context.DecideApprovalBlock(new("skipped commands", server.RunId, DivergenceWarning)) is { } approvalBlock
         )
         {
-            return approval;
+            return approvalBlock;
         }
 
         if (context.AcceptedSpec.Settings.ListChangesFrom(server.Settings!).Any())
@@ -223,9 +229,9 @@ internal static class BootstrapRules
         }
 
         var maxMemory = context.AcceptedSpec.Settings.GetMaxMemory();
-        var effect = DataChecks.DescribeFullMemoryBehavior(context.AcceptedSpec.Settings);
-        var loss = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {effect}";
+        var fullMemoryBehavior = DataChecks.DescribeFullMemoryBehavior(context.AcceptedSpec.Settings);
+        var lossDescription = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {fullMemoryBehavior}";
         var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.AcceptedSpec.Settings);
-        return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", loss)) : null;
+        return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", lossDescription)) : null;
     }
 }

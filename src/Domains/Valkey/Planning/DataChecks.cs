@@ -112,8 +112,13 @@ internal static class DataChecks
         var currentMaxMemory = context.Record.Settings.GetMaxMemory();
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
-        var mayRaise = context.IsBootstrapping || (!awaitsStart && AllMembersHaveEnoughMemory(context, spec));
-        return mayRaise || spec.Settings.GetMaxMemory() <= currentMaxMemory ? null : $"{currentMaxMemory}";
+        bool MembersCanHoldMore() => !awaitsStart && AllMembersHaveEnoughMemory(context, spec);
+        if (context.IsBootstrapping || MembersCanHoldMore())
+        {
+            return null;
+        }
+
+        return spec.Settings.GetMaxMemory() > currentMaxMemory ? $"{currentMaxMemory}" : null;
     }
 
     /// <summary>A missing pod returns with the template of its StatefulSet, whose limit the spec or another pod may show.</summary>
@@ -134,14 +139,17 @@ internal static class DataChecks
 
     private static Decision<ValkeyStep>? DecideEvictionApproval(PlanningContext context, ValkeySpec spec)
     {
-        var nextRecord = context.Record;
-        if (spec != context.AcceptedSpec)
-        {
-            nextRecord = nextRecord with { Spec = spec, HeldMaxMemory = FindHeldMaxMemory(context, spec) };
-        }
+        var nextRecord =
+            spec == context.AcceptedSpec
+                ? context.Record
+                : context.Record with
+                {
+                    Spec = spec,
+                    HeldMaxMemory = FindHeldMaxMemory(context, spec),
+                };
 
         var isDataKnown = FailoverRules.HasUndisputedPrimary(context);
-        var mayEvict = isDataKnown ? context.Live.WouldLackMemory(nextRecord.Settings) : MayHoldLessData(context, nextRecord);
+        var mayEvict = isDataKnown ? context.Live.WouldLackMemory(nextRecord.Settings) : LowersMemoryOrChangesEviction(context, nextRecord);
         if (!mayEvict)
         {
             return null;
@@ -154,16 +162,16 @@ internal static class DataChecks
         var action =
             $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} "
             + $"{spec.Settings.RankEvictionPolicy()}";
-        var missingApproval = context.DecideApprovalBlock(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
+        var approvalBlock = context.DecideApprovalBlock(new(action, approvalScope, DescribeEvictionLoss(nextRecord, isDataKnown)));
 
         // The approval to lose all keys in the restart covers their eviction too.
         var restartsEmpty =
             nextRecord is { Size: 1, Spec: { Size: 1, Storage: MemberStorage.Ephemeral } }
             && context.Live.Primary.Pod is { } pod
             && pod.Hash != nextRecord.ComputeTemplateHash();
-        return missingApproval is not null && restartsEmpty
+        return approvalBlock is not null && restartsEmpty
             ? PodStartChecks.DecideDataLossApproval(context, context.Live.Primary)
-            : missingApproval;
+            : approvalBlock;
     }
 
     private static string DescribeEvictionLoss(ValkeyRecord nextRecord, bool isDataKnown)
@@ -201,7 +209,7 @@ internal static class DataChecks
     private static bool ExceedsMemoryLimit(MemberLive member, Quantity limit, long maxDataBytes = long.MaxValue) =>
         member.Server is { } server && Math.Min(server.UsedMemory, maxDataBytes) * GetHeadroomFactor(member, limit) >= (double)limit.Units;
 
-    private static bool MayHoldLessData(PlanningContext context, ValkeyRecord nextRecord)
+    private static bool LowersMemoryOrChangesEviction(PlanningContext context, ValkeyRecord nextRecord)
     {
         var (oldSettings, newSettings) = (context.Record.Settings, nextRecord.Settings);
         if (newSettings.GetMaxMemory() < oldSettings.GetMaxMemory() || newSettings.RankEvictionPolicy() != oldSettings.RankEvictionPolicy())

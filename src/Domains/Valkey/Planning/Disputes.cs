@@ -33,7 +33,7 @@ internal static class Disputes
         var isRouteExplainedByPromotion =
             live.Record?.Operation is Operation.Promotion promotion
             && promotion.Routed == live.Routed
-            && !MayOldPrimaryHaveServedSince(live, promotion);
+            && !MayOldPrimaryHaveServedDuringPromotion(live, promotion);
         if (isRouteExplainedByPromotion)
         {
             return null;
@@ -62,7 +62,7 @@ internal static class Disputes
         live.IsSynchronized(member) || member.Server is { IsLoading: false, IsPrimary: false, Keys: 0, Offset: null };
 
     /// <summary>The previous primary can return during an interrupted promotion. Only a fence without a replica stops it.</summary>
-    private static bool MayOldPrimaryHaveServedSince(ValkeyLive live, Operation.Promotion promotion)
+    private static bool MayOldPrimaryHaveServedDuringPromotion(ValkeyLive live, Operation.Promotion promotion)
     {
         if (promotion.Routed is not { } oldPrimaryIndex)
         {

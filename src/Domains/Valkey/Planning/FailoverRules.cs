@@ -33,7 +33,7 @@ internal static class FailoverRules
         }
 
         var actingPrimary = manualPrimary ?? live.Primary;
-        return hasOrphanedProcess || HasPrimaryFailed(context, actingPrimary)
+        return hasOrphanedProcess || IsReadyToChooseSuccessor(context, actingPrimary)
             ? DecideSuccessor(context, manualPrimary, hasOrphanedProcess)
             : context.DecideWaitForMember(actingPrimary);
     }
@@ -49,9 +49,8 @@ internal static class FailoverRules
         var bestMember = rankedMembers[0];
         var candidates = rankedMembers.FindAll(member => member.IsUnfitForPromotion == bestMember.IsUnfitForPromotion);
         var approvalReason = DescribeRivalPrimary(context, manualPrimary, hasOrphanedProcess) ?? FindApprovalReason(context, bestMember);
-        var successor = candidates.Find(member =>
-            approvalReason is null || DecidePromotionApproval(context, member, approvalReason) is null
-        );
+        bool MayPromote(MemberLive member) => approvalReason is null || DecidePromotionApproval(context, member, approvalReason) is null;
+        var successor = candidates.Find(MayPromote);
         if (successor is null)
         {
             var exclusionNotes = rankedMembers
@@ -65,8 +64,8 @@ internal static class FailoverRules
         var detachment = new DetachReplicas(successor.Index);
         var hasLiveLinks = hasOrphanedProcess || successor.Server is { IsPrimary: true } or { HasContact: true };
         var mustKeepLinks = approvalReason is not null && hasLiveLinks;
-        var shouldDetachFirst = !mustKeepLinks && !detachment.ListWrites(context.Live).IsEmpty;
-        return shouldDetachFirst ? new Act(detachment) : new Act(new FailOver(successor.Index));
+        var canFailOverNow = mustKeepLinks || detachment.ListWrites(context.Live).IsEmpty;
+        return canFailOverNow ? new Act(new FailOver(successor.Index)) : new Act(detachment);
     }
 
     private static string? DescribeRivalPrimary(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
@@ -87,7 +86,7 @@ internal static class FailoverRules
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
     public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsBootstrapping && Decide(context) is null;
 
-    private static bool HasPrimaryFailed(PlanningContext context, MemberLive primary)
+    private static bool IsReadyToChooseSuccessor(PlanningContext context, MemberLive primary)
     {
         if (primary.Server is { } primaryServer)
         {
@@ -252,14 +251,14 @@ internal static class FailoverRules
         }
 
         var areAllEmpty = membersWithUnknownData.Count == 0;
-        var loss = areAllEmpty
+        var lossDescription = areAllEmpty
             ? "all members have lost their data, so the cluster would start empty"
             : $"starting empty discards any data on {string.Join(" and ", membersWithUnknownData.Select(context.GetName))}, "
                 + "which may be the only copy. To keep that data, repair the pods that do not respond instead";
         var runIds = string.Join(',', members.Select(member => member.Server?.RunId));
-        var missingApproval =
-            isEphemeral && areAllEmpty ? null : context.DecideApprovalBlock(CreateEffect(context, "start empty", runIds, loss));
-        return missingApproval ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
+        var approvalBlock =
+            isEphemeral && areAllEmpty ? null : context.DecideApprovalBlock(CreateEffect(context, "start empty", runIds, lossDescription));
+        return approvalBlock ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
     }
 
     /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>
@@ -269,18 +268,19 @@ internal static class FailoverRules
         var finalOffset = server.IsPrimary || server.HasContact ? null : server.Offset;
         static string? IdentifyProcess(ServerState? replica) =>
             replica is { IsLoading: false } ? $"{replica.RunId} {replica.History}" : null;
-        var processes = string.Join(',', context.Live.Replicas.Select(member => IdentifyProcess(member.Server)));
-        var loss = $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {approvalReason}";
+        var replicaProcessIds = string.Join(',', context.Live.Replicas.Select(member => IdentifyProcess(member.Server)));
+        var lossDescription =
+            $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {approvalReason}";
         if (context.Record.IsFenced && context.Live.Members.Count(member => member.Server is not null) == 1)
         {
-            loss += ". Until another member returns, writes also need size: 1";
+            lossDescription += ". Until another member returns, writes also need size: 1";
         }
 
         return context.DecideApprovalBlock(
-            CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {finalOffset} {processes}", loss)
+            CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {finalOffset} {replicaProcessIds}", lossDescription)
         );
     }
 
-    private static DataEffect CreateEffect(PlanningContext context, string action, string approvedState, string loss) =>
-        new(action, $"{context.Record.EndedWaits} {approvedState}", loss);
+    private static DataEffect CreateEffect(PlanningContext context, string action, string approvedState, string lossDescription) =>
+        new(action, $"{context.Record.EndedWaits} {approvedState}", lossDescription);
 }

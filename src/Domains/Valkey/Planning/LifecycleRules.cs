@@ -26,14 +26,15 @@ internal static class LifecycleRules
         }
 
         // A plan omits this step, because it does not change the cluster.
-        if (context is not { Live.Record: { } record, ComputePlan: not null })
+        var isWithinPlan = context.ComputePlan is null;
+        if (isWithinPlan || context.Live.Record is not { } record)
         {
             return null;
         }
 
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var isSuspended = context.Desired.Manifest.IsSuspended;
-        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletionOf(record);
+        var hasDeletionStarted = IsPrimaryStatefulSetGoneOrTerminating(context.Live) && context.Desired.RequestsDeletionOf(record);
         var staysDeleted = record.IsDeleted && isSuspended;
         var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
         return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
@@ -105,11 +106,8 @@ internal static class LifecycleRules
 
         // A cluster whose deletion Kubernetes rejects keeps serving.
         var live = context.Live;
-        if (
-            live.FailedStep == nameof(DeleteObject)
-            && !IsPrimaryStatefulSetDeleted(live)
-            && ValkeyPlanner.DecideRepair(context) is Act repair
-        )
+        var isDeletionRejected = live.FailedStep == nameof(DeleteObject) && !IsPrimaryStatefulSetGoneOrTerminating(live);
+        if (isDeletionRejected && ValkeyPlanner.DecideRepair(context) is Act repair)
         {
             return repair;
         }
@@ -163,8 +161,8 @@ internal static class LifecycleRules
         }
 
         var mayReplaceLostData = desired.Spec is { Import: null, Storage: MemberStorage.Persistent };
-        var missingApproval = mayReplaceLostData ? DecideLostClusterApproval(context) : null;
-        return missingApproval ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
+        var approvalBlock = mayReplaceLostData ? DecideLostClusterApproval(context) : null;
+        return approvalBlock ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }
 
     public static Decision<ValkeyStep>? DecideRolloutCompletion(PlanningContext context)
@@ -244,7 +242,7 @@ internal static class LifecycleRules
             : null;
     }
 
-    private static bool IsPrimaryStatefulSetDeleted(ValkeyLive live)
+    private static bool IsPrimaryStatefulSetGoneOrTerminating(ValkeyLive live)
     {
         var statefulSet = ObjectId.ForMember(live.Primary.Index);
         return !live.Objects.ContainsKey(statefulSet) || live.Terminating.Contains(statefulSet);

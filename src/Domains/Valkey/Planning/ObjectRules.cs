@@ -37,9 +37,13 @@ internal static class ObjectRules
     public static bool MayRunBeforeRepairs(PlanningContext context, Decision<ValkeyStep>? decision)
     {
         var live = context.Live;
-        return decision is Act(var step)
-            && step.FindTarget(live) is { } target
-            && (live.Routed is null || target == Settings.GetTarget(live.Names) || !live.RejectedTargets.Contains(target));
+        if (decision is not Act(var step) || step.FindTarget(live) is not { } target)
+        {
+            return false;
+        }
+
+        var isNeededForRepairs = live.Routed is null || target == Settings.GetTarget(live.Names);
+        return isNeededForRepairs || !live.RejectedTargets.Contains(target);
     }
 
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
@@ -49,12 +53,15 @@ internal static class ObjectRules
         foreach (var member in live.Slots.Skip(context.Record.Size))
         {
             var id = ObjectId.ForMember(member.Index);
-            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id) && !IsJoiningWithCurrentTemplate(context, member))
+            if (live.Objects.ContainsKey(id))
             {
-                return new Act(new DeleteObject(id, EndsService: false));
+                var needsDeletion = !live.Terminating.Contains(id) && !IsJoiningWithCurrentTemplate(context, member);
+                if (needsDeletion)
+                {
+                    return new Act(new DeleteObject(id, EndsService: false));
+                }
             }
-
-            if (!live.Objects.ContainsKey(id) && member is { Pod: null, Claim: { IsTerminating: false, IsForeign: false } })
+            else if (member is { Pod: null, Claim: { IsTerminating: false, IsForeign: false } })
             {
                 return new Act(new DeleteClaim(member.Index, LosesData: false));
             }
@@ -154,7 +161,8 @@ internal static class ObjectRules
             return new Blocked(error);
         }
 
-        if (target != Settings.GetTarget(live.Names) || !live.Objects.ContainsKey(Settings))
+        var overwritesSettings = target == Settings.GetTarget(live.Names) && live.Objects.ContainsKey(Settings);
+        if (!overwritesSettings)
         {
             return null;
         }
@@ -180,24 +188,23 @@ internal static class ObjectRules
         }
 
         return id.Type == ObjectType.StatefulSet
-            ? !MustKeepTemplateUntilRestart(context, context.Live.Slots[id.Index], liveHash)
+            ? MayUpdateTemplateNow(context, context.Live.Slots[id.Index], liveHash)
             : !IsServiceRoutedToOtherMember(context, id.GetTarget(context.Live.Names));
     }
 
-    private static bool MustKeepTemplateUntilRestart(PlanningContext context, MemberLive member, string templateHash)
+    private static bool MayUpdateTemplateNow(PlanningContext context, MemberLive member, string templateHash)
     {
         if (member.Pod is not { } pod)
         {
             var isBeingRemoved = context.Live.HasPrimary && context.IsLeaving(member);
-            var mayRepairMissingPod = member.IsOverdue && !context.HasTemplateFailed && !isBeingRemoved;
-            return !mayRepairMissingPod;
+            return member.IsOverdue && !context.HasTemplateFailed && !isBeingRemoved;
         }
 
         // No later pod may depend on the backup's PVC, which the user may delete.
         var endsRestore = !context.IsBootstrapping && pod.MountsBackup && pod.Hash == templateHash;
 
         // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
-        return !endsRestore && context.HasOutdatedPod(member);
+        return endsRestore || !context.HasOutdatedPod(member);
     }
 
     /// <summary>

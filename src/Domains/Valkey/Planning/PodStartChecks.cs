@@ -15,18 +15,12 @@ internal static class PodStartChecks
             return context.DecideWaitForMember(failedMember);
         }
 
-        var objection = DecideOnlyCopyProtection(context, member) ?? DecidePodRejectionBlock(context);
-        if (objection is null && context.Live.MayBePrimary(member))
-        {
-            objection = DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec);
-        }
-
-        if (objection is null && member == context.Live.Primary)
-        {
-            objection = DecidePendingAcceptance(context);
-        }
-
-        return objection ?? DataChecks.DecideMemoryFitBeforeRestart(context, member) ?? new Act(new RestartMember(member.Index));
+        return DecideOnlyCopyProtection(context, member)
+            ?? DecidePodRejectionBlock(context)
+            ?? (context.Live.MayBePrimary(member) ? DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec) : null)
+            ?? (member == context.Live.Primary ? DecidePendingAcceptance(context) : null)
+            ?? DataChecks.DecideMemoryFitBeforeRestart(context, member)
+            ?? new Act(new RestartMember(member.Index));
     }
 
     /// <summary>A policy or a Secret can change while a step waits. The check of a refused manifest must not stop repairs.</summary>

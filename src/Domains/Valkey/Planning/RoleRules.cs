@@ -108,11 +108,20 @@ internal static class RoleRules
     }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
-    private static bool NeedsFence(PlanningContext context) =>
-        context.Record switch
+    private static bool NeedsFence(PlanningContext context)
+    {
+        const int MinFencedSize = 3;
+        if (context.Record.Size < MinFencedSize)
         {
-            { Size: < 3 } => false,
-            { IsFenced: true } => context.AcceptedSpec.Size >= 3 || !context.Live.IsPrimaryAlone,
-            _ => context.Live.Members.All(context.Live.IsHealthy),
-        };
+            return false;
+        }
+
+        if (context.Record.IsFenced)
+        {
+            var mayLiftFenceEarly = context.AcceptedSpec.Size < MinFencedSize && context.Live.IsPrimaryAlone;
+            return !mayLiftFenceEarly;
+        }
+
+        return context.Live.Members.All(context.Live.IsHealthy);
+    }
 }

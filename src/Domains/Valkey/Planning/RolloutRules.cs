@@ -78,7 +78,12 @@ internal static class RolloutRules
             return hasStopped;
         }
 
-        return live.HasPrimary ? member.IsDown && !context.IsLeaving(member) : member.IsDown && hasStopped;
+        if (live.HasPrimary)
+        {
+            return member.IsDown && !context.IsLeaving(member);
+        }
+
+        return member.IsDown && hasStopped;
     }
 
     public static Decision<ValkeyStep>? DecideSettingsUpdate(PlanningContext context)
@@ -149,8 +154,9 @@ internal static class RolloutRules
             return null;
         }
 
-        var isMemberOrUnresponsive = failedMember.Index < context.Record.Size || failedMember.Server is null;
-        var mustStay = isMemberOrUnresponsive && context.IsLeaving(failedMember) && ListStayingMembers(context).Any(context.HasOutdatedPod);
+        var hasJoined = failedMember.Index < context.Record.Size;
+        var provesTemplateFailure = hasJoined || failedMember.Server is null;
+        var mustStay = provesTemplateFailure && context.IsLeaving(failedMember) && ListStayingMembers(context).Any(context.HasOutdatedPod);
         return mustStay ? context.DecideWaitForMember(failedMember) : null;
     }
 
@@ -177,8 +183,10 @@ internal static class RolloutRules
         if (lastMember != context.Live.Primary)
         {
             // A missed query must not skip the detachment.
-            var wait = lastMember is { Server: null, Pod.IsRunning: true } ? DecideWaitUntilStable(context, []) : null;
-            return wait ?? new Act(new RemoveReplica(lastMember.Index));
+            var isUnresponsive = lastMember is { Server: null, Pod.IsRunning: true };
+            return isUnresponsive && DecideWaitUntilSettled(context) is { } waitUntilSettled
+                ? waitUntilSettled
+                : new Act(new RemoveReplica(lastMember.Index));
         }
 
         // The disruption budget allows no restart until a failed member has left.
@@ -193,10 +201,9 @@ internal static class RolloutRules
             return null;
         }
 
-        if (
-            ObjectRules.IsJoiningWithCurrentTemplate(context, joiningMember)
-            && joiningMember is { Server: not null, Pod.IsTerminating: false }
-        )
+        var hasCurrentStatefulSet = ObjectRules.IsJoiningWithCurrentTemplate(context, joiningMember);
+        var hasStarted = hasCurrentStatefulSet && joiningMember is { Server: not null, Pod.IsTerminating: false };
+        if (hasStarted)
         {
             return new Act(
                 new WriteRecord(context.Record with { Size = joiningMember.Index + 1 }, $"{context.GetName(joiningMember)} has started")
@@ -209,7 +216,7 @@ internal static class RolloutRules
             return context.Live.Members.Any(member => member.HasLastingFailure) ? null : waitForMember;
         }
 
-        if (!ObjectRules.IsJoiningWithCurrentTemplate(context, joiningMember))
+        if (!hasCurrentStatefulSet)
         {
             return ObjectRules.DecideWaitForRemoval(context, [joiningMember])
                 ?? PodStartChecks.DecidePodRejectionBlock(context)
@@ -295,15 +302,15 @@ internal static class RolloutRules
 
     private static Decision<ValkeyStep> DecideHandover(PlanningContext context, MemberLive successor)
     {
-        var loss =
+        var lossDescription =
             $"{context.GetName(successor)} could not run some commands, so a handover may lose writes. "
             + "To copy the data again instead, delete its pod while the primary serves";
         if (
             successor.Server!.HasSkippedCommands
-            && context.DecideApprovalBlock(new("skipped commands", successor.Server.RunId, loss)) is { } approval
+            && context.DecideApprovalBlock(new("skipped commands", successor.Server.RunId, lossDescription)) is { } approvalBlock
         )
         {
-            return approval;
+            return approvalBlock;
         }
 
         return context.Live.HandoverError is { } error
@@ -317,15 +324,18 @@ internal static class RolloutRules
     }
 
     private static Decision<ValkeyStep>? DecideWaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
-        context.DecideWaitUntilHealthy(members)
-        ?? (context.Live.IsSettled ? null : new Progress(WaitKind.Stability, "the cluster to stabilize"));
+        context.DecideWaitUntilHealthy(members) ?? DecideWaitUntilSettled(context);
+
+    private static Progress? DecideWaitUntilSettled(PlanningContext context) =>
+        context.Live.IsSettled ? null : new Progress(WaitKind.Stability, "the cluster to stabilize");
 
     /// <summary>Lists the members that a restart waits for. If clients cannot connect, the fix does not wait for failed members.</summary>
-    private static IEnumerable<MemberLive> ListMembersNeededForRestart(PlanningContext context) =>
-        ListStayingMembers(context)
-            .Except([context.Live.Primary])
-            .Append(context.Live.Primary)
-            .Where(member => !(member.IsOutOfService && context.Live.Primary.IsOutOfService));
+    private static IEnumerable<MemberLive> ListMembersNeededForRestart(PlanningContext context)
+    {
+        var primary = context.Live.Primary;
+        var membersWithPrimaryLast = ListStayingMembers(context).Except([primary]).Append(primary);
+        return primary.IsOutOfService ? membersWithPrimaryLast.Where(member => !member.IsOutOfService) : membersWithPrimaryLast;
+    }
 
     private static IEnumerable<MemberLive> ListStayingMembers(PlanningContext context) =>
         context.Live.Members.Take(context.AcceptedSpec.Size);

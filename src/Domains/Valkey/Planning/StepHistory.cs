@@ -34,29 +34,38 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     {
         string GetRunId(int memberIndex) => live.Slots[memberIndex].Server!.RunId;
         var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
-        return (step, failure) switch
+        var hasAttemptedWrite = failure is null or { Write: not null };
+        if (step is RewriteFiles rewrite && hasAttemptedWrite)
         {
-            (RewriteFiles(var index), null or { Write: not null }) => history with
+            long? startedAt = failure is null ? time.GetTimestamp() : null;
+            return history with { RewriteStartByRunId = history.RewriteStartByRunId.SetItem(GetRunId(rewrite.Index), startedAt) };
+        }
+
+        if (failure is { Write: Write.HandOver handover })
+        {
+            return history with { FailedHandovers = history.FailedHandovers.Add((handover.Target, failure.Reason, time.GetTimestamp())) };
+        }
+
+        if (failure is { IsRejected: true, Write: Write.ToServer rejectedWrite })
+        {
+            return history with
             {
-                RewriteStartByRunId = history.RewriteStartByRunId.SetItem(GetRunId(index), failure is null ? time.GetTimestamp() : null),
-            },
-            (_, { Write: Write.HandOver { Target: var target } }) => history with
-            {
-                FailedHandovers = history.FailedHandovers.Add((target, failure.Reason, time.GetTimestamp())),
-            },
-            (_, { IsRejected: true, Write: Write.ToServer(var index) }) => history with
-            {
-                RejectionTimeByRunId = history.RejectionTimeByRunId.SetItem(GetRunId(index), time.GetTimestamp()),
-            },
-            _ when step.FindTarget(live) is { } target => history with
+                RejectionTimeByRunId = history.RejectionTimeByRunId.SetItem(GetRunId(rejectedWrite.Index), time.GetTimestamp()),
+            };
+        }
+
+        if (step.FindTarget(live) is { } target)
+        {
+            return history with
             {
                 RejectionTimeByTarget = failure is null
                     ? history.RejectionTimeByTarget.Remove(target)
                     : history.RejectionTimeByTarget.SetItem(target, time.GetTimestamp()),
-            },
-            (SwitchOver or FailOver, null) => history with { FailedHandovers = [] },
-            _ => history,
-        };
+            };
+        }
+
+        var hasMovedPrimary = failure is null && step is SwitchOver or FailOver;
+        return hasMovedPrimary ? history with { FailedHandovers = [] } : history;
     }
 
     public ValkeyLive ApplyTo(ValkeyLive live, TimeProvider time)

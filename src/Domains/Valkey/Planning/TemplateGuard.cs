@@ -13,9 +13,14 @@ internal static class TemplateGuard
     {
         var live = context.Live;
         var updatedMembers = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
-        var hasWorked = updatedMembers.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member));
-        var failedMember = hasWorked ? null : updatedMembers.Find(member => !context.NeedsRestart(member));
-        return failedMember is null || HasEarlierApproval(context) ? null : failedMember;
+        var hasTemplateWorked = updatedMembers.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member));
+        if (hasTemplateWorked)
+        {
+            return null;
+        }
+
+        var failedMember = updatedMembers.Find(member => !context.NeedsRestart(member));
+        return failedMember is null || HasLegacyRolloutApproval(context) ? null : failedMember;
     }
 
     public static Decision<ValkeyStep>? AddStoppedRolloutAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
@@ -42,7 +47,13 @@ internal static class TemplateGuard
             return false;
         }
 
-        return member == live.Primary ? !member.HasLastingFailure : live is { HasPrimary: false, Primary.Pod: not { IsReady: true } };
+        if (member == live.Primary)
+        {
+            return !member.HasLastingFailure;
+        }
+
+        var isPrimaryUnavailable = live is { HasPrimary: false, Primary.Pod: not { IsReady: true } };
+        return isPrimaryUnavailable;
     }
 
     private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
@@ -54,9 +65,10 @@ internal static class TemplateGuard
     }
 
     /// <summary>Earlier releases offered this approval, and a committed one remains valid.</summary>
-    private static bool HasEarlierApproval(PlanningContext context) =>
-        context.DecideApprovalBlock(
-            new("spread template", $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}", Loss: "")
-        )
-            is null;
+    private static bool HasLegacyRolloutApproval(PlanningContext context)
+    {
+        var approvalScope = $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}";
+        var approvalBlock = context.DecideApprovalBlock(new("spread template", approvalScope, Loss: ""));
+        return approvalBlock is null;
+    }
 }

@@ -16,12 +16,12 @@ internal static class ValkeyForecast
         var existingSpec = isCreated ? null : start.Record?.Spec;
         var baselineSpec = existingSpec ?? desired.Spec with { Restore = null, Import = null };
         var changes = SpecChanges.List(baselineSpec, desired.Spec).Select(change => $"{change.Name} {change.Before} -> {change.After}");
-        var steps = forecast.Actions;
+        var actions = forecast.Actions;
         var summary = new PlanSummary(
-            Add: steps.Count(step => step is AddReplica) + (isCreated ? 1 : 0),
-            Remove: steps.Count(step => step is RemoveReplica or DeleteObject { EndsService: true }),
+            Add: actions.Count(step => step is AddReplica) + (isCreated ? 1 : 0),
+            Remove: actions.Count(step => step is RemoveReplica or DeleteObject { EndsService: true }),
             Replace: 0,
-            Restart: steps.Count(step => step is RestartMember)
+            Restart: actions.Count(step => step is RestartMember)
         );
         ImmutableArray<string> assumptions = [.. ListAssumptions(start, forecast, summary)];
 
@@ -40,7 +40,7 @@ internal static class ValkeyForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
-            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, steps)],
+            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, actions)],
         };
     }
 

@@ -154,10 +154,7 @@ internal static class ValkeyModel
 
     private static MemberLive PredictMemberWithPod(ValkeyLive live, MemberLive member, PodLive pod)
     {
-        if (
-            member.Server is { Follows: >= 0 and { } upstreamIndex } follower
-            && live.Slots[upstreamIndex].Pod is null or { IsTerminating: true, IsStranded: false }
-        )
+        if (member.Server is { } follower && FollowsStoppingMember(live, follower))
         {
             return member with { Server = follower with { IsLinked = false } };
         }
@@ -196,6 +193,9 @@ internal static class ValkeyModel
         };
     }
 
+    private static bool FollowsStoppingMember(ValkeyLive live, ServerState server) =>
+        server.Follows is >= 0 and { } upstreamIndex && live.Slots[upstreamIndex].Pod is null or { IsTerminating: true, IsStranded: false };
+
     private static bool IsStranded(ValkeyLive live, ObjectId id) =>
         id.Type == ObjectType.StatefulSet && live.Slots[id.Index].Pod is { IsStranded: true };
 
@@ -214,16 +214,7 @@ internal static class ValkeyModel
         var hasStoredRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
         int? storedUpstreamIndex = member.Index == record.Primary ? null : record.Primary;
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
-        var (version, memoryLimit, tls) = (record.Spec.Version, record.Spec.FormatMemoryLimit(), record.Spec.TlsMode);
-        if (templateHash != record.ComputeTemplateHash())
-        {
-            var memberWithSameTemplate = live.Slots.FirstOrDefault(slot => slot.Pod?.Hash == templateHash);
-            (version, memoryLimit) = (
-                memberWithSameTemplate?.Server?.Version ?? record.HighestVersion ?? version,
-                memberWithSameTemplate?.Pod?.TemplateMemoryLimit ?? memoryLimit
-            );
-            tls = memberWithSameTemplate?.Pod?.Tls ?? tls;
-        }
+        var (version, memoryLimit, tls) = InferTemplateSettings(live, record, templateHash);
 
         var resumesTlsLink = tls == TlsMode.Allowed && member.StoresTlsLink;
         var usesTlsLink = tls == TlsMode.Required || resumesTlsLink;
@@ -246,6 +237,26 @@ internal static class ValkeyModel
                 HasOutdatedPasswords = hasStoredRole ? member.StoresOtherUsers : ValkeyUser.List(record.Spec, live.Names).Count > 1,
             },
         };
+    }
+
+    private static (Version Version, string MemoryLimit, TlsMode Tls) InferTemplateSettings(
+        ValkeyLive live,
+        ValkeyRecord record,
+        string templateHash
+    )
+    {
+        var spec = record.Spec;
+        if (templateHash == record.ComputeTemplateHash())
+        {
+            return (spec.Version, spec.FormatMemoryLimit(), spec.TlsMode);
+        }
+
+        var memberWithSameTemplate = live.Slots.FirstOrDefault(slot => slot.Pod?.Hash == templateHash);
+        return (
+            memberWithSameTemplate?.Server?.Version ?? record.HighestVersion ?? spec.Version,
+            memberWithSameTemplate?.Pod?.TemplateMemoryLimit ?? spec.FormatMemoryLimit(),
+            memberWithSameTemplate?.Pod?.Tls ?? spec.TlsMode
+        );
     }
 
     private static ValkeyLive WithoutDrift(ValkeyLive live, string target)

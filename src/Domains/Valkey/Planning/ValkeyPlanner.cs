@@ -37,7 +37,7 @@ internal static class ValkeyPlanner
             new("access", RolloutRules.DecideUserUpdate),
             new("settings", RolloutRules.DecideSettingsUpdate),
             new("retry-evidence", EvidenceRules.Decide),
-            new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideWaitForRepair(context))),
+            new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideRepairUnlessFailoverAwaitsApproval(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new(
                 "await-primary",
@@ -67,7 +67,7 @@ internal static class ValkeyPlanner
                 ?? ObjectRules.DecideVolumeExpansion(context);
 
     /// <summary>A failover can end an outage without the repair, so its approval comes first.</summary>
-    private static Decision<ValkeyStep>? DecideWaitForRepair(PlanningContext context)
+    private static Decision<ValkeyStep>? DecideRepairUnlessFailoverAwaitsApproval(PlanningContext context)
     {
         var repair =
             ObjectRules.DecideObjectApply(context)
@@ -91,7 +91,7 @@ internal static class ValkeyPlanner
         DecideWaitOrRefusal(context, decision) switch
         {
             null => null,
-            { Blocker: { } blocker } approval when blocker.NeedsApproval() => approval,
+            { Blocker: { } blocker } approvalBlock when blocker.NeedsApproval() => approvalBlock,
             var wait => ObjectRules.DecideVolumeExpansion(context) ?? wait,
         };
 

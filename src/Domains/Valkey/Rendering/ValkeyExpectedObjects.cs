@@ -39,18 +39,21 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
 
     private DriftFact? AdjustOrIgnoreDrift(ObjectId id, DriftFact fact)
     {
-        if (fact.Path.Length == 0)
+        var isSecret = id.Kind == V1Secret.KubeKind;
+        var isObjectMissing = fact.Path.Length == 0;
+        if (isObjectMissing)
         {
             // A revert cannot produce the content of a Secret.
             var missingObjectFact = fact with
             {
-                Reverts = fact.Reverts && id.Kind != V1Secret.KubeKind,
+                Reverts = fact.Reverts && !isSecret,
             };
             return record.IsApplied ? missingObjectFact : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
         }
 
         // Passwords and keys are random, and the hash annotation depends on them.
-        return id.Kind != V1Secret.KubeKind || fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal) ? fact : null;
+        var dependsOnSecretContent = isSecret && !fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal);
+        return dependsOnSecretContent ? null : fact;
     }
 
     private ExpectedPod ExpectPod(MemberLive member) =>
@@ -64,9 +67,9 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
             return new(name, Size: null);
         }
 
-        var isSizeInUse =
+        var isDesiredSizeAcceptable =
             record.Spec.Storage == storage || live.Members.Any(clusterMember => clusterMember.Claim?.Capacity <= storage.Size);
         var isOversized = member.Claim is { } claim && claim.KeepsRequestAbove(storage.Size);
-        return new(name, Size: isSizeInUse && isOversized ? storage.Size : null);
+        return new(name, Size: isDesiredSizeAcceptable && isOversized ? storage.Size : null);
     }
 }

@@ -112,23 +112,29 @@ internal static class ValkeyPod
     }
 
     /// <summary>The download goes to the member's volume, because a node may lack the space. The start script deletes it.</summary>
-    private static V1Container[] RenderDownloadContainers(ValkeyDesired desired, ValkeySpec spec, RestoreSource source)
+    private static V1Container[] RenderDownloadContainers(ValkeyDesired desired, ValkeySpec spec, RestoreSource restoreSource)
     {
         const string File = "/data/temp-download.rdb";
-        var restore = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
-        restore.Env =
+        var restoreContainer = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
+        restoreContainer.Env =
         [
-            new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{source}" },
+            new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{restoreSource}" },
             new() { Name = "RESTORE_FILE", Value = File },
         ];
 
         // Only the dry run of a plan uses the server's image, because the operator starts no such pod without its own image.
-        var image = desired.OperatorImage ?? restore.Image;
-        string[] arguments = ["fetch-snapshot", source.File, File, "--overwrite"];
-        var fetch = ToolPods.RenderOperatorTool(ValkeyNames.FetchContainer, image, source.Store, arguments, restore.VolumeMounts[0]);
-        fetch.SecurityContext = restore.SecurityContext;
-        fetch.TerminationMessagePolicy = restore.TerminationMessagePolicy;
-        return [fetch, restore];
+        var image = desired.OperatorImage ?? restoreContainer.Image;
+        string[] arguments = ["fetch-snapshot", restoreSource.File, File, "--overwrite"];
+        var fetchContainer = ToolPods.RenderOperatorTool(
+            ValkeyNames.FetchContainer,
+            image,
+            restoreSource.Store,
+            arguments,
+            restoreContainer.VolumeMounts[0]
+        );
+        fetchContainer.SecurityContext = restoreContainer.SecurityContext;
+        fetchContainer.TerminationMessagePolicy = restoreContainer.TerminationMessagePolicy;
+        return [fetchContainer, restoreContainer];
     }
 
     /// <summary>A replica runs no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>

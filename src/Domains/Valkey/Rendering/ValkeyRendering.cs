@@ -25,7 +25,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             [ObjectLabels.Owner] = desired.Owner.Label,
         };
 
-    /// <param name="routedIndex">The member for the client Service. The Service selects no member unless this is the recorded primary.</param>
+    /// <param name="routedIndex">The member for the client Service, which selects none unless this is the recorded primary.</param>
     /// <param name="existing">The live object, or null if it does not exist.</param>
     public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routedIndex, IKubernetesObject<V1ObjectMeta>? existing) =>
         id.Type switch

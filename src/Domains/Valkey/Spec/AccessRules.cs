@@ -57,11 +57,11 @@ internal static partial class AccessRules
     public static string Normalize(string rules)
     {
         var words = ListWords(rules);
-        var commands = words.FindAll(word => word[0] is '+' or '-');
-        var diagnostics = Diagnostics.Where(name => GrantsDiagnosticCommand(commands, name)).Select(name => $"+{name}");
-        List<string> keys = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
-        List<string> channels = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
-        return string.Join(' ', [.. keys, .. channels, .. RemoveOverriddenRules([.. commands, "-@admin", .. diagnostics])]);
+        var commandRules = words.FindAll(word => word[0] is '+' or '-');
+        var diagnosticRules = Diagnostics.Where(name => GrantsDiagnosticCommand(commandRules, name)).Select(name => $"+{name}");
+        List<string> keyRules = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
+        List<string> channelRules = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
+        return string.Join(' ', [.. keyRules, .. channelRules, .. RemoveOverriddenRules([.. commandRules, "-@admin", .. diagnosticRules])]);
     }
 
     private static string? FindWordError(string word)

@@ -24,8 +24,12 @@ internal sealed class SettingsReader
     public ServerSettings ReadRuntimeSettings(ResourceRequirements resources)
     {
         var memoryLimitBytes = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
-        var maxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);
-        if (memoryLimitBytes > 0 && maxMemory is not null && ServerSettings.ParseMaxMemory(maxMemory) >= memoryLimitBytes)
+        var configuredMaxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);
+        if (
+            memoryLimitBytes > 0
+            && configuredMaxMemory is not null
+            && ServerSettings.ParseMaxMemory(configuredMaxMemory) >= memoryLimitBytes
+        )
         {
             var message = $"must be below the memory limit of {memory}. Omit it to use 60% of the limit";
             _config!.AddError(ServerSettings.MaxMemory, message, ValkeyFields.Config);
@@ -33,7 +37,7 @@ internal sealed class SettingsReader
 
         // The default leaves room for writing snapshots and for a replication buffer of up to 25% of the memory limit.
         const int DefaultMaxMemoryPercent = 60;
-        var effectiveMaxMemory = maxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
+        var effectiveMaxMemory = configuredMaxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
         var defaults = ServerSettings.Create(findValue: _ => null).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
         var settings = ServerSettings.Create(name => _valueByName.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (

@@ -55,28 +55,32 @@ internal sealed record ValkeyUser(
 
     private static ValkeyUser? ReadUser(SpecSection section, List<ValkeyUser> earlierUsers)
     {
-        if (section["name"].Text is { } name && section["rules"].Text is { } rules && section.GetSection("password") is { } password)
+        if (
+            section["name"].Text is not { } name
+            || section["rules"].Text is not { } rules
+            || section.GetSection("password") is not { } password
+        )
         {
-            var isReserved = name is DefaultName or ExporterName or ValkeyNames.InternalUser;
-            if (isReserved || earlierUsers.Exists(user => user.Name == name))
-            {
-                section.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
-            }
-
-            if (AccessRules.FindError(rules) is { } error)
-            {
-                section.AddError("rules", error, ValkeyFields.Users);
-                return null;
-            }
-
-            if (!AccessRules.HasPatterns(rules))
-            {
-                section.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
-            }
-
-            return new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey);
+            return null;
         }
 
-        return null;
+        var isReserved = name is DefaultName or ExporterName or ValkeyNames.InternalUser;
+        if (isReserved || earlierUsers.Exists(user => user.Name == name))
+        {
+            section.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
+        }
+
+        if (AccessRules.FindError(rules) is { } error)
+        {
+            section.AddError("rules", error, ValkeyFields.Users);
+            return null;
+        }
+
+        if (!AccessRules.HasPatterns(rules))
+        {
+            section.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
+        }
+
+        return new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey);
     }
 }

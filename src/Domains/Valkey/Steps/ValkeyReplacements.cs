@@ -25,8 +25,7 @@ internal static class ValkeyReplacements
         }
 
         var isDeletedWithoutVolumes = record is { IsDeleted: true } && live.Slots.All(member => member.Claim is null);
-        var isNew = record is null || isDeletedWithoutVolumes;
-        var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
+        var nextRecord = record is null || isDeletedWithoutVolumes ? desired.CreateRecord() : record with { Spec = desired.Spec };
         return ProposedPod.Replacing(DescribePod(desired, nextRecord, memberIndex: 0), view);
     }
 
@@ -61,8 +60,8 @@ internal static class ValkeyReplacements
         };
 
         // Earlier releases asked for this digest, which applies to one pod.
-        var effect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {templateHash}", Loss: "");
-        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovalCount: 0);
+        var legacyRestartEffect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {templateHash}", Loss: "");
+        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [legacyRestartEffect], usedApprovalCount: 0);
         var isApproved = approvals.Contains(legacyApproval) || approvals.Contains(replacement.Approval);
         return isApproved ? replacement with { Approvals = [replacement.Approval] } : replacement;
     }
