@@ -199,7 +199,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         // Thousands of status writes would compete with the reload that follows a publication. prometheus-operator writes status.bindings
         // itself for as long as it manages the Prometheus.
         var isReloadNext = decision is Decision<ServerStep>.Act { Step: ServerStep.Publish } && note is null;
-        if (!isReloadNext && live.OtherOperator is null && live.Rendered.Files is not null)
+        var hasBindingsToWrite = live is { OtherOperator: null, Rendered.Files: not null };
+        if (hasBindingsToWrite && !isReloadNext)
         {
             _bindingWriter.Enqueue(desired.Cluster, live.Rendered.Selection);
         }

@@ -39,11 +39,16 @@ public sealed class PrometheusOptions
 
     internal IEnumerable<string> ListErrors()
     {
-        if (KubeletService.Length > 0 && KubeletServiceKey is null)
+        if (KubeletService.Length == 0)
+        {
+            return [];
+        }
+
+        if (KubeletServiceKey is null)
         {
             return [$"kubeletService: invalid value '{KubeletService}'. Use the format NAMESPACE/NAME, such as kube-system/kubelet"];
         }
 
-        return KubeletService.Length > 0 && !Enabled ? ["kubeletService: this setting requires prometheus.enabled: true"] : [];
+        return Enabled ? [] : ["kubeletService: this setting requires prometheus.enabled: true"];
     }
 }

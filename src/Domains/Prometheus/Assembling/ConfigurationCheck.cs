@@ -32,25 +32,27 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var isBatched = jobs.Length > BatchSize;
         var unbatchedSections = isBatched ? configuration.Without("scrape_configs") : configuration;
         var configText = ShardConfiguration.RenderText(unbatchedSections, 0, input.Spec);
-        var toolResult = await RunPromtoolAsync([configText], () => configText, cancellationToken);
+        var unbatchedResult = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
-        if (toolResult is ToolResult.Valid && !isBatched)
+        if (unbatchedResult is ToolResult.Valid && !isBatched)
         {
-            return (toolResult, monitorErrors);
+            return (unbatchedResult, monitorErrors);
         }
 
         // Every batch includes the global section, so an error in that section would make every monitor appear invalid.
-        var isGlobalValid = toolResult is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
+        var isGlobalValid =
+            unbatchedResult is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
         if (!isGlobalValid)
         {
-            return (toolResult, monitorErrors);
+            return (unbatchedResult, monitorErrors);
         }
 
+        var worstResult = unbatchedResult;
         foreach (var batch in ListUnvalidatedJobGroups(global, jobs).Chunk(BatchSize))
         {
             var batchJobs = batch.SelectMany(group => group.Jobs).ToList();
             var batchResult = await RunPromtoolAsync(global, batchJobs, cancellationToken);
-            toolResult = toolResult.ChooseWorseResult(batchResult);
+            worstResult = worstResult.ChooseWorseResult(batchResult);
             if (batchResult is ToolResult.Valid)
             {
                 promtool.RecordValidParts(input.Version, batch.Select(group => group.Digest));
@@ -61,7 +63,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             }
         }
 
-        return (toolResult, monitorErrors);
+        return (worstResult, monitorErrors);
     }
 
     /// <summary>

@@ -65,12 +65,12 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             return Refuse(missingError, notes);
         }
 
-        var rendered = rendering.Result;
+        var renderingResult = rendering.Result;
         var assets = rendering.Assets;
-        notes = notes.AddRange(rendered.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}"));
-        if (rendered.Configuration is not { } configuration)
+        notes = notes.AddRange(renderingResult.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}"));
+        if (renderingResult.Configuration is not { } configuration)
         {
-            var errors = rendered.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}");
+            var errors = renderingResult.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}");
             return Refuse(string.Join("; ", errors), notes);
         }
 
@@ -87,7 +87,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             .Select(shard => RenderShard(mainConfig, shard, input, assets, jobs))
             .ToImmutableArray();
         var excessBytes = Encoding.UTF8.GetByteCount(shardConfigurations[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
-        if (excessBytes > 0 && LargeMonitors.TryRejectMonitorsToFit(ledger, excessBytes, assets, rendered.Uses, live?.Confirmed))
+        if (excessBytes > 0 && LargeMonitors.TryRejectMonitorsToFit(ledger, excessBytes, assets, renderingResult.Uses, live?.Confirmed))
         {
             return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
         }

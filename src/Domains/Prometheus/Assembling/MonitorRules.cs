@@ -103,13 +103,13 @@ internal static class MonitorRules
 
         var endpointsField = monitor["endpoints"].Exists ? "endpoints" : "podMetricsEndpoints";
         var endpointsWithPaths = monitor[endpointsField].Items.Select((endpoint, index) => ($"{endpointsField}[{index}].", endpoint));
-        foreach (var (path, job) in endpointsWithPaths.Append(("", monitor)))
+        foreach (var (pathPrefix, scrapeSettings) in endpointsWithPaths.Append(("", monitor)))
         {
-            var inheritsInterval = job["interval"].NonEmptyText is null && job["scrapeInterval"].NonEmptyText is null;
-            var jobTimeout = job["scrapeTimeout"].Text;
+            var inheritsInterval = scrapeSettings["interval"].NonEmptyText is null && scrapeSettings["scrapeInterval"].NonEmptyText is null;
+            var jobTimeout = scrapeSettings["scrapeTimeout"].Text;
             if (inheritsInterval && PrometheusDuration.TryParse(jobTimeout, out var timeout) && timeout > interval)
             {
-                yield return $"{path}scrapeTimeout: {jobTimeout} is longer than the server's scrapeInterval of {serverInterval}. "
+                yield return $"{pathPrefix}scrapeTimeout: {jobTimeout} is longer than the server's scrapeInterval of {serverInterval}. "
                     + "Reduce the timeout, or set a longer interval in this resource";
             }
         }

@@ -47,18 +47,7 @@ public sealed class PrometheusAssembly(
         if (rendered.Files is not { } desiredFiles)
         {
             var fallback = await RenderFallbackAsync(manifest, live, cancellationToken);
-            if (fallback is null)
-            {
-                return rendered;
-            }
-
-            return fallback with
-            {
-                Files = null,
-                Refusal = rendered.Refusal,
-                ForRunningPods = fallback.Files,
-                Fallback = fallback.Files,
-            };
+            return fallback is null ? rendered : CombineRefusalWithFallback(rendered.Refusal, fallback);
         }
 
         var compatibleFiles = await RenderForRunningPodsAsync(desiredFiles, manifest, shardCount, live, cancellationToken);
@@ -70,6 +59,15 @@ public sealed class PrometheusAssembly(
             Fallback = lastKnownGoodRendering?.Files,
         };
     }
+
+    private static RenderedFiles CombineRefusalWithFallback(string? refusal, RenderedFiles fallback) =>
+        fallback with
+        {
+            Files = null,
+            Refusal = refusal,
+            ForRunningPods = fallback.Files,
+            Fallback = fallback.Files,
+        };
 
     /// <summary>Returns configuration and rule files that the running pods can load, or null if no such files can be rendered.</summary>
     /// <param name="desiredFiles">The files that were rendered from the unmodified manifest in Git.</param>
@@ -90,7 +88,8 @@ public sealed class PrometheusAssembly(
         }
 
         var layout = PrometheusLayout.GetMounted(live);
-        if (files.Jobs.Length > layout.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
+        var needsMoreJobSecrets = files.Jobs.Length > layout.JobSecrets;
+        if (needsMoreJobSecrets && live.Confirmed is { } confirmed && HasScrapingShards(confirmed))
         {
             // The running pods do not mount all Secrets that the new scrape jobs need. Keep the current jobs until the pods are replaced,
             // but update the rules now.
@@ -103,6 +102,8 @@ public sealed class PrometheusAssembly(
 
         return WithMountedRules(files, layout).WithNewShardsFrom(desiredFiles);
     }
+
+    private static bool HasScrapingShards(PrometheusFiles files) => files.Shards is [{ ScrapingShards: > 0 }, ..];
 
     /// <summary>
     /// Renders the monitors and rules from Git with the last known good Prometheus settings. Returns null if those settings are unknown or

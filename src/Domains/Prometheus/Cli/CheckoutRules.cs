@@ -45,13 +45,11 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));
         new ManifestChanges(checkout, MonitoringKind.PrometheusRule).RecordInCheckoutComparison();
         var baseFindings = checkout.Before.Manifests.Findings.ToList();
-        var baseFiles = ReadBaseRuleFiles(checkout, baseFindings);
-        var proposedFiles = ReadChangedRuleFiles(checkout, baseFindings);
+        var baseFiles = ReadBaseFilesAndNoteErrors(checkout, baseFindings);
+        var proposedFiles = ReadProposedFilesAndReportFindings(checkout, baseFindings);
 
         // Rules that can no longer be read are not removed.
-        baseFiles.RemoveAll(file =>
-            checkout.After.Files.GetValueOrDefault(LocateStart(file).Path) is { SkipReason: not null, ComparedNodes.Count: 0 }
-        );
+        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, LocateStart(file).Path));
         var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
         foreach (var file in proposedFiles.ExceptBy(baseFiles.Select(file => file.Text), file => file.Text))
         {
@@ -68,7 +66,10 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
 
     public void Dispose() => _server?.Dispose();
 
-    private static List<RuleFileText> ReadBaseRuleFiles(CheckoutComparison checkout, List<Finding> findings)
+    private static bool IsEntirelySkipped(CheckoutVersion version, string path) =>
+        version.Files.GetValueOrDefault(path) is { SkipReason: not null, ComparedNodes.Count: 0 };
+
+    private static List<RuleFileText> ReadBaseFilesAndNoteErrors(CheckoutComparison checkout, List<Finding> findings)
     {
         var files = AlertingText
             .ListYamlFiles(checkout.Before)
@@ -82,7 +83,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         return [.. RenderPrometheusRules(checkout.Before), .. files];
     }
 
-    private List<RuleFileText> ReadChangedRuleFiles(CheckoutComparison checkout, List<Finding> baseFindings)
+    private List<RuleFileText> ReadProposedFilesAndReportFindings(CheckoutComparison checkout, List<Finding> baseFindings)
     {
         var findings = new List<Finding>();
         var plainFiles = new List<RuleFileText>();
@@ -93,25 +94,22 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         }
 
         checkout.Findings.AddRange(
-            findings.Where(finding => checkout.IsChanged(finding.Location.Path) && ShouldReport(finding, baseFindings))
+            findings.Where(finding => checkout.IsChanged(finding.Location.Path) && IsErrorOrRelevantWarning(finding, baseFindings))
         );
         return [.. RenderPrometheusRules(checkout.After), .. plainFiles];
     }
 
-    private bool ShouldReport(Finding finding, List<Finding> baseFindings)
+    private bool IsErrorOrRelevantWarning(Finding finding, List<Finding> baseFindings)
     {
         if (finding.Severity == FindingSeverity.Error)
         {
             return true;
         }
 
-        if (_settings.IsPrometheus is { } isPrometheus)
-        {
-            return isPrometheus;
-        }
-
         // A repository that already uses a feature of Thanos or Mimir is not meant for Prometheus.
-        return !baseFindings.Exists(baseFinding => baseFinding.Message == finding.Message);
+        bool IsNewWarning() => !baseFindings.Exists(baseFinding => baseFinding.Message == finding.Message);
+        var appliesToServer = _settings.IsPrometheus ?? IsNewWarning();
+        return appliesToServer;
     }
 
     private static IEnumerable<RuleFileText> RenderPrometheusRules(CheckoutVersion version)
@@ -144,7 +142,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         }
 
         // The server may know newer fields than promtool, and may enable experimental functions.
-        var (isDone, error) = await ConfigurationTool.ValidateAsync(
+        var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
             promtool,
             [file.Text],
             PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
@@ -155,7 +153,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var versionOrder = hasUnknownField ? ToolIsOlder : ToolIsSameRelease;
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
         var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
-        var toolResult = ToolResult.Interpret("promtool", versionOrder, isDone && !needsFeature, errorWithoutPosition);
+        var isConclusive = hasToolFinished && !needsFeature;
+        var toolResult = ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
         switch (toolResult)
         {
             case ToolResult.Invalid invalid:
@@ -176,13 +175,12 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             .ListItems(ConfigReader.Read(file.Text), "groups")
             .Select(group => ConfigReader.GetText(group["name"]))
             .ToList();
-        var location = PromtoolError.ParseRulePosition(error) is { } rule
-            ? file.Locations!.Find(groupNames.IndexOf(rule.Group), rule.Index)
+        var ruleLocation = PromtoolError.ParseRulePosition(error) is { } rulePosition
+            ? file.Locations!.Find(groupNames.IndexOf(rulePosition.Group), rulePosition.Index)
             : null;
-        location ??= LocateStart(file);
         return new(
             FindingSeverity.Error,
-            location.Value,
+            ruleLocation ?? LocateStart(file),
             "",
             $"promtool validation failed: {error}",
             PrometheusValidationRules.RefusedByPrometheus.Id,

@@ -19,7 +19,7 @@ internal static class ExpressionCheck
         CancellationToken cancellationToken
     )
     {
-        var rules = state
+        var ruleManifests = state
             .Resources.OfType<MonitoringManifest>()
             .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
             .ToArray();
@@ -31,8 +31,8 @@ internal static class ExpressionCheck
             defaultVersion = promtool.StandaloneVersion ?? defaultVersion;
         }
 
-        var batches = rules
-            .SelectMany(rule => ListRuleChecks(rule, servers, defaultVersion))
+        var batches = ruleManifests
+            .SelectMany(ruleManifest => ListRuleChecks(ruleManifest, servers, defaultVersion))
             .GroupBy(check => (check.Version, Features: string.Join(',', check.Features)));
         foreach (var batch in batches)
         {
@@ -43,16 +43,16 @@ internal static class ExpressionCheck
 
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var uncheckedCount = 0;
-        foreach (var rule in rules)
+        foreach (var ruleManifest in ruleManifests)
         {
             var results = new HashSet<ToolResult>();
-            foreach (var (_, version, features) in ListRuleChecks(rule, servers, defaultVersion))
+            foreach (var (_, version, features) in ListRuleChecks(ruleManifest, servers, defaultVersion))
             {
-                results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), features, cancellationToken));
+                results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(ruleManifest, version), features, cancellationToken));
             }
 
             uncheckedCount += results.OfType<ToolResult.NotChecked>().Any() ? 1 : 0;
-            findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => CreateFinding(rule, invalid.Error)));
+            findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => CreateFinding(ruleManifest, invalid.Error)));
         }
 
         var uncheckedNote =

@@ -30,12 +30,12 @@ internal sealed class PrometheusCheck : IManifestCheck
     {
         var imageFolder = new PrometheusOptions().Promtool;
         var promtoolLocation = parseResult.GetValue(_promtoolOption);
-        var standalone = await StandaloneTool.FindAsync("promtool", promtoolLocation, imageFolder, cancellationToken);
-        using var promtool = new PromtoolCheck(promtoolLocation ?? imageFolder, standalone);
+        var standalonePromtool = await StandaloneTool.FindAsync("promtool", promtoolLocation, imageFolder, cancellationToken);
+        using var promtool = new PromtoolCheck(promtoolLocation ?? imageFolder, standalonePromtool);
 
         // This check locates an error at its expression, and also covers rules that no server in Git selects.
         var (findings, skippedChecks) = await ExpressionCheck.CheckAsync(state, promtool, cancellationToken);
-        var invalidRules = findings.Select(finding => finding.Subject).ToHashSet();
+        var invalidRuleKeys = findings.Select(finding => finding.Subject).ToHashSet();
         var assembly = new PrometheusAssembly(promtool, referenced: null);
         var secrets = new Lazy<List<SecretManifest>>(() => SecretManifest.ReadAll(files));
         foreach (var server in state.Manifests.OfType<PrometheusManifest>().Where(server => !server.AwaitsSpec))
@@ -47,7 +47,7 @@ internal sealed class PrometheusCheck : IManifestCheck
                 select $"Not checked: spec.{fragment.Key} of {server.Key}, because no file has its Secret in plain text."
             );
             var result = await CheckServerAsync(server with { FragmentsInGit = fragments }, assembly, cancellationToken);
-            findings = findings.AddRange(result.Findings.Where(finding => !invalidRules.Contains(finding.Subject)));
+            findings = findings.AddRange(result.Findings.Where(finding => !invalidRuleKeys.Contains(finding.Subject)));
             skippedChecks = skippedChecks.AddRange(result.SkippedChecks);
         }
 
@@ -87,8 +87,9 @@ internal sealed class PrometheusCheck : IManifestCheck
             }
         }
 
-        var shards = (int)Math.Clamp(server.Prometheus.Spec["shards"].WholeNumber ?? 1, 1, 1000);
-        var rendering = new RenderingFindings(server, await assembly.RenderAsync(server, shards, cancellationToken), resourcesByName);
-        return new([.. rendering.ListErrors(validationRule), .. warnings], [.. rendering.ListSkippedCheckNotes(_promtoolOption.Name)]);
+        var shardCount = (int)Math.Clamp(server.Prometheus.Spec["shards"].WholeNumber ?? 1, 1, 1000);
+        var renderedFiles = await assembly.RenderAsync(server, shardCount, cancellationToken);
+        var findings = new RenderingFindings(server, renderedFiles, resourcesByName);
+        return new([.. findings.ListErrors(validationRule), .. warnings], [.. findings.ListSkippedCheckNotes(_promtoolOption.Name)]);
     }
 }

@@ -49,14 +49,12 @@ internal sealed class RemoteSettings
         var configuration = fileText is null
             ? await DownloadConfigurationAsync(server, checkout, cancellationToken)
             : ParseConfigurationFile(fileText);
-        IsPrometheus = isFromServer && server is not null ? configuration is not null : null;
+        var wasServerAsked = isFromServer && server is not null;
+        var hasConfiguration = configuration is not null;
+        IsPrometheus = wasServerAsked ? hasConfiguration : null;
 
         var global = configuration?["global"] as ConfigMapping ?? [];
-        var configuredLabels = global["external_labels"] as ConfigMapping ?? [];
-        var labelFlags = parsed.GetValue(_labelsOption) ?? [];
-        var labels = configuredLabels
-            .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
-            .SetItems(labelFlags.Select(ParseLabel));
+        var labels = ReadExternalLabels(global, parsed);
         var configuredInterval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
         var interval = configuredInterval > TimeSpan.Zero ? configuredInterval.Value : TimeSpan.FromMinutes(1);
         var alerting = configuration?["alerting"];
@@ -66,7 +64,20 @@ internal sealed class RemoteSettings
             .Select(alertmanager => (default(AlertDestination), ListRelabelRules(alerting, alertmanager, isFromServer)));
         var settings = new ServerSettings(interval, GetDuration(global["rule_query_offset"]) ?? default, labels, [.. destinations]);
 
-        if (configuration is null && checkout.ServerErrors.Count == 0)
+        if (hasConfiguration && isFromServer)
+        {
+            AddNoteUnlessSingleAlertmanager(checkout, alertmanagers.Count);
+        }
+
+        if (checkout.ServerErrors.Count > 0)
+        {
+            return settings with
+            {
+                Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
+            };
+        }
+
+        if (!hasConfiguration)
         {
             checkout.Notes.Add(
                 $"the server reports no configuration, so the preview assumes an interval of {Duration.Format(settings.Interval)}, "
@@ -74,24 +85,29 @@ internal sealed class RemoteSettings
                     + $"To change this, set {_fileOption.Name}"
             );
         }
-        else if (configuration is not null && isFromServer && alertmanagers.Count != 1)
-        {
-            var note =
-                alertmanagers.Count == 0
-                    ? "this Prometheus sends no alerts, because its configuration lists no Alertmanager"
-                    : "the preview assumes that all Alertmanagers of this Prometheus have the same routes";
-            checkout.Notes.Add(note);
-        }
 
-        if (checkout.ServerErrors.Count == 0)
-        {
-            return settings;
-        }
+        return settings;
+    }
 
-        return settings with
+    private ImmutableDictionary<string, string> ReadExternalLabels(ConfigMapping global, ParseResult parsed)
+    {
+        var configuredLabels = global["external_labels"] as ConfigMapping ?? [];
+        var labelFlags = parsed.GetValue(_labelsOption) ?? [];
+        return configuredLabels
+            .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
+            .SetItems(labelFlags.Select(ParseLabel));
+    }
+
+    private static void AddNoteUnlessSingleAlertmanager(CheckoutComparison checkout, int alertmanagerCount)
+    {
+        if (alertmanagerCount == 0)
         {
-            Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
-        };
+            checkout.Notes.Add("this Prometheus sends no alerts, because its configuration lists no Alertmanager");
+        }
+        else if (alertmanagerCount > 1)
+        {
+            checkout.Notes.Add("the preview assumes that all Alertmanagers of this Prometheus have the same routes");
+        }
     }
 
     private ConfigMapping ParseConfigurationFile(string fileText) =>

@@ -63,14 +63,14 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     private List<RuleFileText> ReadGroupList(YamlSequence groups)
     {
         var root = new YamlMapping(groups.Location) { Entries = { new(new(groups.Location, "groups", plain: true), groups) } };
-        var errors = new List<Finding>();
-        var files = ReadRuleDocument(root, errors);
-        if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } firstError)
+        var groupFindings = new List<Finding>();
+        var files = ReadRuleDocument(root, groupFindings);
+        if (groupFindings.Find(finding => finding.Severity == FindingSeverity.Error) is { } firstError)
         {
             var wasValidAtBase = baseFile is { SkipReason: null, ComparedNodes.Count: > 0 };
             if (wasValidAtBase)
             {
-                findings.AddRange(errors);
+                findings.AddRange(groupFindings);
             }
             outerFile.SkipReason = $"line {firstError.Location.Line} does not have the format of a rule file: {firstError.Message}";
         }

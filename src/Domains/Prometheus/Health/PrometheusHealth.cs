@@ -111,8 +111,8 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
             .Select(selectedObject => selectedObject.Name)
             .Concat(live.Confirmed?.Sources?.Keys ?? [])
             .Where(name => name.StartsWith(MonitoringKind.PrometheusRule.Name, StringComparison.Ordinal));
-        var namesByNamespaceLength = ruleResourceNames.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal));
-        foreach (var resource in namesByNamespaceLength)
+        var shortestNamespaceFirst = ruleResourceNames.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal));
+        foreach (var resource in shortestNamespaceFirst)
         {
             if (resource.Split(' ', '/') is [_, var namespaceName, var name])
             {

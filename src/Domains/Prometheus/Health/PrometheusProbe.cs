@@ -81,12 +81,8 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         }
 
         var targetCounts = metrics.ListSeries(TargetCountMetric).ToList();
-        var scrapes = targetCounts.Sum(series => series.Value) switch
-        {
-            0 => [],
-            <= MaxListedTargets => await endpoints.ListScrapesAsync(address, cancellationToken),
-            _ => null,
-        };
+        var totalTargetCount = targetCounts.Sum(series => series.Value);
+        var scrapes = await ListScrapesUnlessTooManyAsync(address, totalTargetCount, cancellationToken);
         var ruleSample = isAgent ? null : SampleRules(loadedWork);
         CheckSample?[] samples =
         [
@@ -109,6 +105,20 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
         var alertSample = SampleAlerts(process, metrics, attemptMetric, alertmanagerUrls);
         return new(checks.Add(alertSample), metrics[ReloadTimeMetric]);
+    }
+
+    private async Task<List<TargetScrape>?> ListScrapesUnlessTooManyAsync(
+        ServerAddress address,
+        double targetCount,
+        CancellationToken cancellationToken
+    )
+    {
+        if (targetCount == 0)
+        {
+            return [];
+        }
+
+        return targetCount <= MaxListedTargets ? await endpoints.ListScrapesAsync(address, cancellationToken) : null;
     }
 
     /// <summary>Older releases keep the counters of former Alertmanagers, so only the active URLs count.</summary>

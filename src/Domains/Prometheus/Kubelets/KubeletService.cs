@@ -244,12 +244,12 @@ public sealed partial class KubeletService(
         }
     }
 
-    private void LogNewWarnings(params string?[] notes)
+    private void LogNewWarnings(params string?[] warnings)
     {
-        string[] currentWarnings = [.. notes.OfType<string>()];
-        foreach (var note in currentWarnings.Except(_loggedWarnings))
+        string[] currentWarnings = [.. warnings.OfType<string>()];
+        foreach (var newWarning in currentWarnings.Except(_loggedWarnings))
         {
-            LogNote(service, note);
+            LogNote(service, newWarning);
         }
 
         _loggedWarnings = currentWarnings;

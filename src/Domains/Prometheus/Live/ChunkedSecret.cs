@@ -41,9 +41,8 @@ public static class ChunkedSecret
             return [secret];
         }
 
-        var unusedSetName = AlternatingSetNames.First(set =>
-            storedChunkList is null || !storedChunkList.Names.Contains(GetChunkName(secret, set, 0))
-        );
+        bool IsInUse(string setName) => storedChunkList is not null && storedChunkList.Names.Contains(GetChunkName(secret, setName, 0));
+        var unusedSetName = AlternatingSetNames.First(setName => !IsInUse(setName));
         var chunkSecrets = content
             .Chunk(PrometheusLimits.ConfigurationBytes)
             .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, unusedSetName, index)))

@@ -72,15 +72,16 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
 
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {
-        var configuration = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
+        var configurationSecret = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
         var jobs = JobSecrets.ReadIfComplete(
-            configuration,
+            configurationSecret,
             secretIndex => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, secretIndex))
         );
+        var hasAllJobFiles = jobs is not null;
         return new(index)
         {
-            ConfigurationDigest = jobs is null ? null : configuration?.GetAnnotation(PrometheusLimits.DigestAnnotation),
-            ConfigurationGeneration = configuration?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
+            ConfigurationDigest = hasAllJobFiles ? configurationSecret?.GetAnnotation(PrometheusLimits.DigestAnnotation) : null,
+            ConfigurationGeneration = configurationSecret?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
             AdditionalFiles = jobs ?? [],
             IsRetentionOver =
                 index >= desired.Shards

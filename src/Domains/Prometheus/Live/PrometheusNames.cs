@@ -95,9 +95,9 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
             return 0;
         }
 
-        var index = ParseIndex(name, $"{BaseName}-shard-");
-        var isAdditionalShard = index > 0 && name == GetShardName(index.Value);
-        return isAdditionalShard ? index : null;
+        var shardIndex = ParseIndex(name, $"{BaseName}-shard-");
+        var isAdditionalShard = shardIndex > 0 && name == GetShardName(shardIndex.Value);
+        return isAdditionalShard ? shardIndex : null;
     }
 
     private static string WithIndex(string prefix, int index) => string.Create(CultureInfo.InvariantCulture, $"{prefix}{index}");

@@ -88,6 +88,12 @@ internal sealed class ReplicaObserver(
             return null;
         }
 
+        var isNewPod = !_loadsByPodUid.ContainsKey(podUid);
+        if (isNewPod)
+        {
+            ForgetDeletedPods();
+        }
+
         var loadedAt = GetOrRecordLoadTimestamp(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
         var scrapeWait = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
         var requiredWait = CanTargetsMoveBetweenShards(desired) ? SettleTime + scrapeWait : SettleTime;
@@ -109,20 +115,20 @@ internal sealed class ReplicaObserver(
 
     private long GetOrRecordLoadTimestamp(string podUid, string? mark)
     {
-        if (!_loadsByPodUid.ContainsKey(podUid))
-        {
-            var liveUids = View.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-            foreach (var deletedUid in _loadsByPodUid.Keys.Where(uid => !liveUids.Contains(uid)))
-            {
-                _loadsByPodUid.TryRemove(deletedUid, out _);
-            }
-        }
-
         var (_, loadedAt) = _loadsByPodUid.AddOrUpdate(
             podUid,
             addValueFactory: _ => (mark, Time.GetTimestamp()),
             updateValueFactory: (_, previousLoad) => previousLoad.Mark == mark ? previousLoad : (mark, Time.GetTimestamp())
         );
         return loadedAt;
+    }
+
+    private void ForgetDeletedPods()
+    {
+        var liveUids = View.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
+        foreach (var deletedUid in _loadsByPodUid.Keys.Where(uid => !liveUids.Contains(uid)))
+        {
+            _loadsByPodUid.TryRemove(deletedUid, out _);
+        }
     }
 }

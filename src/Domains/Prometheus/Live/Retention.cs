@@ -43,10 +43,15 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         var size = spec["retentionSize"].NonEmptyText;
         version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specifiedVersion) ? specifiedVersion : null;
         var supportsPercentage = version is { } release && PrometheusLive.ReadsRetentionFromConfiguration(release);
-        double? specifiedPercentage = supportsPercentage ? spec["retentionPercentage"].Quantity : null;
-        var percentage = specifiedPercentage > 0 ? specifiedPercentage : null;
+        var percentage = supportsPercentage ? ReadPositivePercentage(spec) : null;
         var defaultTime = size is null && percentage is null ? DefaultTime : null;
         return Parse(time ?? defaultTime, size, percentage);
+    }
+
+    private static double? ReadPositivePercentage(SpecNode spec)
+    {
+        double? percentage = spec["retentionPercentage"].Quantity;
+        return percentage > 0 ? percentage : null;
     }
 
     /// <summary>Reads the retention from command-line flags. Returns null if no retention flag is set.</summary>
@@ -105,7 +110,8 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
             return false;
         }
 
-        return currentLimit is null || currentLimit.Value.CompareTo(desiredLimit.Value) > 0;
+        var isCurrentlyUnlimited = currentLimit is null;
+        return isCurrentlyUnlimited || Nullable.Compare(currentLimit, desiredLimit) > 0;
     }
 
     private static Retention Parse(string? time, string? size, double? percentage = null)

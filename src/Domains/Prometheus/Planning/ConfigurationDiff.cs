@@ -22,15 +22,15 @@ internal static class ConfigurationDiff
         var diffs = new List<TextDiff>();
         if (
             previous.RedactedText != desired.RedactedText
-            && RenderSections(previous, except: desired) is { } oldSections
-            && RenderSections(desired, except: previous) is { } newSections
+            && RenderSettingsAndChangedJobs(previous, comparedTo: desired) is { } oldSections
+            && RenderSettingsAndChangedJobs(desired, comparedTo: previous) is { } newSections
         )
         {
             diffs.AddRange(DiffSections(oldSections, newSections));
         }
 
-        var oldRuleFiles = RenderRuleFiles(previous, except: desired);
-        var newRuleFiles = RenderRuleFiles(desired, except: previous);
+        var oldRuleFiles = RenderChangedRuleFiles(previous, comparedTo: desired);
+        var newRuleFiles = RenderChangedRuleFiles(desired, comparedTo: previous);
         diffs.AddRange(DiffSections(oldRuleFiles, newRuleFiles));
         return [.. diffs];
     }
@@ -54,11 +54,11 @@ internal static class ConfigurationDiff
     /// <summary>
     /// Returns the text of each rule file, keyed by title. promtool has already validated the files, so they are expected to parse.
     /// </summary>
-    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files, PrometheusFiles except)
+    private static OrderedDictionary<string, string> RenderChangedRuleFiles(PrometheusFiles files, PrometheusFiles comparedTo)
     {
         var changedFiles = ConfigurationChanges
             .GetRuleFilesWithoutMarkers(files)
-            .Except(ConfigurationChanges.GetRuleFilesWithoutMarkers(except));
+            .Except(ConfigurationChanges.GetRuleFilesWithoutMarkers(comparedTo));
         var textByTitle = new OrderedDictionary<string, string>();
         foreach (var (fileName, content) in changedFiles)
         {
@@ -72,9 +72,9 @@ internal static class ConfigurationDiff
     /// <summary>
     /// Returns the text of each job and of each other section, keyed by title. Returns null if the configuration is unavailable or invalid.
     /// </summary>
-    private static OrderedDictionary<string, string>? RenderSections(PrometheusFiles files, PrometheusFiles except)
+    private static OrderedDictionary<string, string>? RenderSettingsAndChangedJobs(PrometheusFiles files, PrometheusFiles comparedTo)
     {
-        var unchangedJobs = ConfigReader.SplitJobs(except.RedactedText ?? "").ToHashSet();
+        var unchangedJobs = ConfigReader.SplitJobs(comparedTo.RedactedText ?? "").ToHashSet();
         if (files.RedactedText is null)
         {
             return null;

@@ -36,13 +36,13 @@ public static class PrometheusForecast
             .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
         ];
 
-    public static PlanForecast AddDiffs(PlanForecast plan, PrometheusLive live) =>
+    public static PlanForecast AddDiffs(PlanForecast forecast, PrometheusLive live) =>
         live is { Confirmed: { } confirmed, Rendered.Files: { } files }
-            ? plan with
+            ? forecast with
             {
                 Diffs = ConfigurationDiff.ComputeDiffs(confirmed, files),
             }
-            : plan;
+            : forecast;
 
     internal static ServerFacts CaptureFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         CreateServerForecast(desired, live, PrometheusHashes.Rendered)

@@ -14,12 +14,14 @@ internal static class RestartAdvice
             .Where(replica => restartedUids.Contains(replica.PodUid))
             .ToList();
         var files = live.Rendered.Files;
-        if (!restartedReplicas.Exists(ProcessComparison.IsServing) || files is null)
+        var restartsServingReplica = restartedReplicas.Exists(ProcessComparison.IsServing);
+        if (!restartsServingReplica || files is null)
         {
             yield break;
         }
 
-        var delays = ListFiringDelays(desired, files, hasVolumes: !restartedReplicas.Exists(replica => replica.DataInPod));
+        var hasVolumes = restartedReplicas.TrueForAll(replica => !replica.DataInPod);
+        var delays = ListFiringDelays(desired, files, hasVolumes);
         var maxDelaySeconds = (long)Math.Ceiling(delays.DefaultIfEmpty().Max().TotalSeconds);
         var keepsFiring = desired.Replicas >= 2 && (desired.Spec["minReadySeconds"].WholeNumber ?? 0) >= maxDelaySeconds;
         if (maxDelaySeconds > 0 && !keepsFiring)

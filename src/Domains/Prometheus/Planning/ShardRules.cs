@@ -59,11 +59,14 @@ internal static class ShardRules
             );
         }
 
-        var scrapingShardIndexes = Enumerable
-            .Range(0, files.ShardCount)
-            .Where(index => context.Desired.Replicas > 0 && files.Shards[index].ScrapingShards > 0);
-        var areAllServing = scrapingShardIndexes.All(index => HasServingReplica(context.Live.FindShard(index)));
-        return areAllServing ? new Act(context.FilePlan.CreateReloadStep(shard, nextReplica)) : null;
+        return AreAllScrapingShardsServing(context, files) ? new Act(context.FilePlan.CreateReloadStep(shard, nextReplica)) : null;
+    }
+
+    private static bool AreAllScrapingShardsServing(PrometheusComparison context, PrometheusFiles files)
+    {
+        bool ShouldScrape(int shardIndex) => context.Desired.Replicas > 0 && files.Shards[shardIndex].ScrapingShards > 0;
+        var scrapingShardIndexes = Enumerable.Range(0, files.ShardCount).Where(ShouldScrape);
+        return scrapingShardIndexes.All(shardIndex => HasServingReplica(context.Live.FindShard(shardIndex)));
     }
 
     private static bool HasServingReplica(ShardLive? shard) =>
@@ -75,34 +78,38 @@ internal static class ShardRules
     /// </summary>
     public static Decision<ServerStep>? DecideSurplusWorkloadStop(PrometheusComparison context)
     {
+        if (context.Live.OtherMode.FirstOrDefault() is { } oldWorkload)
+        {
+            return DecideWaitForRemainingReplicas(context, oldWorkload.Name) ?? new Act(new PrometheusStep.RemoveOtherMode(oldWorkload));
+        }
+
         var leavingShard = context.Pods.ShardsWithWorkload.FirstOrDefault(shard =>
             context.Desired.IsBeingRemoved(shard) && shard.Set!.Replicas > 0
         );
-        var oldWorkload = context.Live.OtherMode.FirstOrDefault();
-        if (leavingShard is null && oldWorkload is null)
+        if (leavingShard is null)
         {
             return null;
         }
 
-        if (context.Pods.UpToDateReplicas.Any(pod => !context.Processes.HasCaughtUp(pod.Replica)))
+        return DecideWaitForRemainingReplicas(context, context.Names.GetShardName(leavingShard.Index))
+            ?? new Act(context.Pods.CreateApplyStep(leavingShard.Index, replicas: 0, isNew: false));
+    }
+
+    private static Decision<ServerStep>? DecideWaitForRemainingReplicas(PrometheusComparison context, string surplusWorkloadName)
+    {
+        if (context.Pods.UpToDateReplicas.All(pod => context.Processes.HasCaughtUp(pod.Replica)))
         {
-            var workloadName = oldWorkload?.Name ?? context.Names.GetShardName(leavingShard!.Index);
-            return ReplicaRules.DecideWaitForUnresponsiveReplica(
-                    context,
-                    context.Pods.UpToDateReplicas,
-                    $"before stopping the pods in {workloadName}"
-                )
-                ?? new Progress(
-                    WaitKind.CatchUp,
-                    $"the remaining replicas to discover their targets before the pods in {workloadName} are stopped"
-                );
+            return null;
         }
 
-        if (oldWorkload is not null)
-        {
-            return new Act(new PrometheusStep.RemoveOtherMode(oldWorkload));
-        }
-
-        return new Act(context.Pods.CreateApplyStep(leavingShard!.Index, replicas: 0, isNew: false));
+        return ReplicaRules.DecideWaitForUnresponsiveReplica(
+                context,
+                context.Pods.UpToDateReplicas,
+                $"before stopping the pods in {surplusWorkloadName}"
+            )
+            ?? new Progress(
+                WaitKind.CatchUp,
+                $"the remaining replicas to discover their targets before the pods in {surplusWorkloadName} are stopped"
+            );
     }
 }

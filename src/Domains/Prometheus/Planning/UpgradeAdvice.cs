@@ -54,13 +54,13 @@ internal static partial class UpgradeAdvice
             return histogramWarnings;
         }
 
-        var releaseWarnings = desired.IsAgent ? [] : ListReleaseWarnings(oldestVersion);
+        var rollbackWarnings = desired.IsAgent ? [] : ListRollbackWarnings(oldestVersion);
         return
         [
-            .. releaseWarnings,
+            .. rollbackWarnings,
             .. ListSpecWarnings(desired.Manifest.Prometheus),
             .. ListSelectedRules(desired, live).SelectMany(ListRuleWarnings),
-            .. ListTargetWarnings(desired),
+            .. ListContentTypeWarnings(desired),
             .. histogramWarnings,
         ];
     }
@@ -98,7 +98,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListReleaseWarnings(PrometheusVersion runningVersion)
+    private static IEnumerable<string> ListRollbackWarnings(PrometheusVersion runningVersion)
     {
         if (runningVersion.Minor < 55)
         {
@@ -185,7 +185,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListTargetWarnings(PrometheusDesired desired)
+    private static IEnumerable<string> ListContentTypeWarnings(PrometheusDesired desired)
     {
         var scrapeClasses = desired.Spec["scrapeClasses"].Items;
         if (!scrapeClasses.Any(scrapeClass => scrapeClass["default"].Boolean == true && scrapeClass["fallbackScrapeProtocol"].Exists))

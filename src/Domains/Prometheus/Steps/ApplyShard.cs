@@ -19,7 +19,8 @@ public static partial class PrometheusStep
             var isAgent = ((PrometheusLive)liveBefore).Names.Mode.IsAgent;
             if (!IsNew)
             {
-                return Replicas == 0 && !isAgent ? DescribeStopImpact(liveBefore.FindShard(Shard)!) : "";
+                var stopsShardWithData = Replicas == 0 && !isAgent;
+                return stopsShardWithData ? DescribeStopImpact(liveBefore.FindShard(Shard)!) : "";
             }
 
             if (HasPods(liveBefore))

@@ -77,9 +77,9 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
             || hasUnapprovedRetentionCut
             || Live.VersionStillServing is not null
             || !context.Pods.DesiredShardsWithWorkload.All(context.Pods.IsTemplateAsDesired);
-        var preferredFiles = mustSuitRunningPods ? Live.Rendered.ForRunningPods : Live.Rendered.Files;
-        var alternativeFiles = mustSuitRunningPods ? Live.Rendered.Files : Live.Rendered.ForRunningPods;
-        var files = preferredFiles ?? alternativeFiles;
+        var desiredFiles = Live.Rendered.Files;
+        var filesForRunningPods = Live.Rendered.ForRunningPods;
+        var files = mustSuitRunningPods ? (filesForRunningPods ?? desiredFiles) : (desiredFiles ?? filesForRunningPods);
         if (files is null)
         {
             return null;

@@ -46,7 +46,9 @@ internal static class PrometheusLosses
         // new retention.
         var oldRetention = longerRetentions
             .Select(usage => usage.Retention)
-            .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
+            .OrderByDescending(retention => retention.Time ?? TimeSpan.MaxValue)
+            .ThenByDescending(retention => retention.Bytes ?? long.MaxValue)
+            .First();
         var estimates = longerRetentions
             .Where(usage => usage.History is not null && desiredRetention.Percentage is null)
             .Select(usage => DescribeEstimatedLoss(usage.Name, usage.History!, desiredRetention))
@@ -98,8 +100,8 @@ internal static class PrometheusLosses
             return [.. reportedRetentions];
         }
 
-        var retention = FindTemplateRetention(context, shard) ?? FindRecordedHistory(context, shard)?.Retention;
-        if (retention is null && HasUnknownHistory(shard))
+        var retention = FindTemplateRetentionInUse(context, shard) ?? FindRecordedHistory(context, shard)?.Retention;
+        if (retention is null && IsReadyOrReachableUpstream(shard))
         {
             retention = Live.Retention.Unknown;
         }
@@ -113,7 +115,7 @@ internal static class PrometheusLosses
     }
 
     /// <summary>Returns the retention in the template's flags, unless it is an increase with which no replica has served.</summary>
-    private static Retention? FindTemplateRetention(PrometheusComparison context, ShardLive shard)
+    private static Retention? FindTemplateRetentionInUse(PrometheusComparison context, ShardLive shard)
     {
         var templateRetention = Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
         var recordedRetention = context.Live.KeptHistory?.Retention;
@@ -123,7 +125,8 @@ internal static class PrometheusLosses
         }
 
         var isOwnIncrease = !shard.Set!.IsUpstream && recordedRetention.IsShorterThan(templateRetention);
-        return isOwnIncrease && HasServedOnlyWithRetention(context, shard, recordedRetention) ? null : templateRetention;
+        var isUnusedIncrease = isOwnIncrease && HasServedOnlyWithRetention(context, shard, recordedRetention);
+        return isUnusedIncrease ? null : templateRetention;
     }
 
     /// <summary>
@@ -133,8 +136,8 @@ internal static class PrometheusLosses
     private static bool HasServedOnlyWithRetention(PrometheusComparison context, ShardLive shard, Retention retention)
     {
         var isOnlyReplica = context.Live.Shards.Sum(liveShard => liveShard.Set?.Replicas) == 1;
-        var mayLackEvictedPod = !isOnlyReplica && shard.Set!.PodRefusal is null && shard.Replicas.Length < shard.Set.Replicas;
-        if (mayLackEvictedPod)
+        bool MayHaveEvictedPod() => shard.Set!.PodRefusal is null && shard.Replicas.Length < shard.Set.Replicas;
+        if (!isOnlyReplica && MayHaveEvictedPod())
         {
             return false;
         }
@@ -148,7 +151,7 @@ internal static class PrometheusLosses
         isOnlyReplica ? replica.HasNeverStarted || replica.CannotStart : replica.HasNeverStarted && replica.CannotStart;
 
     /// <summary>A takeover needs no approval for a replica that is merely unreachable, because it waits for that replica.</summary>
-    private static bool HasUnknownHistory(ShardLive shard)
+    private static bool IsReadyOrReachableUpstream(ShardLive shard)
     {
         var isAnyReady = shard.Replicas.Any(replica => replica.Server is { Ready: true, IsAssumed: false });
         var isAnyUnresponsive = shard.Replicas.Any(replica => ProcessComparison.GetAvailability(replica) == Availability.Unresponsive);
@@ -267,9 +270,9 @@ internal static class PrometheusLosses
     /// <summary>Returns false for a replica without a bound volume whose pod has never started, was refused or was removed.</summary>
     private static bool MayHaveData(ShardLive shard, int ordinal)
     {
-        var pod = shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal);
+        var replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal);
         var isPodExpected = ordinal < shard.Set!.Replicas && shard.Set.PodRefusal is null;
-        var mayHaveStarted = pod is null ? isPodExpected : !pod.HasNeverStarted;
+        var mayHaveStarted = replica is null ? isPodExpected : !replica.HasNeverStarted;
         var mayHaveBoundVolume = shard.Set.Claim is not null && !shard.HasUnboundClaim(ordinal);
         return mayHaveBoundVolume || mayHaveStarted;
     }
@@ -286,7 +289,7 @@ internal static class PrometheusLosses
         var newerVersions = runningVersions
             .Concat(orphanedVersions)
             .Concat(recordedVersions)
-            .Where(version => (version.Major, version.Minor).CompareTo((desiredVersion.Major, desiredVersion.Minor)) > 0)
+            .Where(version => IsNewerIgnoringPatch(version, desiredVersion))
             .ToArray();
         if (newerVersions.Length > 0)
         {
@@ -298,6 +301,9 @@ internal static class PrometheusLosses
             );
         }
     }
+
+    private static bool IsNewerIgnoringPatch(PrometheusVersion version, PrometheusVersion other) =>
+        version.Major == other.Major ? version.Minor > other.Minor : version.Major > other.Major;
 
     private static string FormatAge(TimeSpan age) =>
         age < TimeSpan.FromDays(2)

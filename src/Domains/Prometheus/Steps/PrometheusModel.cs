@@ -66,14 +66,14 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     protected override PrometheusProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
         var oldProcess = replica.GetProcess()!;
-        var readsRetention =
+        var loadsDesiredRetention =
             PrometheusVersion.TryParse(oldProcess.Version, out var version)
             && VersionGates.Storage.Retention.Supports(version)
             && Compare(live).FilePlan.FilesToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
         return SimulateStatus(live, shard, replica) with
         {
             Version = oldProcess.Version,
-            Retention = readsRetention ? desired.Retention : oldProcess.Retention,
+            Retention = loadsDesiredRetention ? desired.Retention : oldProcess.Retention,
         };
     }
 
@@ -94,16 +94,16 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         return replica;
     }
 
-    private static PrometheusLive WithShardFiles(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
+    private static PrometheusLive WithShardFiles(PrometheusLive live, int shardIndex, PrometheusFiles files, ServerStep.Publish step) =>
         WithShard(
             live,
-            index,
+            shardIndex,
             shard =>
                 shard with
                 {
-                    ConfigurationDigest = files.Shards[index].Digest,
+                    ConfigurationDigest = files.Shards[shardIndex].Digest,
                     ConfigurationGeneration = GetNextGeneration(live),
-                    AdditionalFiles = [.. SimulateJobFiles(shard, files.GetJobs(index), step, GetNextGeneration(live))],
+                    AdditionalFiles = [.. SimulateJobFiles(shard, files.GetJobs(shardIndex), step, GetNextGeneration(live))],
                     Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
                 }
         );

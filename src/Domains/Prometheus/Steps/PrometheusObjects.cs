@@ -55,15 +55,15 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     private IEnumerable<MountedFiles> ListRuleMaps()
     {
-        foreach (var (index, digest) in live.RuleDigests.Index())
+        foreach (var (mapIndex, digest) in live.RuleDigests.Index())
         {
             var requiredMapCount = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
             yield return new MountedFiles(
                 V1ConfigMap.KubeKind,
-                desired.Names.GetRuleMap(index),
+                desired.Names.GetRuleMap(mapIndex),
                 digest,
-                generation => WrittenFiles.RenderRules(desired, live, index, generation),
-                IsRequired: index < requiredMapCount
+                generation => WrittenFiles.RenderRules(desired, live, mapIndex, generation),
+                IsRequired: mapIndex < requiredMapCount
             );
         }
     }
@@ -119,17 +119,20 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     {
         var objects = request.Execution.Objects;
         var files = request.Files;
-        for (var index = 0; index < Math.Max(files.Rules.Length, live.RuleDigests.Length); index++)
+        for (var index = 0; index < files.Rules.Length; index++)
         {
-            var liveDigest = live.RuleDigests.ElementAtOrDefault(index);
-            if (index < files.Rules.Length && request.Step.NeedsWrite(liveDigest, files.Rules[index].Digest))
+            if (request.Step.NeedsWrite(live.RuleDigests.ElementAtOrDefault(index), files.Rules[index].Digest))
             {
                 var ruleMap = PrometheusRendering.RenderRules(desired, files, index, request.Generation);
                 await request.Execution.ApplyAsync(objects.Kinds.ConfigMaps, ruleMap, cancellationToken);
             }
-            else if (index >= files.Rules.Length && liveDigest is not null)
+        }
+
+        for (var surplusIndex = files.Rules.Length; surplusIndex < live.RuleDigests.Length; surplusIndex++)
+        {
+            if (live.RuleDigests[surplusIndex] is not null)
             {
-                var key = request.Execution.GetKey(live.Names.GetRuleMap(index));
+                var key = request.Execution.GetKey(live.Names.GetRuleMap(surplusIndex));
                 await objects.DeleteAsync(objects.Kinds.ConfigMaps, key, desired.Owner, uid: null, cancellationToken);
             }
         }

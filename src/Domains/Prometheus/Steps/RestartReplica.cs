@@ -20,13 +20,7 @@ public static partial class PrometheusStep
             }
 
             var peerAvailability = GetPeerAvailability(liveBefore);
-            var scrapeImpact = peerAvailability switch
-            {
-                null => "the shard's targets are not scraped while its only replica restarts",
-                Availability.Down => "the shard's targets are not scraped until a replica is ready, because the other replicas are down",
-                Availability.Unresponsive => "the shard's targets may not be scraped, because no other replica responds",
-                _ => "the shard's other replicas keep scraping",
-            };
+            var scrapeImpact = DescribeScrapeImpact(peerAvailability);
             if (LosesHistory(liveBefore))
             {
                 return $"{scrapeImpact}. The replica loses its data, because it has no persistent volume";
@@ -34,6 +28,15 @@ public static partial class PrometheusStep
 
             return peerAvailability == Availability.Serving ? $"{scrapeImpact}, but this replica's data will have a gap" : scrapeImpact;
         }
+
+        private static string DescribeScrapeImpact(Availability? peerAvailability) =>
+            peerAvailability switch
+            {
+                null => "the shard's targets are not scraped while its only replica restarts",
+                Availability.Down => "the shard's targets are not scraped until a replica is ready, because the other replicas are down",
+                Availability.Unresponsive => "the shard's targets may not be scraped, because no other replica responds",
+                _ => "the shard's other replicas keep scraping",
+            };
 
         protected override RiskClass GetRisk(ServersLive liveBefore)
         {

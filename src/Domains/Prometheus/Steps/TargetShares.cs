@@ -40,17 +40,18 @@ internal static class TargetShares
             where peer.PodUid != replica.PodUid && context.Processes.HasCaughtUp(peer)
             select GetShare(liveShard, peer),
         ];
-        var modulus = otherShares
+        var commonModulus = otherShares
             .Append(currentShare)
             .Append(nextShare)
             .Where(share => share.Count > 0)
             .Aggregate(1L, (multiple, share) => ComputeLeastCommonMultiple(multiple, share.Count));
-        if (modulus > MaxModulus)
+        var isTooCostlyToCheck = commonModulus > MaxModulus;
+        if (isTooCostlyToCheck)
         {
             return true;
         }
 
-        for (var remainder = 0L; remainder < modulus; remainder++)
+        for (var remainder = 0L; remainder < commonModulus; remainder++)
         {
             var isDropped = currentShare.Contains(remainder) && !nextShare.Contains(remainder);
             if (isDropped && !otherShares.Any(share => share.Contains(remainder)))

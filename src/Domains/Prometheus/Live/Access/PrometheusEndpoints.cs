@@ -25,20 +25,23 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
     public async Task<PrometheusProcess?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var response = await _client.QueryOrThrowIfDeniedAsync<object>(
+        var readiness = await _client.QueryOrThrowIfDeniedAsync<object>(
             server,
             deadline: null,
             async (session, token) => await session.IsOkAsync("-/ready", token),
             cancellationToken
         );
-        return response is bool isReady
-            ? await _client.QueryOrThrowIfDeniedAsync<PrometheusProcess>(
-                server,
-                ServerClient.BusyDeadline,
-                (session, token) => GetStatusAsync(session, isReady, token),
-                cancellationToken
-            )
-            : null;
+        if (readiness is not bool isReady)
+        {
+            return null;
+        }
+
+        return await _client.QueryOrThrowIfDeniedAsync<PrometheusProcess>(
+            server,
+            ServerClient.BusyDeadline,
+            (session, token) => GetStatusAsync(session, isReady, token),
+            cancellationToken
+        );
     }
 
     /// <summary>
@@ -98,8 +101,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private async Task<PrometheusProcess?> GetStatusAsync(ServerSession session, bool isReady, CancellationToken cancellationToken)
     {
-        var build = await GetApiDataAsync(session, "api/v1/status/buildinfo", cancellationToken);
-        var runtime = await GetApiDataAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
+        var buildInfo = await GetApiDataAsync(session, "api/v1/status/buildinfo", cancellationToken);
+        var runtimeInfo = await GetApiDataAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
         var configuration = await GetApiDataAsync(session, "api/v1/status/config", cancellationToken);
 
         // Prometheus does not serve rules while it replays its write-ahead log.
@@ -119,21 +122,22 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         // Search only the configuration section in which the operator places the digest marker. Other sections may contain markers too, if
         // a user copied a monitor from a running configuration.
         var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(configurationYaml).Value;
-        var marker = ConfigurationMarkerRegex().Match(markerSection);
-        var generation = GenerationRegex().Match(markerSection);
-        var digest = marker.Success ? marker.Groups[1].Value : null;
-        var reloadSucceeded = runtime.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
+        var markerMatch = ConfigurationMarkerRegex().Match(markerSection);
+        var generationMatch = GenerationRegex().Match(markerSection);
+        var digest = markerMatch.Success ? markerMatch.Groups[1].Value : null;
+        var shardCountGroup = markerMatch.Groups[2];
+        var reloadSucceeded = runtimeInfo.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
         var groupCount = groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup);
-        return new(GetText(build, "version") ?? "unknown", isReady, digest, ruleMarks, reloadSucceeded, groupCount)
+        return new(GetText(buildInfo, "version") ?? "unknown", isReady, digest, ruleMarks, reloadSucceeded, groupCount)
         {
-            Retention = Retention.FromRuntimeInfo(GetText(runtime, "storageRetention")),
+            Retention = Retention.FromRuntimeInfo(GetText(runtimeInfo, "storageRetention")),
             Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarkerGroup(group))),
-            ConfigurationGeneration = generation.Success ? generation.Groups[1].Value : null,
+            ConfigurationGeneration = generationMatch.Success ? generationMatch.Groups[1].Value : null,
             JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
-            Items = marker.Success ? [] : PrometheusItems.Read(configurationYaml, groups),
+            Items = markerMatch.Success ? [] : PrometheusItems.Read(configurationYaml, groups),
             ScrapeInterval = FindMaxScrapeInterval(configurationYaml),
             ReportedDigest = isReady ? ReportedFilesDigest.Compute(configuration, groups) : null,
-            ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
+            ScrapingShards = shardCountGroup.Success ? int.Parse(shardCountGroup.ValueSpan, CultureInfo.InvariantCulture) : 0,
         };
     }
 
@@ -159,7 +163,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             .Select(match => PrometheusDuration.TryParse(match.Groups[1].Value, out var interval) ? interval : TimeSpan.Zero)
             .ToList();
         var globalInterval = intervals.FirstOrDefault();
-        return intervals.Skip(1).DefaultIfEmpty(globalInterval).Max();
+        var jobIntervals = intervals.Skip(1);
+        return jobIntervals.DefaultIfEmpty(globalInterval).Max();
     }
 
     private static async Task<JsonElement> GetApiDataAsync(ServerSession session, string path, CancellationToken cancellationToken) =>
@@ -167,12 +172,10 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private static ScrapedTargets CountAgentTargets(JsonElement targets)
     {
-        var targetsByHealth = targets
-            .GetProperty("activeTargets")
-            .EnumerateArray()
-            .Select(target => GetText(target, "health"))
-            .ToLookup(text => text);
-        return new(targetsByHealth["up"].Count() + targetsByHealth["down"].Count(), targetsByHealth["up"].Count());
+        var targetsByHealth = targets.GetProperty("activeTargets").EnumerateArray().ToLookup(target => GetText(target, "health"));
+        var upCount = targetsByHealth["up"].Count();
+        var downCount = targetsByHealth["down"].Count();
+        return new(upCount + downCount, upCount);
     }
 
     private static List<JsonElement> GetGroups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];
