@@ -62,20 +62,18 @@ internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest,
 
         var requestedEntries = DiscoverRequestedEntries(config, baseSpec);
         var referencedObjects = await contents.ReadOrThrowAsync(requestedEntries.References, cancellationToken);
-        var entries = new ReferencedEntries(referencedObjects, manifest.Key.Namespace, contents.Files);
-        var rendered = await RenderUnexpandedAsync(config, cancellationToken);
-        if (contents.FindReadError(rendered.References) is { } readError)
+        var baseSpecEntries = new ReferencedEntries(referencedObjects, manifest.Key.Namespace, contents.Files);
+        var configRendering = await RenderUnexpandedAsync(config, cancellationToken);
+        if (contents.FindReadError(configRendering.References) is { } readError)
         {
             throw new InvalidDataException($"spec.alertmanagerConfiguration: {readError}");
         }
 
-        var @base = BaseConfiguration.FromConfig(rendered, baseSpec, version, entries);
-        string[] missingReferences = [.. rendered.MissingKeys, .. entries.MissingKeys];
-        if (missingReferences.Length > 0)
+        var @base = BaseConfiguration.FromConfig(configRendering, baseSpec, version, baseSpecEntries);
+        string[] missingKeys = [.. configRendering.MissingKeys, .. baseSpecEntries.MissingKeys];
+        if (missingKeys.Length > 0)
         {
-            throw new InvalidDataException(
-                $"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missingReferences.Distinct())}"
-            );
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missingKeys.Distinct())}");
         }
 
         return @base;

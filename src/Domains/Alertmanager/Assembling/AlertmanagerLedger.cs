@@ -47,10 +47,10 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
         );
         foreach (var resource in ListConfigs(ResourceForm.Current))
         {
-            var config = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
-            _currentRenderingsByName[resource.Name] = config;
-            TrackReferencesAndRejectIfMissing(resource.Name, FindMissingReference(config, contents));
-            if (config is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
+            var configRendering = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
+            _currentRenderingsByName[resource.Name] = configRendering;
+            TrackReferencesAndRejectIfMissing(resource.Name, FindUnreadableOrMissingReference(configRendering, contents));
+            if (configRendering is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
             {
                 TryReject(resource.Name, error);
             }
@@ -92,16 +92,16 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     protected override bool HasLastKnownGood(Candidate resource) =>
         IsBase(resource) ? confirmed is not null : _recoveredConfigs.PathsByConfig.ContainsKey(resource.Key);
 
-    private static MissingReference? FindMissingReference(ConfigRendering config, ReferencedContents contents)
+    private static MissingReference? FindUnreadableOrMissingReference(ConfigRendering configRendering, ReferencedContents contents)
     {
-        if (contents.FindReadError(config.References) is { } readError)
+        if (contents.FindReadError(configRendering.References) is { } readError)
         {
             return new(readError, IsMissing: false);
         }
 
-        return config.MissingKeys.Count == 0
+        return configRendering.MissingKeys.Count == 0
             ? null
-            : new($"cannot find {string.Join(", ", config.MissingKeys.Distinct())}", IsMissing: true);
+            : new($"cannot find {string.Join(", ", configRendering.MissingKeys.Distinct())}", IsMissing: true);
     }
 
     private IEnumerable<Candidate> ListConfigs(params ResourceForm[] forms) => ListResources(forms).Where(resource => !IsBase(resource));

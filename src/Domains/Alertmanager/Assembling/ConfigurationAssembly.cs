@@ -49,15 +49,36 @@ internal sealed class ConfigurationAssembly(
             return rendered;
         }
 
+        rendered = await AddFilesForOlderPodsAsync(rendered, manifest, live, cancellationToken);
+        return IsBaseSuspect(rendered, live) ? await AddFallbackAsync(rendered, manifest, live, cancellationToken) : rendered;
+    }
+
+    private async Task<RenderedConfiguration> AddFilesForOlderPodsAsync(
+        RenderedConfiguration rendered,
+        AlertmanagerManifest manifest,
+        AlertmanagerLive live,
+        CancellationToken cancellationToken
+    )
+    {
         var oldestVersion = FindOldestVersion(manifest, live);
-        if (rendered.Files is not null && oldestVersion != manifest.Version)
+        if (rendered.Files is null || oldestVersion == manifest.Version)
         {
-            var olderRendering = await RenderForVersionAsync(manifest, oldestVersion, live, lastKnownGoodBase: null, cancellationToken);
-            var olderFiles = olderRendering.Files;
-            rendered = rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
+            return rendered;
         }
 
-        var fallback = IsBaseSuspect(rendered, live) ? await RenderFallbackAsync(manifest, live, cancellationToken) : null;
+        var olderRendering = await RenderForVersionAsync(manifest, oldestVersion, live, lastKnownGoodBase: null, cancellationToken);
+        var olderFiles = olderRendering.Files;
+        return rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
+    }
+
+    private async Task<RenderedConfiguration> AddFallbackAsync(
+        RenderedConfiguration rendered,
+        AlertmanagerManifest manifest,
+        AlertmanagerLive live,
+        CancellationToken cancellationToken
+    )
+    {
+        var fallback = await RenderFallbackAsync(manifest, live, cancellationToken);
         if (fallback is not { Files: { } fallbackFiles })
         {
             return rendered;
@@ -133,9 +154,9 @@ internal sealed class ConfigurationAssembly(
     )
     {
         var contents = new ReferencedContents(referencedObjects);
-        var rendering = new AlertmanagerConfigRendering(manifest, version, contents);
+        var renderer = new AlertmanagerConfigRendering(manifest, version, contents);
         var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incompleteResources);
-        await ledger.SelectAndRenderConfigsAsync(cluster, rendering, contents, cancellationToken);
+        await ledger.SelectAndRenderConfigsAsync(cluster, renderer, contents, cancellationToken);
 
         // The last text that the merge validates is the text that it returns.
         ToolResult? lastValidation = null;
@@ -151,7 +172,7 @@ internal sealed class ConfigurationAssembly(
             if (baseWithoutTemplates is null)
             {
                 await RequireValidServingFilesAsync(manifest, contents, cancellationToken);
-                baseWithoutTemplates = await rendering.RenderBaseAsync(ledger.Base, cancellationToken);
+                baseWithoutTemplates = await renderer.RenderBaseAsync(ledger.Base, cancellationToken);
             }
 
             var @base = await MountedTemplates.AddTemplatesToBaseAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
@@ -186,7 +207,10 @@ internal sealed class ConfigurationAssembly(
     )
     {
         var toolResult = await amtool.ValidateAsync(version, text, cancellationToken);
-        if (toolResult is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
+        if (
+            toolResult is ToolResult.Invalid { Error: var error }
+            && await OlderToolRejectsRunningFilesAsync(version, live, cancellationToken)
+        )
         {
             return new ToolResult.NotChecked($"amtool is older than Alertmanager, and also rejects the running configuration: {error}");
         }
@@ -195,7 +219,7 @@ internal sealed class ConfigurationAssembly(
     }
 
     /// <summary>A newer Alertmanager can accept more values than amtool, and not only more fields.</summary>
-    private async Task<bool> IsToolOutdatedAsync(
+    private async Task<bool> OlderToolRejectsRunningFilesAsync(
         AlertmanagerVersion version,
         AlertmanagerLive? live,
         CancellationToken cancellationToken
@@ -214,8 +238,8 @@ internal sealed class ConfigurationAssembly(
         ];
 
         // It is common to use AlertmanagerConfigs without a Secret for the base configuration, so that setup needs no warning.
-        var isBaseExpected = @base.HasSecret || mergedConfigs.All(config => config.Route is null);
-        if (isBaseExpected && @base.MissingMessage is { } missingBaseMessage)
+        var reliesOnConfigRoutes = !@base.HasSecret && mergedConfigs.Any(config => config.Route is not null);
+        if (@base.MissingMessage is { } missingBaseMessage && !reliesOnConfigRoutes)
         {
             warnings.Add($"{missingBaseMessage}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
         }

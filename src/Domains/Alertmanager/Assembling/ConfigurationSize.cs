@@ -50,17 +50,17 @@ internal sealed class ConfigurationSize
         long excessBytes
     )
     {
-        var configsByName = _mergedConfigs.ToDictionary(config => config.Config.Name);
+        var renderingsByName = _mergedConfigs.ToDictionary(rendering => rendering.Config.Name);
         var contributions = new List<Contribution>();
-        foreach (var config in _mergedConfigs)
+        foreach (var rendering in _mergedConfigs)
         {
-            var currentBytes = CountBytes(config);
-            var lastKnownGoodBytes = findLastKnownGood(config) is { } lastKnownGood ? CountBytes(lastKnownGood) : 0;
-            contributions.Add(new(config.Config.Name, currentBytes, lastKnownGoodBytes));
+            var currentBytes = CountBytes(rendering);
+            var lastKnownGoodBytes = findLastKnownGood(rendering) is { } lastKnownGood ? CountBytes(lastKnownGood) : 0;
+            contributions.Add(new(rendering.Config.Name, currentBytes, lastKnownGoodBytes));
         }
 
         var choices = SecretSpaceAllocation.ChooseResourcesToHoldBack(contributions, excessBytes);
-        return [.. choices.Select(choice => (configsByName[choice.Name], choice.HasGrown))];
+        return [.. choices.Select(choice => (renderingsByName[choice.Name], choice.HasGrown))];
     }
 
     /// <summary>
@@ -72,8 +72,8 @@ internal sealed class ConfigurationSize
         var totalBytes = CountBytes(ConfigWriter.Write(_merger.Merge([], [config])));
         foreach (var (fileName, content) in config.Files.Where(file => !_baseFiles.ContainsKey(file.Key)))
         {
-            var userCount = Math.Max(1, _referenceCountsByFileName.GetValueOrDefault(fileName));
-            totalBytes += CountBytes(content) / userCount;
+            var sharingConfigCount = Math.Max(1, _referenceCountsByFileName.GetValueOrDefault(fileName));
+            totalBytes += CountBytes(content) / sharingConfigCount;
         }
 
         return totalBytes;

@@ -39,7 +39,7 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
 
         ConfigMapping[] sections = [config.Route ?? [], .. config.Receivers, .. config.Intervals, .. config.Inhibitions];
         var (expansion, references, missingKeys) = await PrepareExpansionAsync(sections, allowSecrets: false, cancellationToken);
-        var expandedConfig = config with
+        var expandedRendering = config with
         {
             Route = config.Route is null ? null : expansion.Expand(config.Route),
             Receivers = [.. config.Receivers.Select(expansion.Expand)],
@@ -48,7 +48,7 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
             References = config.References.Union(references).ToHashSet(),
             MissingKeys = [.. config.MissingKeys, .. missingKeys],
         };
-        return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expandedConfig;
+        return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expandedRendering;
     }
 
     private async Task<PreparedExpansion> PrepareExpansionAsync(

@@ -65,7 +65,12 @@ internal static class MountedTemplates
             .. new[] { rendered.Files, rendered.ForRunningPods, rendered.Fallback }.OfType<ConfigurationFiles>(),
         ];
         var replicaErrors = ListReloadAndStartErrors(live?.Replicas ?? [], variants);
-        foreach (var template in variants.FirstOrDefault()?.Templates ?? [])
+        if (variants is not [var primaryFiles, ..])
+        {
+            return null;
+        }
+
+        foreach (var template in primaryFiles.Templates)
         {
             if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
             {
@@ -76,7 +81,7 @@ internal static class MountedTemplates
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
             var parseErrorPrefix = $"template: {template.FileName}:";
-            var isNameUnique = !variants[0].OtherFiles.ContainsKey(template.FileName);
+            var isNameUnique = !primaryFiles.OtherFiles.ContainsKey(template.FileName);
             if (isNameUnique && replicaErrors.Find(message => message.Contains(parseErrorPrefix, StringComparison.Ordinal)) is { } error)
             {
                 return $"invalid {template}: a replica rejected the template: {error}";

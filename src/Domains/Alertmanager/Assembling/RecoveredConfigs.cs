@@ -37,8 +37,8 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     {
         var merger = MergedConfiguration.Create(manifest);
         var recoveredConfigs = new List<ConfigRendering>();
-        HashSet<ConfigMapping>? unclaimedRules = null;
-        foreach (var config in keys.Select(CreateManifest))
+        var unclaimedRules = new Lazy<HashSet<ConfigMapping>>(() => FindInhibitionsMissingFrom(merger.Merge(@base.Root, currentConfigs)));
+        foreach (var config in keys.Select(CreatePlaceholderManifest))
         {
             if (FindRecordedInhibitions(config.Name) is { } recordedRules)
             {
@@ -47,9 +47,8 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
             }
 
             // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
-            unclaimedRules ??= FindInhibitionsMissingFrom(merger.Merge(@base.Root, currentConfigs));
-            ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Where(rule => merger.MayOwnInhibition(config, rule))];
-            unclaimedRules.ExceptWith(claimedRules);
+            ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Value.Where(rule => merger.MayOwnInhibition(config, rule))];
+            unclaimedRules.Value.ExceptWith(claimedRules);
             recoveredConfigs.Add(RecoverConfig(config, claimedRules));
         }
 
@@ -85,16 +84,18 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     /// Returns the inhibition rules of one AlertmanagerConfig, or null if the number of its rules was not recorded. The rules of the base
     /// configuration come first, followed by the rules of each AlertmanagerConfig in name order.
     /// </summary>
-    private ImmutableArray<ConfigMapping>? FindRecordedInhibitions(string name)
+    private ImmutableArray<ConfigMapping>? FindRecordedInhibitions(string configName)
     {
-        var sources = confirmedFiles!.Sources;
-        if (sources is null || !sources.TryGetValue(name, out var configSource))
+        var sourcesByName = confirmedFiles!.Sources;
+        if (sourcesByName is null || !sourcesByName.TryGetValue(configName, out var configSource))
         {
             return null;
         }
 
-        var laterRuleCount = sources.Where(source => string.CompareOrdinal(source.Key, name) > 0).Sum(source => source.Value.Inhibitions);
-        return [.. GetItems(Root, "inhibit_rules").SkipLast(laterRuleCount).TakeLast(configSource.Inhibitions)];
+        var ownRuleCount = configSource.Inhibitions;
+        var laterSources = sourcesByName.Where(source => string.CompareOrdinal(source.Key, configName) > 0);
+        var laterRuleCount = laterSources.Sum(source => source.Value.Inhibitions);
+        return [.. GetItems(Root, "inhibit_rules").SkipLast(laterRuleCount).TakeLast(ownRuleCount)];
     }
 
     private ILookup<string, ConfigMapping> GroupByOwner(string section) =>
@@ -103,7 +104,7 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
     private static ClusterKey ParseName(string name) => new(AlertmanagerConfigKind.DomainName, name.Split('/')[0], name.Split('/')[1]);
 
     /// <summary>Creates a manifest that has only a key, which is all that merging needs.</summary>
-    private static AlertmanagerConfigManifest CreateManifest(ClusterKey key) =>
+    private static AlertmanagerConfigManifest CreatePlaceholderManifest(ClusterKey key) =>
         new(
             key,
             new("", 1, 1),

@@ -28,16 +28,18 @@ internal static class ServingFileValidator
                 ClusterTls.Render(manifest.Spec, manifest.Version),
             }.OfType<PodFile>(),
         ];
-        var references = files.SelectMany(file => file.Entries);
-        ReferencedObject ToReference(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
+        var mountedFields = files.SelectMany(file => file.Entries);
+        ReferencedObject GetSourceObject(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
 
-        var contents = await readObjects(references.Select(reference => ToReference(reference.Entry)).Distinct());
-        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(ToReference(entry))?.GetValueOrDefault(entry.Key);
+        var contents = await readObjects(mountedFields.Select(mountedField => GetSourceObject(mountedField.Entry)).Distinct());
+        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(GetSourceObject(entry))?.GetValueOrDefault(entry.Key);
         string[] errors =
         [
-            .. references
-                .Where(reference => FindValue(reference.Entry) is null)
-                .Select(reference => $"{reference.Section}.{reference.Field}: {reference.Entry.Describe(namespaceName)} is missing"),
+            .. mountedFields
+                .Where(mountedField => FindValue(mountedField.Entry) is null)
+                .Select(mountedField =>
+                    $"{mountedField.Section}.{mountedField.Field}: {mountedField.Entry.Describe(namespaceName)} is missing"
+                ),
             .. files.Select(file => file.FindKeyPairError(namespaceName, FindValue)).OfType<string>(),
         ];
         return errors.Length == 0 ? null : string.Join("; ", errors);

@@ -33,13 +33,14 @@ internal sealed class ValidatedMerge(
             throw new InvalidDataException($"amtool rejected the base configuration: {BaseSource}: {error}");
         }
 
-        ConfigurationFiles? files = null;
-        while (files is null)
+        while (true)
         {
-            files = await CreateFilesOrRejectAsync(ledger.ListConfigsToMerge(@base));
+            var remainingConfigs = ledger.ListConfigsToMerge(@base);
+            if (await CreateFilesOrRejectAsync(remainingConfigs) is { } acceptedFiles)
+            {
+                return acceptedFiles;
+            }
         }
-
-        return files;
     }
 
     /// <summary>Returns null after rejecting at least one resource in the ledger. The merge must then be repeated.</summary>
@@ -69,15 +70,16 @@ internal sealed class ValidatedMerge(
 
         // A last known good form that amtool accepts in the last known good configuration can fail only because the base has changed.
         var configsBrokenByBase = invalidConfigs.FindAll(invalidConfig => invalidConfig.LastKnownGoodError is not null);
-        if (configsBrokenByBase.Count > 0 && await findAmtoolError(live!.Confirmed!.Text) is null)
+        if (configsBrokenByBase is [var brokenConfig, ..] && await findAmtoolError(live!.Confirmed!.Text) is null)
         {
-            throw CreateBaseError(configsBrokenByBase[0].Config, $"amtool validation failed: {configsBrokenByBase[0].LastKnownGoodError}");
+            throw CreateBaseError(brokenConfig.Config, $"amtool validation failed: {brokenConfig.LastKnownGoodError}");
         }
 
-        var areAllLoadedBroken =
-            configsBrokenByBase.Count > 0 && configsBrokenByBase.Count == invalidConfigs.Count(invalidConfig => invalidConfig.WasLoaded);
-        var areAllConfigsLost = invalidConfigs.Count == mergedConfigs.Count && areAllLoadedBroken;
-        if (invalidConfigs.Count == 0 || areAllConfigsLost)
+        var loadedCount = invalidConfigs.Count(invalidConfig => invalidConfig.WasLoaded);
+        var isEveryLastKnownGoodBroken = loadedCount > 0 && configsBrokenByBase.Count == loadedCount;
+        var wouldLoseAllConfigs = invalidConfigs.Count == mergedConfigs.Count && isEveryLastKnownGoodBroken;
+        var failsOnlyInCombination = invalidConfigs.Count == 0;
+        if (failsOnlyInCombination || wouldLoseAllConfigs)
         {
             throw new InvalidDataException(
                 $"the base configuration ({BaseSource}) is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: "
@@ -94,13 +96,13 @@ internal sealed class ValidatedMerge(
     private async Task<List<InvalidConfig>> FindInvalidConfigsAsync(IReadOnlyList<ConfigRendering> mergedConfigs)
     {
         var invalidConfigs = new List<InvalidConfig>();
-        foreach (var config in mergedConfigs)
+        foreach (var rendering in mergedConfigs)
         {
-            if (await FindMergeErrorAsync([config]) is { } error)
+            if (await FindMergeErrorAsync([rendering]) is { } error)
             {
-                var lastKnownGood = ledger.FindLastKnownGood(config, @base);
+                var lastKnownGood = ledger.FindLastKnownGood(rendering, @base);
                 var lastKnownGoodError = lastKnownGood is null ? null : await FindMergeErrorAsync([lastKnownGood]);
-                invalidConfigs.Add(new(config, error, WasLoaded: lastKnownGood is not null, lastKnownGoodError));
+                invalidConfigs.Add(new(rendering, error, WasLoaded: lastKnownGood is not null, lastKnownGoodError));
             }
         }
 
@@ -141,12 +143,14 @@ internal sealed class ValidatedMerge(
 
         var digests = ResourceDigests.ComputeDigestsByOwner(files);
         var isAnyRejected = false;
-        foreach (var config in mergedConfigs.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
+        foreach (
+            var rendering in mergedConfigs.Where(rendering => ledger.GetForm(AlertmanagerLedger.GetName(rendering)) == ResourceForm.Current)
+        )
         {
-            var name = config.Config.Name;
+            var name = rendering.Config.Name;
             if (digests.TryGetValue(name, out var digest) && live.GetPostponementReason(name, digest) is { } reason)
             {
-                isAnyRejected |= ledger.TryReject(AlertmanagerLedger.GetName(config), reason);
+                isAnyRejected |= ledger.TryReject(AlertmanagerLedger.GetName(rendering), reason);
             }
         }
 

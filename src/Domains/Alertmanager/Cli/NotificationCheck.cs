@@ -31,11 +31,9 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
     )
     {
         var servers = state.Manifests.OfType<AlertmanagerManifest>().ToList();
-        var findings = state
-            .Findings.Where(IsInvalidTemplate)
-            .Concat(BaseSecretValidator.ValidateBaseSecrets(servers, files))
-            .Select(finding => IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding)
-            .ToList();
+        var templateFindings = state.Findings.Where(IsInvalidTemplate);
+        var baseSecretFindings = BaseSecretValidator.ValidateBaseSecrets(servers, files);
+        var findings = templateFindings.Concat(baseSecretFindings).Select(RaiseInvalidTemplateToError).ToList();
         if (servers.Count == 0)
         {
             return new([.. findings], []);
@@ -44,8 +42,8 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
         var secrets = SecretManifest.ReadAll(files);
         var skippedChecks = new List<string>();
         var amtoolLocation = parseResult.GetValue(_amtoolOption);
-        var standalone = await StandaloneTool.FindAsync("amtool", amtoolLocation, defaultAmtool, cancellationToken);
-        using var amtool = new AmtoolCheck(amtoolLocation ?? defaultAmtool, standalone);
+        var standaloneAmtool = await StandaloneTool.FindAsync("amtool", amtoolLocation, defaultAmtool, cancellationToken);
+        using var amtool = new AmtoolCheck(amtoolLocation ?? defaultAmtool, standaloneAmtool);
         foreach (var server in servers.Where(server => !server.AwaitsSpec))
         {
             var result = await CheckServerAsync(server, secrets, amtool, cancellationToken);
@@ -103,6 +101,9 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
         var reloader = server.Spec["containers"].Items.FirstOrDefault(container => container["name"].Text == "config-reloader");
         return reloader["env"].Items.Any(variable => variable["valueFrom"].Exists) ? "its variables come from Kubernetes" : null;
     }
+
+    private static Finding RaiseInvalidTemplateToError(Finding finding) =>
+        IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding;
 
     private static bool IsInvalidTemplate(Finding finding) => finding.Rule == AlertmanagerValidationRules.TemplateSyntax.Id;
 }

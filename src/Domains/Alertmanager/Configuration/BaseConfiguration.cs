@@ -58,12 +58,10 @@ internal sealed record BaseConfiguration(
             return false;
         }
 
-        if (root["global"] is null && root["route"] is ConfigMapping route)
-        {
-            return route["receiver"] is ConfigScalar { Text: NullReceiverName } && HasOnlyMergedReceivers(root, route);
-        }
-
-        return false;
+        return root["global"] is null
+            && root["route"] is ConfigMapping route
+            && route["receiver"] is ConfigScalar { Text: NullReceiverName }
+            && HasOnlyMergedReceivers(root, route);
     }
 
     public string RenderMergedText(AlertmanagerManifest manifest, IReadOnlyCollection<ConfigRendering> merged) =>
@@ -88,33 +86,41 @@ internal sealed record BaseConfiguration(
     /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
     public static BaseConfiguration FromSecret(IReadOnlyDictionary<string, string>? entries, string secretName, bool isRequired)
     {
-        var yaml = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
+        if (entries is null)
+        {
+            return CreateDefaultOrThrow($"Secret {secretName} is missing", hasSecret: false, isRequired);
+        }
+
+        var yaml = entries.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
         if (string.IsNullOrWhiteSpace(yaml))
         {
-            var missingMessage = entries is null
-                ? $"Secret {secretName} is missing"
-                : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secretName} is missing or empty";
-            if (isRequired)
-            {
-                throw new InvalidDataException($"spec.configSecret: {missingMessage}");
-            }
-
-            return FromText(DefaultConfiguration, ImmutableDictionary<string, string>.Empty) with
-            {
-                MissingMessage = missingMessage,
-                HasSecret = entries is not null,
-            };
+            var missingMessage = $"key {ConfigurationFiles.ConfigurationKey} in Secret {secretName} is missing or empty";
+            return CreateDefaultOrThrow(missingMessage, hasSecret: true, isRequired);
         }
 
         try
         {
-            var otherFiles = entries!.Where(file => file.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary();
+            var otherFiles = entries.Where(file => file.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary();
             return FromText(yaml, otherFiles);
         }
         catch (InvalidDataException exception)
         {
             throw new InvalidDataException($"{ConfigurationFiles.ConfigurationKey} in Secret {secretName} {exception.Message}");
         }
+    }
+
+    private static BaseConfiguration CreateDefaultOrThrow(string missingMessage, bool hasSecret, bool isRequired)
+    {
+        if (isRequired)
+        {
+            throw new InvalidDataException($"spec.configSecret: {missingMessage}");
+        }
+
+        return FromText(DefaultConfiguration, ImmutableDictionary<string, string>.Empty) with
+        {
+            MissingMessage = missingMessage,
+            HasSecret = hasSecret,
+        };
     }
 
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>

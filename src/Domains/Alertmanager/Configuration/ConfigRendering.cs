@@ -42,24 +42,8 @@ internal sealed partial record ConfigRendering(
         var renderer = new ReceiverRendering(entries, version);
         var spec = config.Spec;
 
-        var receivers = new List<ConfigMapping>();
-        var unsupportedReceiverNames = new HashSet<string>(StringComparer.Ordinal);
-        ConfigMapping? route = null;
-        if (spec["route"].Exists)
-        {
-            foreach (var receiverSpec in spec["receivers"].Items)
-            {
-                var receiver = RenderReceiver(config, renderer, receiverSpec);
-                receivers.Add(receiver);
-                var hasLostAllIntegrations = SpecifiesIntegrations(receiverSpec) && HasNoIntegrations(receiver);
-                if (hasLostAllIntegrations && receiverSpec["name"].Text is { } receiverName)
-                {
-                    unsupportedReceiverNames.Add(receiverName);
-                }
-            }
-
-            route = RenderRoute(config, renderer, spec["route"], unsupportedReceiverNames);
-        }
+        var (receivers, unsupportedReceiverNames) = RenderReceiversIfRouted(config, renderer);
+        var route = spec["route"].Exists ? RenderRoute(config, renderer, spec["route"], unsupportedReceiverNames) : null;
 
         var intervalSpecs = spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items);
         ImmutableArray<ConfigMapping> intervals = route is null
@@ -69,12 +53,11 @@ internal sealed partial record ConfigRendering(
             $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
         );
 
-        string? error = null;
-        if (spec["route"]["receiver"].Text is { } rootReceiverName && unsupportedReceiverNames.Contains(rootReceiverName))
-        {
-            error =
-                $"receiver {rootReceiverName} cannot send notifications: Alertmanager {version} does not support any of its integrations";
-        }
+        var rootReceiverName = spec["route"]["receiver"].Text;
+        var isRootUnsupported = rootReceiverName is not null && unsupportedReceiverNames.Contains(rootReceiverName);
+        var error = isRootUnsupported
+            ? $"receiver {rootReceiverName} cannot send notifications: Alertmanager {version} does not support any of its integrations"
+            : null;
 
         return new(
             config,
@@ -90,6 +73,32 @@ internal sealed partial record ConfigRendering(
         {
             Error = error,
         };
+    }
+
+    private static (List<ConfigMapping> Receivers, HashSet<string> UnsupportedNames) RenderReceiversIfRouted(
+        AlertmanagerConfigManifest config,
+        ReceiverRendering renderer
+    )
+    {
+        if (!config.Spec["route"].Exists)
+        {
+            return ([], []);
+        }
+
+        var receivers = new List<ConfigMapping>();
+        var unsupportedNames = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var receiverSpec in config.Spec["receivers"].Items)
+        {
+            var receiver = RenderReceiver(config, renderer, receiverSpec);
+            receivers.Add(receiver);
+            var hasLostAllIntegrations = SpecifiesIntegrations(receiverSpec) && HasNoIntegrations(receiver);
+            if (hasLostAllIntegrations && receiverSpec["name"].Text is { } receiverName)
+            {
+                unsupportedNames.Add(receiverName);
+            }
+        }
+
+        return (receivers, unsupportedNames);
     }
 
     private static bool SpecifiesIntegrations(SpecNode receiver) => receiver.SortedFields.Any(field => field.Value.Count > 0);
@@ -153,14 +162,10 @@ internal sealed partial record ConfigRendering(
         }
 
         AddListIfNotEmpty(route, "mute_time_intervals", routeSpec["muteTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
-        if (routeSpec["activeTimeIntervals"].Count > 0)
+        var activeIntervals = routeSpec["activeTimeIntervals"];
+        if (activeIntervals.Count > 0 && renderer.AcceptFieldOrWarn("Route", "activeTimeIntervals"))
         {
-            var isSupported = renderer.AcceptFieldOrWarn("Route", "activeTimeIntervals");
-            if (isSupported)
-            {
-                var intervalNames = routeSpec["activeTimeIntervals"].Texts.Select(name => QualifyName(config, name));
-                AddListIfNotEmpty(route, "active_time_intervals", intervalNames);
-            }
+            AddListIfNotEmpty(route, "active_time_intervals", activeIntervals.Texts.Select(name => QualifyName(config, name)));
         }
 
         if (childRoutes.Length > 0)

@@ -16,22 +16,25 @@ internal sealed class MergedConfiguration(AlertmanagerManifest server)
     public static MergedConfiguration Create(AlertmanagerManifest manifest) => new(manifest);
 
     /// <param name="base">The base configuration. Sections that the merge does not affect are preserved as written.</param>
-    public ConfigMapping Merge(ConfigMapping @base, IEnumerable<ConfigRendering> configs)
+    public ConfigMapping Merge(ConfigMapping @base, IEnumerable<ConfigRendering> renderings)
     {
-        var sortedConfigs = configs.OrderBy(config => config.Config.Name, StringComparer.Ordinal).ToList();
-        if (sortedConfigs.Count == 0)
+        var sortedRenderings = renderings.OrderBy(rendering => rendering.Config.Name, StringComparer.Ordinal).ToList();
+        if (sortedRenderings.Count == 0)
         {
             return @base;
         }
 
-        var configsWithRoute = sortedConfigs.Where(config => config.Route is not null);
-        var tenantRoutes = configsWithRoute.Select(config => ScopeRoute(config.Config, config.Route!));
+        var renderingsWithRoute = sortedRenderings.Where(rendering => rendering.Route is not null);
+        var tenantRoutes = renderingsWithRoute.Select(rendering => ScopeRoute(rendering.Config, rendering.Route!));
         var rootRoute = @base["route"] as ConfigMapping ?? [];
         var childRoutes = new ConfigSequence([.. tenantRoutes, .. GetItems(rootRoute, "routes")]);
         var merged = @base.With("route", rootRoute.With("routes", childRoutes));
-        merged = WithAppendedItems(merged, "receivers", sortedConfigs.SelectMany(config => config.Receivers));
-        merged = WithAppendedItems(merged, "mute_time_intervals", sortedConfigs.SelectMany(config => config.Intervals));
-        var inhibitions = sortedConfigs.SelectMany(config => config.Inhibitions, (config, rule) => ScopeInhibition(config.Config, rule));
+        merged = WithAppendedItems(merged, "receivers", sortedRenderings.SelectMany(rendering => rendering.Receivers));
+        merged = WithAppendedItems(merged, "mute_time_intervals", sortedRenderings.SelectMany(rendering => rendering.Intervals));
+        var inhibitions = sortedRenderings.SelectMany(
+            rendering => rendering.Inhibitions,
+            (rendering, rule) => ScopeInhibition(rendering.Config, rule)
+        );
         return WithAppendedItems(merged, "inhibit_rules", inhibitions);
     }
 

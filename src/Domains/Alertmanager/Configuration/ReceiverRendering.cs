@@ -53,13 +53,12 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
         foreach (var field in AlertmanagerFieldTable.Table.GetFields(type))
         {
             var value = spec[field.Name];
-            if (!value.Exists || value.Text is "" || IsOverruled(spec, field.Name))
+            if (!value.Exists || value.Text is "" || IsOverriddenByOtherField(spec, field.Name))
             {
                 continue;
             }
 
-            var isSupported = AcceptFieldOrWarn(type, field.Name);
-            if (isSupported && RenderValue(value, field.Type, type, field.Name) is { } node)
+            if (AcceptFieldOrWarn(type, field.Name) && RenderValue(value, field.Type, type, field.Name) is { } node)
             {
                 rendered.Add(GetNativeName(type, field.Name), node);
             }
@@ -151,7 +150,7 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
             _ => null,
         };
 
-    private static bool IsOverruled(SpecNode spec, string field) =>
+    private static bool IsOverriddenByOtherField(SpecNode spec, string field) =>
         OverridingFieldsByField.TryGetValue(field, out var overridingField) && !spec[overridingField].IsBlank;
 
     private static bool IsUrl(string type, string field) => GetNativeName(type, field).EndsWith("url", StringComparison.Ordinal);

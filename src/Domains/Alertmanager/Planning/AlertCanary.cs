@@ -24,11 +24,16 @@ internal static class AlertCanary
         }
 
         var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
-        var updatedReplicas = context.Pods.UpToDateReplicas.Select(pod => pod.Replica).ToList();
         var mayHaveAlerts = nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true };
-        var isUpdateProven = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
+        if (!mayHaveAlerts)
+        {
+            return decision;
+        }
+
+        var updatedReplicas = context.Pods.UpToDateReplicas.Select(pod => pod.Replica).ToList();
+        var updatedReplicaHasAlerts = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
         var canary = updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });
-        if (!mayHaveAlerts || isUpdateProven || canary is null)
+        if (updatedReplicaHasAlerts || canary is null)
         {
             return decision;
         }

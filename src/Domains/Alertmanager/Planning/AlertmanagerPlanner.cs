@@ -48,13 +48,14 @@ public static class AlertmanagerPlanner
             return null;
         }
 
-        var isRollingOut = !context.Pods.ShardsWithWorkload.All(context.Pods.IsWorkloadAsDesired) || context.Pods.OutdatedReplicas.Any();
-        if (isRollingOut)
+        var areWorkloadsAsDesired = context.Pods.ShardsWithWorkload.All(context.Pods.IsWorkloadAsDesired);
+        if (!areWorkloadsAsDesired || context.Pods.OutdatedReplicas.Any())
         {
             return null;
         }
 
-        var (_, targetReplica) = context.Pods.ManagedReplicas.FirstOrDefault(pod => pod.Replica.Server is { IsAssumed: false });
-        return targetReplica is null ? null : new(new AlertmanagerStep.RestoreSilences(targetReplica.Ordinal));
+        var managedReplicas = context.Pods.ManagedReplicas.Select(pod => pod.Replica);
+        var respondingReplica = managedReplicas.FirstOrDefault(replica => replica.Server is { IsAssumed: false });
+        return respondingReplica is null ? null : new(new AlertmanagerStep.RestoreSilences(respondingReplica.Ordinal));
     }
 }

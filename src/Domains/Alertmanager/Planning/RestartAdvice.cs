@@ -21,8 +21,13 @@ internal static class RestartAdvice
         var requestsDelay =
             desired.Spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay")
             || desired.Spec["minReadySeconds"].WholeNumber >= ResendSeconds;
-        var isDelayed = canDelay && requestsDelay;
-        if (isDelayed || !steps.Any(step => step is ServerStep.Restart) || !HasInhibitRules(live))
+        if (canDelay && requestsDelay)
+        {
+            yield break;
+        }
+
+        var restartsWithInhibitRules = steps.Any(step => step is ServerStep.Restart) && HasInhibitRules(live);
+        if (!restartsWithInhibitRules)
         {
             yield break;
         }

@@ -38,14 +38,10 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         }
 
         _server = _serverOptions.Connect(parsed);
-        RouteNode? liveRoot = null;
+        RouteNode? liveRoot;
         try
         {
-            if (_server is not null)
-            {
-                var roots = await _server.QueryAsync("api/v2/status", ParseRootRouteFromStatus, checkout.RequestTimeout, cancellationToken);
-                liveRoot = roots[0];
-            }
+            liveRoot = _server is null ? null : await QueryRootRouteAsync(_server, checkout, cancellationToken);
         }
         catch (QueryException error)
         {
@@ -59,6 +55,16 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         var routesBefore = CreateAmtoolRoutes(merger.Merge(baseRootBefore, checkout.Before), amtool);
         var routesAfter = CreateAmtoolRoutes(merger.Merge(baseRootAfter, checkout.After), amtool);
         return new(routesBefore, routesAfter, "receivers are unknown without the routes. Set --alertmanager-url");
+    }
+
+    private static async Task<RouteNode> QueryRootRouteAsync(
+        RemoteServer server,
+        CheckoutComparison checkout,
+        CancellationToken cancellationToken
+    )
+    {
+        var roots = await server.QueryAsync("api/v2/status", ParseRootRouteFromStatus, checkout.RequestTimeout, cancellationToken);
+        return roots[0];
     }
 
     private static RouteChange CreateUnknownRoutes(string reason) => new(null, null, reason);

@@ -22,8 +22,12 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
         // If the base configuration disappears, the operator keeps the last known good one instead of publishing the default.
         var rendered = live.Rendered;
         var hasUsableBase = rendered is { Files: not null, MissingBase: null };
-        var fallbackFiles = hasUsableBase ? null : rendered.Fallback;
-        return ParseRootRoute(fallbackFiles ?? rendered.Files);
+        if (hasUsableBase)
+        {
+            return ParseRootRoute(rendered.Files);
+        }
+
+        return ParseRootRoute(rendered.Fallback ?? rendered.Files);
     }
 
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
@@ -63,7 +67,7 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
                 destination.Namespace,
                 cancellationToken: cancellationToken
             );
-            return service.Spec?.Selector is { Count: > 0 } selector && !selector.Except(ListPodLabels(manifest)).Any();
+            return service.Spec?.Selector is { Count: > 0 } selector && selector.ToHashSet().IsSubsetOf(ListPodLabels(manifest));
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {

@@ -15,7 +15,7 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
 
     public ConfigMapping Configuration => configuration;
 
-    public List<RouteSettings> Routes => field ??= configuration["route"] is ConfigMapping root ? [.. ListRoutes(root, null)] : [];
+    public List<RouteSettings> Routes => field ??= configuration["route"] is ConfigMapping root ? [.. ListSubtreeSettings(root, null)] : [];
 
     public IEnumerable<ConfigMapping> Inhibitions => ListItems(configuration, "inhibit_rules");
 
@@ -87,7 +87,7 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
     }
 
     /// <summary>A route inherits its receiver and its grouping, but not its time intervals.</summary>
-    private IEnumerable<RouteSettings> ListRoutes(ConfigMapping route, RouteSettings? parent)
+    private IEnumerable<RouteSettings> ListSubtreeSettings(ConfigMapping route, RouteSettings? parent)
     {
         var groupingValuesByField = GroupingFields
             .Where(name => route[name] is not null)
@@ -95,16 +95,12 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
         var mutingValuesByField = MutingFields
             .Where(name => route[name] is ConfigSequence { Count: > 0 })
             .ToDictionary(name => name, name => JoinIntervalDefinitions((ConfigSequence)route[name]!));
-        var inheritedValues = (parent?.Values ?? []).RemoveRange(MutingFields);
+        var inheritedGroupingValues = (parent?.Values ?? []).RemoveRange(MutingFields);
         var routeId = $"{parent?.Id}/{string.Join(',', RouteMatcher.ReadAll(route))}";
         var receiverName = (route["receiver"] as ConfigScalar)?.Text ?? parent?.Receiver ?? "";
-        var settings = new RouteSettings(
-            routeId,
-            receiverName,
-            inheritedValues.SetItems(groupingValuesByField).SetItems(mutingValuesByField),
-            parent
-        );
-        return ListItems(route, "routes").SelectMany(child => ListRoutes(child, settings)).Prepend(settings);
+        var effectiveValues = inheritedGroupingValues.SetItems(groupingValuesByField).SetItems(mutingValuesByField);
+        var settings = new RouteSettings(routeId, receiverName, effectiveValues, parent);
+        return ListItems(route, "routes").SelectMany(child => ListSubtreeSettings(child, settings)).Prepend(settings);
     }
 
     private string JoinIntervalDefinitions(ConfigSequence names)

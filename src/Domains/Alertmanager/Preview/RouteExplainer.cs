@@ -44,13 +44,9 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
         var alertmanager = (AlertmanagerManifest)manifest;
         var root = MergeRoutes(alertmanager, parseResult);
         List<string> lines = [.. alertmanager.Configs.Select(config => DescribeSelection(alertmanager, config))];
-        if (root is null && alertmanager.BaseConfigName is { } baseName)
+        if (root is null)
         {
-            lines.Add($"! rejected: spec.alertmanagerConfiguration: cannot find AlertmanagerConfig {baseName}, or it has no route");
-        }
-        else if (root is null)
-        {
-            lines.Add("! rejected: the base configuration has no route");
+            lines.Add(DescribeMissingRootRoute(alertmanager));
         }
         else if (alertmanager.BaseConfigName is null && parseResult.GetValue(_baseFileOption) is null)
         {
@@ -66,15 +62,15 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
     public IAlertRoutes? ReadRoutes(ClusterManifest manifest, ParseResult parsed)
     {
         var alertmanager = (AlertmanagerManifest)manifest;
-        var folder = parsed.GetRequiredValue(_amtoolOption);
-        using var amtool = new AmtoolCheck(folder);
+        var amtoolFolder = parsed.GetRequiredValue(_amtoolOption);
+        using var amtool = new AmtoolCheck(amtoolFolder);
         var root = MergeRoutes(alertmanager, parsed);
         if (root is null)
         {
             return null;
         }
 
-        return new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new AmtoolRouting(folder, _amtoolOption.Name));
+        return new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new AmtoolRouting(amtoolFolder, _amtoolOption.Name));
     }
 
     private RouteNode? MergeRoutes(AlertmanagerManifest manifest, ParseResult parsed)
@@ -107,6 +103,11 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
             throw new CommandException($"{_baseFileOption.Name}: cannot read {path}: {error.Message}");
         }
     }
+
+    private static string DescribeMissingRootRoute(AlertmanagerManifest manifest) =>
+        manifest.BaseConfigName is { } baseName
+            ? $"! rejected: spec.alertmanagerConfiguration: cannot find AlertmanagerConfig {baseName}, or it has no route"
+            : "! rejected: the base configuration has no route";
 
     private string ReadBaseTextOnce(string path) => _baseText ??= File.ReadAllText(path);
 

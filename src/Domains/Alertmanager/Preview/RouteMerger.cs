@@ -11,19 +11,15 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// </summary>
 internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRoot)
 {
-    public RouteNode? Merge(RouteNode? root, CheckoutVersion version)
+    public RouteNode? Merge(RouteNode? baseRoot, CheckoutVersion version)
     {
-        var configNames = ListConfigNamesToMerge();
-        if (root is null && configNames.Count == 0)
+        var configNames = ListConfigNamesToTakeFromCheckout();
+        if (baseRoot is null && configNames.Count == 0)
         {
             return null;
         }
 
-        if (root is null)
-        {
-            checkout.Notes.Add("the routes of the base configuration are unknown. Set --alertmanager-url");
-            root = RouteNode.ReadRoot(ConfigParser.Parse(RouteExplainer.UnknownBase))!;
-        }
+        var root = baseRoot ?? CreatePlaceholderRootAndAddNote();
 
         var liveConfigRoutes = (liveRoot?.Routes ?? []).Where(IsMergedConfigRoute).ToList();
         var configRoutes = liveConfigRoutes.FindAll(route => !configNames.Contains(FindConfigName(route)!));
@@ -48,7 +44,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRo
     }
 
     /// <summary>Lists the changed AlertmanagerConfigs, or all of them if the server's routes are unknown.</summary>
-    private HashSet<string> ListConfigNamesToMerge()
+    private HashSet<string> ListConfigNamesToTakeFromCheckout()
     {
         var oldYamlByName = RenderYamlByConfigName(checkout.Before);
         var newYamlByName = RenderYamlByConfigName(checkout.After);
@@ -65,15 +61,8 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRo
     {
         var namespaceName = name.Split('/')[0];
         var namespaceMatcher = new RouteMatcher("namespace", ConfigRendering.FormatMatcher("namespace", "=", namespaceName));
-        bool isRestricted;
-        if (ListServers(version) is [var onlyServer])
-        {
-            isRestricted = onlyServer.RestrictsToNamespace(namespaceName);
-        }
-        else
-        {
-            isRestricted = liveRoute is null || liveRoute.Matchers.Contains(namespaceMatcher);
-        }
+        var appearsRestricted = liveRoute is null || liveRoute.Matchers.Contains(namespaceMatcher);
+        var isRestricted = ListServers(version) is [var onlyServer] ? onlyServer.RestrictsToNamespace(namespaceName) : appearsRestricted;
         if (liveRoute is null)
         {
             var scope = isRestricted ? "the alerts of its namespace" : "all alerts";
@@ -85,6 +74,12 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRo
             Continues = true,
             Matchers = isRestricted ? route.Matchers.Add(namespaceMatcher) : route.Matchers,
         };
+    }
+
+    private RouteNode CreatePlaceholderRootAndAddNote()
+    {
+        checkout.Notes.Add("the routes of the base configuration are unknown. Set --alertmanager-url");
+        return RouteNode.ReadRoot(ConfigParser.Parse(RouteExplainer.UnknownBase))!;
     }
 
     private bool IsMergedConfigRoute(RouteNode route) =>

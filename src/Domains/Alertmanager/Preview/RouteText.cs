@@ -15,13 +15,13 @@ internal static class RouteText
             return [];
         }
 
-        var addedMatchers = root.Routes.Select(route => FindAddedMatcher(route, manifest)).ToList();
         List<string> lines = ["", "Routes:", $"  all alerts -> {DescribeReceiver(root)}"];
-        foreach (var (route, addedMatcher) in root.Routes.Zip(addedMatchers))
+        foreach (var route in root.Routes)
         {
-            lines.AddRange(WriteSubtree(route, addedMatcher, indent: "    "));
+            lines.AddRange(WriteSubtree(route, FindAddedMatcher(route, manifest), indent: "    "));
         }
-        if (addedMatchers.Exists(matcher => matcher is not null))
+
+        if (root.Routes.Any(route => FindAddedMatcher(route, manifest) is not null))
         {
             lines.Add(
                 $" {AddedMark} The route of an AlertmanagerConfig matches only alerts with the label of its own namespace. "

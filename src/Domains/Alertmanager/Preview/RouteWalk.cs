@@ -20,7 +20,8 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         var certainReceivers = WalkAndListCertainReceivers(root, condition: "");
         var conditionalReceivers = _possibleReceivers.Except(certainReceivers).ToList();
         var route = new AlertRoute([.. receivers]) { MissingLabels = [.. _missingLabels.Distinct()] };
-        if (conditionalReceivers.Count == 0 || _possibleReceivers.Distinct().Count() == 1)
+        var dependsOnUnknownLabels = conditionalReceivers.Count > 0 && _possibleReceivers.Distinct().Count() > 1;
+        if (!dependsOnUnknownLabels)
         {
             return route;
         }
@@ -42,30 +43,28 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         var hasCertainChild = false;
         var hasPossibleChild = false;
         var mayStopAtEarlierSibling = false;
+        var fallThroughCondition = condition;
         foreach (var child in route.Routes.Where(MatchOrRecordMissingLabels))
         {
-            var unknownMatchers = child.Matchers.Where(matcher => labels.IsUnknown(matcher.Label)).ToList();
-            var assumption = string.Join(',', unknownMatchers.Select(matcher => matcher.Text).Order(StringComparer.Ordinal));
-            _decidingLabels.AddRange(unknownMatchers.Select(matcher => matcher.Label));
-            var certainlyMatches = unknownMatchers.Count == 0;
-            var childCondition = certainlyMatches ? condition : ContentDigest.Compute([condition, "if", assumption]);
-            var childReceivers = WalkAndListCertainReceivers(child, childCondition);
             hasPossibleChild = true;
-            hasCertainChild |= certainlyMatches;
-            if (certainlyMatches && !mayStopAtEarlierSibling)
+            var unknownMatchers = child.Matchers.Where(matcher => labels.IsUnknown(matcher.Label)).ToList();
+            if (unknownMatchers.Count > 0)
+            {
+                fallThroughCondition = WalkUncertainRouteAndGetNextCondition(child, unknownMatchers, fallThroughCondition);
+                mayStopAtEarlierSibling |= !child.Continues;
+                continue;
+            }
+
+            hasCertainChild = true;
+            var childReceivers = WalkAndListCertainReceivers(child, fallThroughCondition);
+            if (!mayStopAtEarlierSibling)
             {
                 certainReceivers.AddRange(childReceivers);
             }
 
-            if (certainlyMatches && !child.Continues)
-            {
-                break;
-            }
-
             if (!child.Continues)
             {
-                mayStopAtEarlierSibling = true;
-                condition = ContentDigest.Compute([condition, "unless", assumption]);
+                break;
             }
         }
 
@@ -73,10 +72,19 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         if (!hasCertainChild)
         {
             _possibleReceivers.Add(route.Receiver);
-            _conditions.Add($"{route.Receiver.Name} {condition}");
+            _conditions.Add($"{route.Receiver.Name} {fallThroughCondition}");
         }
 
         return hasPossibleChild ? certainReceivers : [route.Receiver];
+    }
+
+    /// <summary>Visits a route with matchers on unknown labels, and returns the condition for reaching its next sibling.</summary>
+    private string WalkUncertainRouteAndGetNextCondition(RouteNode route, List<RouteMatcher> unknownMatchers, string condition)
+    {
+        var assumption = string.Join(',', unknownMatchers.Select(matcher => matcher.Text).Order(StringComparer.Ordinal));
+        _decidingLabels.AddRange(unknownMatchers.Select(matcher => matcher.Label));
+        WalkAndListCertainReceivers(route, ContentDigest.Compute([condition, "if", assumption]));
+        return route.Continues ? condition : ContentDigest.Compute([condition, "unless", assumption]);
     }
 
     /// <summary>Returns false if the route cannot match. If absent labels are the only cause, records those labels.</summary>

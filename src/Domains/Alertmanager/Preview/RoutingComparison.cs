@@ -23,14 +23,14 @@ internal sealed class RoutingComparison
     public async Task ReportAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
         _checkout.Findings.AddRange(_syntaxErrors.Where(error => _checkout.IsChanged(error.Location.Path)));
-        foreach (var source in _sourcePairs.Where(source => source.IsChanged))
+        foreach (var pair in _sourcePairs.Where(pair => pair.IsChanged))
         {
             _checkout.ChangesRoutes = true;
-            var oldSettings = new NotificationSettings(source.Before?.Settings ?? []);
-            var newSettings = new NotificationSettings(source.After?.Settings ?? []);
+            var oldSettings = new NotificationSettings(pair.Before?.Settings ?? []);
+            var newSettings = new NotificationSettings(pair.After?.Settings ?? []);
             foreach (var change in new NotificationChanges(oldSettings, newSettings).Describe())
             {
-                _checkout.AddNotPreviewed(source.Latest.Location.Path, change);
+                _checkout.AddNotPreviewed(pair.Latest.Location.Path, change);
             }
         }
 
@@ -40,37 +40,37 @@ internal sealed class RoutingComparison
         }
 
         // Quotes alone can make a value invalid, so any edit is validated.
-        foreach (var source in _sourcePairs.Where(source => source.After is not null && source.After.Text != source.Before?.Text))
+        foreach (var pair in _sourcePairs.Where(pair => pair.After is not null && pair.After.Text != pair.Before?.Text))
         {
-            await validation.ValidateAsync(source.After!, source.Before, cancellationToken);
+            await validation.ValidateAsync(pair.After!, pair.Before, cancellationToken);
         }
     }
 
     /// <summary>Prefers a changed file to the server's routes, and the server's routes to an unchanged file.</summary>
     public BaseRoutes SelectBaseRoutesAndAddNotes(RouteNode? liveRoot)
     {
-        var baseSources = _sourcePairs.FindAll(source => source.Latest.IsBase);
-        var changedSources = baseSources.FindAll(source => source.IsChanged);
-        var editedSources = changedSources.FindAll(source => source.After is not null);
-        var selectedSource = editedSources.Count == 1 ? editedSources[0] : null;
-        foreach (var skippedSource in changedSources.Where(source => source != selectedSource))
+        var basePairs = _sourcePairs.FindAll(pair => pair.Latest.IsBase);
+        var changedPairs = basePairs.FindAll(pair => pair.IsChanged);
+        var editedPairs = changedPairs.FindAll(pair => pair.After is not null);
+        var selectedPair = editedPairs.Count == 1 ? editedPairs[0] : null;
+        foreach (var skippedPair in changedPairs.Where(pair => pair != selectedPair))
         {
-            var reason = skippedSource.After is null
+            var reason = skippedPair.After is null
                 ? "the routing configuration is removed"
                 : "several routing configurations change. Preview each environment's folder separately";
-            _checkout.AddNotPreviewed(skippedSource.Latest.Location.Path, reason);
+            _checkout.AddNotPreviewed(skippedPair.Latest.Location.Path, reason);
         }
 
-        if (selectedSource is not null)
+        if (selectedPair is not null)
         {
-            _checkout.Notes.Add($"the receivers follow from the changed file {selectedSource.Latest.Location.Path}");
-            var oldRoot = RouteNode.ReadRoot(selectedSource.Before?.Settings) ?? liveRoot;
-            return new(oldRoot, RouteNode.ReadRoot(selectedSource.Latest.Settings));
+            _checkout.Notes.Add($"the receivers follow from the changed file {selectedPair.Latest.Location.Path}");
+            var oldRoot = RouteNode.ReadRoot(selectedPair.Before?.Settings) ?? liveRoot;
+            return new(oldRoot, RouteNode.ReadRoot(selectedPair.Latest.Settings));
         }
 
-        if (liveRoot is null && baseSources is [var onlySource])
+        if (liveRoot is null && basePairs is [var onlyPair])
         {
-            var fileRoot = RouteNode.ReadRoot(onlySource.After?.Settings);
+            var fileRoot = RouteNode.ReadRoot(onlyPair.After?.Settings);
             return new(Before: fileRoot, After: fileRoot);
         }
 
@@ -87,7 +87,7 @@ internal sealed class RoutingComparison
 
         var fileName = Path.GetFileName(path);
         var templateGlobs = _sourcePairs
-            .SelectMany(source => source.Latest.Settings["templates"] as ConfigSequence ?? [])
+            .SelectMany(pair => pair.Latest.Settings["templates"] as ConfigSequence ?? [])
             .OfType<ConfigScalar>();
         return templateGlobs.Any(glob => FileSystemName.MatchesSimpleExpression(Path.GetFileName(glob.Text), fileName));
     }

@@ -131,15 +131,14 @@ internal static partial class RoutingFiles
 
     private static IEnumerable<Finding> FindTemplateErrors(YamlMapping root)
     {
-        var warnings = new FindingList();
-        TemplateValidator.CheckReceivers(warnings, root["receivers"], "receivers");
-        return warnings.ListFindings(null, limit: 20).Select(warning => warning with { Severity = FindingSeverity.Error });
+        var templateFindings = new FindingList();
+        TemplateValidator.CheckReceivers(templateFindings, root["receivers"], "receivers");
+        return templateFindings.ListFindings(null, limit: 20).Select(finding => finding with { Severity = FindingSeverity.Error });
     }
 
     /// <summary>The integrations need Secrets, so amtool gets only the receivers' names, and the comparison uses their specs.</summary>
     private static RoutingSource ReadManifest(AlertmanagerConfigManifest config)
     {
-        const string ParentReceiverName = "parent";
         var rendering = RenderWithoutSecrets(config);
         var receiverSpecsByName = config
             .Spec["receivers"]
@@ -160,11 +159,17 @@ internal static partial class RoutingFiles
             { "receivers", receiversWithSpecs },
         };
 
+        var amtoolText = WriteWithEmptyReceivers(settings, route, receiverSpecsByName.Keys);
+        return new(config.Name, config.Location, settings) { Text = amtoolText };
+    }
+
+    private static string WriteWithEmptyReceivers(ConfigMapping settings, ConfigMapping route, IEnumerable<string> receiverNames)
+    {
+        const string ParentReceiverName = "parent";
         var childRoutes = new ConfigSequence { route };
         var parentRoute = new ConfigMapping { { "receiver", ParentReceiverName }, { "routes", childRoutes } };
-        var emptyReceivers = new ConfigSequence(receiverSpecsByName.Keys.Append(ParentReceiverName).Select(CreateEmptyReceiver));
-        var settingsForAmtool = settings.With("route", parentRoute).With("receivers", emptyReceivers);
-        return new(config.Name, config.Location, settings) { Text = ConfigWriter.Write(settingsForAmtool) };
+        var emptyReceivers = new ConfigSequence(receiverNames.Append(ParentReceiverName).Select(CreateEmptyReceiver));
+        return ConfigWriter.Write(settings.With("route", parentRoute).With("receivers", emptyReceivers));
     }
 
     private static ConfigMapping CreateEmptyReceiver(string name) => new() { { "name", name } };

@@ -14,7 +14,7 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 {
     public const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
-    public async Task ValidateAsync(RoutingSource source, RoutingSource? baseSource, CancellationToken cancellationToken)
+    public async Task ValidateAsync(RoutingSource source, RoutingSource? previousSource, CancellationToken cancellationToken)
     {
         if (amtoolPath is null)
         {
@@ -28,15 +28,11 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
             return;
         }
 
-        // The base is deployed, so its error comes from a placeholder, a chart's defaults, or a field that this amtool does not know.
-        string? baseError = null;
-        if (baseSource is not null)
-        {
-            (_, baseError) = await RunCheckConfigAsync(baseSource.Text, cancellationToken);
-        }
+        // The previous version is deployed, so its error comes from a placeholder, chart defaults, or a field unknown to this amtool.
+        var previousError = previousSource is null ? null : (await RunCheckConfigAsync(previousSource.Text, cancellationToken)).Error;
 
-        var hasValidBase = baseSource is not null && baseError is null;
-        var mayLackChartDefaults = !hasValidBase || AlertingText.IsTemplate(source.Text);
+        var wasValidBefore = previousSource is not null && previousError is null;
+        var mayLackChartDefaults = !wasValidBefore || AlertingText.IsTemplate(source.Text);
         if (source.IsPartial && mayLackChartDefaults)
         {
             checkout.AddNotPreviewed(source.Location.Path, "amtool cannot validate these values without their chart or role");
@@ -44,8 +40,8 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
         }
 
         var message = SensitiveConfigValues.MaskInMessage(RemovePositions(error), source.Text);
-        var baseHasSameError = RemovePositions(baseError ?? "") == RemovePositions(error);
-        if (!hasFinished || baseHasSameError)
+        var hadSameErrorBefore = RemovePositions(previousError ?? "") == RemovePositions(error);
+        if (!hasFinished || hadSameErrorBefore)
         {
             var cause = hasFinished ? "amtool also rejects the base" : "amtool did not finish";
             checkout.AddNotPreviewed(source.Location.Path, $"the change was not validated, because {cause}: {message}");

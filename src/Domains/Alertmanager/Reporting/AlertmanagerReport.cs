@@ -44,7 +44,10 @@ public static class AlertmanagerReport
             return new("Ready", true, "Serves", "At least one replica is accepting alerts");
         }
 
-        return live.Replicas.Any(replica => replica.IsPodReady && ProcessComparison.GetAvailability(replica) == Availability.Unresponsive)
+        var hasUnresponsiveReadyPod = live.Replicas.Any(replica =>
+            replica.IsPodReady && ProcessComparison.GetAvailability(replica) == Availability.Unresponsive
+        );
+        return hasUnresponsiveReadyPod
             ? ServerConditions.ReadyUnknown
             : new("Ready", false, "NoneServes", "No replica is accepting alerts");
     }

@@ -35,10 +35,7 @@ internal static class FeatureFlagValidator
     {
         // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
         // and newer releases may have features that the table does not list.
-        if (
-            AdditionalArgsValidator.FindVersionIfKnown(parsedSpec)
-            is not { Major: 0, Minor: >= FirstMinorWithFeatures and <= NewestKnownMinor } version
-        )
+        if (AdditionalArgsValidator.FindVersionIfKnown(parsedSpec) is not { } version || !AreFeaturesKnown(version))
         {
             return;
         }
@@ -67,4 +64,7 @@ internal static class FeatureFlagValidator
             );
         }
     }
+
+    private static bool AreFeaturesKnown(AlertmanagerVersion version) =>
+        version is { Major: 0, Minor: >= FirstMinorWithFeatures and <= NewestKnownMinor };
 }

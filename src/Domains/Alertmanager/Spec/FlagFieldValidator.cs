@@ -38,7 +38,8 @@ internal static class FlagFieldValidator
             "Specify an IP address and port, such as 192.0.2.1:9094"
         );
         var hasVersion = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var version);
-        if (!hasVersion || version >= FirstVersionWithClusterLabel)
+        var maySupportClusterLabel = !hasVersion || version >= FirstVersionWithClusterLabel;
+        if (maySupportClusterLabel)
         {
             flagValidator.ValidateField(
                 "clusterLabel",
@@ -47,6 +48,11 @@ internal static class FlagFieldValidator
             );
         }
 
+        WarnAboutZeroDurations(spec, parsedSpec, version);
+    }
+
+    private static void WarnAboutZeroDurations(Fields spec, SpecNode parsedSpec, AlertmanagerVersion version)
+    {
         var zeroDurationFields = DurationFields.Where(field =>
             parsedSpec[field].NonEmptyText is { } duration && IsRejectedZeroDuration(version, duration)
         );

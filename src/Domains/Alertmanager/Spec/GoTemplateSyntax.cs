@@ -156,31 +156,30 @@ internal sealed partial class GoTemplateSyntax
     private string? UpdateOpenBlocksOrReturnError(List<string> tokens)
     {
         var keyword = tokens[0];
-        if (keyword is "if" or "range" or "with" or "define" or "block")
+        switch (keyword)
         {
-            _openBlocks.Push((keyword, _actionStart, HasElse: false));
+            case "if" or "range" or "with" or "define" or "block":
+                _openBlocks.Push((keyword, _actionStart, HasElse: false));
+                return null;
+            case "end":
+                var hasClosedBlock = _openBlocks.TryPop(out _);
+                return hasClosedBlock ? null : "unexpected {{ end }}. Remove it, or add the if, range or with that it closes";
+            case "else":
+                return RecordElseOrReturnError(isFinalElse: tokens.Count == 1);
+            default:
+                return null;
         }
-        else if (keyword == "end")
-        {
-            if (_openBlocks.Count == 0)
-            {
-                return "unexpected {{ end }}. Remove it, or add the if, range or with that it closes";
-            }
+    }
 
-            _openBlocks.Pop();
-        }
-        else if (keyword == "else")
+    private string? RecordElseOrReturnError(bool isFinalElse)
+    {
+        var hasOpenBlock = _openBlocks.TryPop(out var block);
+        if (!hasOpenBlock || block.HasElse || block.Keyword is "define" or "block")
         {
-            var hasOpenBlock = _openBlocks.TryPop(out var block);
-            if (!hasOpenBlock || block.HasElse || block.Keyword is "define" or "block")
-            {
-                return "unexpected {{ else }}. Remove it, or add the if, range or with that it belongs to";
-            }
-
-            var isFinalElse = tokens.Count == 1;
-            _openBlocks.Push(block with { HasElse = isFinalElse });
+            return "unexpected {{ else }}. Remove it, or add the if, range or with that it belongs to";
         }
 
+        _openBlocks.Push(block with { HasElse = isFinalElse });
         return null;
     }
 

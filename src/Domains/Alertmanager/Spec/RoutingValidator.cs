@@ -69,14 +69,17 @@ internal sealed class RoutingValidator(FindingList findings)
         var requiredLabels = new Dictionary<string, string>(inheritedLabels);
         foreach (var matcher in ParsedMatcher.ReadAll(route).Where(matcher => matcher.RequiresValue))
         {
-            requiredLabels.TryAdd(matcher.Label, matcher.Value);
-            if (requiredLabels[matcher.Label] != matcher.Value)
+            if (!requiredLabels.TryGetValue(matcher.Label, out var requiredValue))
+            {
+                requiredLabels.Add(matcher.Label, matcher.Value);
+            }
+            else if (requiredValue != matcher.Value)
             {
                 WarnUnreachable(
                     route,
                     path,
                     $"label {DisplayText.Quote(matcher.Label)} would have to be both "
-                        + $"{DisplayText.Quote(requiredLabels[matcher.Label])} and "
+                        + $"{DisplayText.Quote(requiredValue)} and "
                         + $"{DisplayText.Quote(matcher.Value)}. An alert must satisfy all matchers of a route and of its parents. "
                         + "Remove one of the matchers, or use one =~ matcher that accepts both values"
                 );

@@ -26,7 +26,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
         AlertmanagerLosses.CreateApprovalBlocker(this, losses, digest);
 
-    protected override bool HasUnstoredState => live.KeptVersion is null || CanAddDetailsToStoredFiles();
+    protected override bool HasUnstoredState => live.KeptVersion is null || CanStoreMissingSourcesOrSpec();
 
     public override AlertmanagerLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now) =>
         (AlertmanagerLive)base.BuildConfirmedState(files, isFullyRolledOut, now) with
@@ -39,7 +39,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// merged AlertmanagerConfigs and the spec, and they can be added only if the Secret has room. The operator needs both to build a
     /// fallback configuration.
     /// </summary>
-    private bool CanAddDetailsToStoredFiles()
+    private bool CanStoreMissingSourcesOrSpec()
     {
         var storedFiles = live.Confirmed!;
         if (storedFiles is { Sources: not null, Spec: not null })

@@ -32,24 +32,25 @@ internal static class AlertmanagerLosses
         }
 
         var canBeQueried = onlyReplica is { Server.IsAssumed: false } or { Terminating: true };
-        return canBeQueried
-            && context is { Desired: { Replicas: 1, ListensLocally: false }, Pods.DesiredClaim: null }
-            && !IsLossApproved(context);
+        return canBeQueried && WantsOneReachableReplicaWithoutVolume(context) && !IsLossApproved(context);
     }
 
+    private static bool WantsOneReachableReplicaWithoutVolume(AlertmanagerComparison context) =>
+        context.Desired is { Replicas: 1, ListensLocally: false } && context.Pods.DesiredClaim is null;
+
     public static string ComputeSilenceApproval(AlertmanagerComparison context) =>
-        context.ComputeApprovalDigest([.. context.Takeover.Losses, .. FindPodLosses(context)]);
+        context.ComputeApprovalDigest([.. context.Takeover.Losses, .. FindLossesWithoutVolumes(context)]);
 
     private static bool IsLossApproved(AlertmanagerComparison context) =>
-        FindPodLosses(context).Any(loss => context.Live.Approval.Effects.Contains(loss.Name))
+        FindLossesWithoutVolumes(context).Any(loss => context.Live.Approval.Effects.Contains(loss.Name))
         || context.Desired.Source.Approvals.Contains(ComputeSilenceApproval(context));
 
     public static Blocker CreateApprovalBlocker(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
-        var approval = ApprovalRules.CreateBlocker(context.Desired.Manifest, losses, digest);
+        var approvalBlocker = ApprovalRules.CreateBlocker(context.Desired.Manifest, losses, digest);
         if (FindSilenceLosses(context).IsEmpty)
         {
-            return approval;
+            return approvalBlocker;
         }
 
         return new(
@@ -57,7 +58,7 @@ internal static class AlertmanagerLosses
             string.Join(". ", losses.Select(loss => loss.Loss).Distinct()),
             $"To keep the silences, export them (amtool silence query -o json), then delete StatefulSet {context.Names.Set}. "
                 + "When the new pods are ready, import the silences (amtool silence import). "
-                + $"Alternatively, revert the change. {approval.Remediation}"
+                + $"Alternatively, revert the change. {approvalBlocker.Remediation}"
         )
         {
             Approval = digest,
@@ -72,11 +73,11 @@ internal static class AlertmanagerLosses
             return [];
         }
 
-        var podLosses = set.Claim is null ? FindPodLosses(context) : [];
-        return [.. podLosses, .. FindFirstVolumeLosses(context, set)];
+        var lossesWithoutVolumes = set.Claim is null ? FindLossesWithoutVolumes(context) : [];
+        return [.. lossesWithoutVolumes, .. FindLossesFromAddingVolume(context, set)];
     }
 
-    private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)
+    private static IEnumerable<DataEffect> FindLossesWithoutVolumes(AlertmanagerComparison context)
     {
         var startedReplicas = context.Live.Replicas.RemoveAll(replica => replica.HasNeverStarted);
         if (context.Desired.Replicas == 0)
@@ -98,8 +99,10 @@ internal static class AlertmanagerLosses
         // A data loss approval identifies this loss by the desired gossip settings. The approval therefore remains valid throughout the
         // rollout and does not cover any other change.
         var desiredGossip = GossipGroup.FromArguments(context.Pods.Arguments);
-        var liveGossip = startedReplicas.Select(replica => replica.GetGossipGroup()).FirstOrDefault(group => group != desiredGossip);
-        return liveGossip is null ? [] : [CreateGossipLoss(desiredGossip, DescribeGossipChange(context, liveGossip, desiredGossip))];
+        var outdatedGossip = startedReplicas.Select(replica => replica.GetGossipGroup()).FirstOrDefault(group => group != desiredGossip);
+        return outdatedGossip is null
+            ? []
+            : [CreateGossipLoss(desiredGossip, DescribeGossipChange(context, outdatedGossip, desiredGossip))];
     }
 
     public static DataEffect CreateGossipLoss(GossipGroup desiredGossip, string reason) =>
@@ -142,7 +145,7 @@ internal static class AlertmanagerLosses
     /// Reports the data loss when a single replica gets its first PVC. A temporary second replica cannot be created in this case, so the
     /// state cannot be copied.
     /// </summary>
-    private static IEnumerable<DataEffect> FindFirstVolumeLosses(AlertmanagerComparison context, ShardSetLive set)
+    private static IEnumerable<DataEffect> FindLossesFromAddingVolume(AlertmanagerComparison context, ShardSetLive set)
     {
         if (context.Pods.DesiredClaim is null || context.Desired.Replicas == 0 || !HasOnlyOneCopyOfData(context.Live, set))
         {
@@ -161,13 +164,13 @@ internal static class AlertmanagerLosses
 
     private static bool HasOnlyOneCopyOfData(AlertmanagerLive live, ShardSetLive set)
     {
-        var replicas = live.Replicas.Where(replica => !replica.Terminating).ToList();
+        var remainingReplicas = live.Replicas.Where(replica => !replica.Terminating).ToList();
         if (set.Claim is null)
         {
-            return set.Replicas == 1 && replicas.Exists(replica => replica.HoldsData);
+            return set.Replicas == 1 && remainingReplicas.Exists(replica => replica.HoldsData);
         }
 
-        return replicas is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.RequiresClaimMissingFrom(onlyReplica);
+        return remainingReplicas is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.RequiresClaimMissingFrom(onlyReplica);
     }
 
     private static string DescribeLabel(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";

@@ -22,7 +22,8 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
 
         var gossipGroup = replica.GetGossipGroup();
         var peers = context.Live.Replicas.Where(peer => !peer.Terminating && !IsAbandoned(peer) && peer.GetGossipGroup() == gossipGroup);
-        return peers.All(replica.GetProcess()!.IsConnectedTo);
+        var process = replica.GetProcess()!;
+        return peers.All(process.IsConnectedTo);
     }
 
     /// <summary>
@@ -40,8 +41,11 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
             .Live.Replicas.Select(peer => peer.GetProcess())
             .OfType<AlertmanagerProcess>()
             .Select(peer => peer.AlertCount);
-        return peerAlertCounts.Any(peerCount => peerCount is null || newProcess.AlertCount is null || peerCount > newProcess.AlertCount);
+        return peerAlertCounts.Any(peerCount => MayHaveFewerAlerts(newProcess.AlertCount, peerCount));
     }
+
+    private static bool MayHaveFewerAlerts(long? ownCount, long? peerCount) =>
+        ownCount is null || peerCount is null || ownCount < peerCount;
 
     private bool IsAbandoned(ReplicaLive replica)
     {

@@ -71,9 +71,9 @@ public static partial class AlertmanagerStep
             }
             catch (Exception error) when (error is ServerCallException or KubernetesCallException)
             {
-                var approval = AlertmanagerLosses.ComputeSilenceApproval((AlertmanagerComparison)execution.Context);
+                var approvalDigest = AlertmanagerLosses.ComputeSilenceApproval((AlertmanagerComparison)execution.Context);
                 return new StepOutcome.NotYet(
-                    $"{error.Message}. To discard the silences, {ApprovalAdvice.Describe(approval, execution.Context.Desired.Source)}"
+                    $"{error.Message}. To discard the silences, {ApprovalAdvice.Describe(approvalDigest, execution.Context.Desired.Source)}"
                 );
             }
         }

@@ -28,9 +28,17 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     /// <summary>Creates the silences that the server lacks, so an interrupted import can be repeated.</summary>
     /// <returns>The silences that the server rejected, or null if it did not respond.</returns>
     public Task<List<JsonElement>?> ImportAsync(ServerAddress server, byte[] silencesJson, CancellationToken cancellationToken) =>
-        client.TryQueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, silencesJson, token), cancellationToken);
+        client.TryQueryAsync<List<JsonElement>>(
+            server,
+            (session, token) => ImportAndListRejectedAsync(session, silencesJson, token),
+            cancellationToken
+        );
 
-    private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] silencesJson, CancellationToken cancellationToken)
+    private async Task<List<JsonElement>?> ImportAndListRejectedAsync(
+        ServerSession session,
+        byte[] silencesJson,
+        CancellationToken cancellationToken
+    )
     {
         var existingSilences = await ListUnexpiredSilencesAsync(session, cancellationToken);
         var rejectedSilences = new List<JsonElement>();
