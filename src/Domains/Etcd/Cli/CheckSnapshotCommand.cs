@@ -52,15 +52,16 @@ internal static class CheckSnapshotCommand
     {
         // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
         // newly created etcd cluster initially reports an old cluster version even if its members are newer.
-        if (
-            ReadVersion(path) is { } snapshotVersion
-            && snapshotVersion.HasNewerMinorThan(desiredVersion)
-            && EtcdVersionRules.FindSnapshotBlocker(snapshotVersion, desiredVersion) is { } refusal
-        )
+        if (ReadVersion(path) is not { } snapshotVersion || !snapshotVersion.HasNewerMinorThan(desiredVersion))
+        {
+            return;
+        }
+
+        if (EtcdVersionRules.FindSnapshotBlocker(snapshotVersion, desiredVersion) is { } blocker)
         {
             throw new CommandException(
                 $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desiredVersion}: "
-                    + $"{refusal.Reason}. Set spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
+                    + $"{blocker.Reason}. Set spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
             );
         }
     }

@@ -49,7 +49,9 @@ internal sealed class FaultChecks(TimeProvider time)
     /// </summary>
     public PlanForecast AddFaultAnalysis(EtcdDesired desired, EtcdLive live, PlanForecast forecast, EtcdHashes hashes)
     {
-        if (!forecast.MajorSteps.Any() || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
+        var isDeletion = desired.Tombstone is not null;
+        var needsAnalysis = forecast.MajorSteps.Any() && !isDeletion && EtcdModel.HasQuorum(live);
+        if (!needsAnalysis)
         {
             return forecast;
         }
@@ -62,9 +64,9 @@ internal sealed class FaultChecks(TimeProvider time)
     }
 
     /// <returns>The results, or null if the time budget is exhausted.</returns>
-    private FaultFindings? GetOrComputeFindings(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
+    private FaultFindings? GetOrComputeFindings(EtcdDesired desired, EtcdLive live, PlanForecast forecast, EtcdHashes hashes)
     {
-        var cacheKey = ComputeCacheKey(desired, live, plan);
+        var cacheKey = ComputeCacheKey(desired, live, forecast);
         if (_findingsByCacheKey.TryGetValue(cacheKey, out var cachedFindings))
         {
             return cachedFindings;
@@ -114,7 +116,7 @@ internal sealed class FaultChecks(TimeProvider time)
         return new FaultWalk(desired, hashes, Decide, time, MaxStates, MaxTime).SimulateFaults(live);
     }
 
-    private static string ComputeCacheKey(EtcdDesired desired, EtcdLive live, PlanForecast plan)
+    private static string ComputeCacheKey(EtcdDesired desired, EtcdLive live, PlanForecast forecast)
     {
         var approvals = desired.Approvals.IsEmpty ? "" : $"{desired.Cluster} {string.Join(' ', desired.Approvals)}";
         return string.Join(
@@ -123,9 +125,9 @@ internal sealed class FaultChecks(TimeProvider time)
                 JsonSerializer.Serialize(desired.Spec, PassRecorder.Options),
                 JsonSerializer.Serialize(live.Record?.Accepted?.Spec, PassRecorder.Options),
                 approvals,
-                $"{plan.Verdict}",
+                $"{forecast.Verdict}",
                 .. live.Members.Select(FormatMemberKey),
-                .. plan.Steps.Select(FormatStepKey),
+                .. forecast.Steps.Select(FormatStepKey),
             ]
         );
     }

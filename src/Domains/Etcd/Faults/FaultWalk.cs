@@ -69,10 +69,10 @@ internal sealed class FaultWalk(
     private static IEnumerable<Scenario> ListScenarios(Moment moment) =>
         InjectFaults(moment).Select(faultyState => new Scenario(moment.StepNumber, faultyState with { IsSettled = false }));
 
-    private (List<Moment> Moments, int Steps) SimulatePlan(EtcdLive initialState)
+    private (List<Moment> Moments, int MajorStepCount) SimulatePlan(EtcdLive initialState)
     {
         var moments = new List<Moment>();
-        var stepNumber = 0;
+        var majorStepCount = 0;
         var live = initialState;
         while (moments.Count < maxStates)
         {
@@ -83,7 +83,7 @@ internal sealed class FaultWalk(
             }
 
             var (nextState, step, _) = SimulateTransition(live, canExpireGrace: false);
-            moments.Add(new(live, stepNumber, step, nextState));
+            moments.Add(new(live, majorStepCount, step, nextState));
             if (nextState is null)
             {
                 break;
@@ -92,13 +92,13 @@ internal sealed class FaultWalk(
             var isMajorStep = step is not null && !step.Describe(live).IsMinor;
             if (isMajorStep)
             {
-                stepNumber++;
+                majorStepCount++;
             }
 
             live = nextState;
         }
 
-        return (moments, stepNumber);
+        return (moments, majorStepCount);
     }
 
     private static IEnumerable<EtcdLive> InjectFaults(Moment moment)
@@ -210,13 +210,14 @@ internal sealed class FaultWalk(
     /// <returns>The state after some time has passed, or null if waiting changes nothing.</returns>
     private EtcdLive? SimulateWaiting(EtcdLive live, bool canExpireGrace)
     {
-        var laterState = EtcdForecast.SimulateProgress(desired, _model, live);
-        if (ReferenceEquals(laterState, live) && canExpireGrace)
+        EtcdLive? NullIfUnchanged(EtcdLive laterState) => ReferenceEquals(laterState, live) ? null : laterState;
+
+        if (NullIfUnchanged(EtcdForecast.SimulateProgress(desired, _model, live)) is { } stateAfterProgress)
         {
-            laterState = EtcdModel.ExpireGracePeriods(live);
+            return stateAfterProgress;
         }
 
-        return ReferenceEquals(laterState, live) ? null : laterState;
+        return canExpireGrace ? NullIfUnchanged(EtcdModel.ExpireGracePeriods(live)) : null;
     }
 
     /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag, which affects only maintenance windows.</summary>

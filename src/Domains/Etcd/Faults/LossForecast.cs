@@ -62,8 +62,8 @@ internal static class LossForecast
 
         var stateAfterElection = EtcdModel.ElectLeader(faultyState);
         var writeImpact = EtcdModel.HasQuorum(stateAfterElection) ? "writes would continue" : "writes would stop until quorum is restored";
-        var plan = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(stateAfterElection), hashes);
-        return plan with { Change = [$"if {loss.Description} were lost now, {writeImpact}", .. plan.Change] };
+        var recoveryForecast = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(stateAfterElection), hashes);
+        return recoveryForecast with { Change = [$"if {loss.Description} were lost now, {writeImpact}", .. recoveryForecast.Change] };
     }
 
     private sealed record SimulatedLoss(string Description, ImmutableArray<int> MemberIndexes, Func<MemberLive, MemberLive> InjectFault);

@@ -18,11 +18,14 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
         };
 
     private YamlNode TranslateValue(YamlEntry entry) =>
-        (entry.Key.Text, entry.Value) switch
+        entry.Key.Text switch
         {
-            ("nodeAffinity", _) => entry.Value,
-            ("matchLabels", YamlMapping matchLabels) => TranslateLabels(matchLabels),
-            ("matchExpressions", YamlSequence list) => TranslatedSpec.CreateList(list.Location, list.Items.Select(TranslateExpression)),
+            "nodeAffinity" => entry.Value,
+            "matchLabels" when entry.Value is YamlMapping matchLabels => TranslateLabels(matchLabels),
+            "matchExpressions" when entry.Value is YamlSequence expressions => TranslatedSpec.CreateList(
+                expressions.Location,
+                expressions.Items.Select(TranslateExpression)
+            ),
             _ => Translate(entry.Value),
         };
 

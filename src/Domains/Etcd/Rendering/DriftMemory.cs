@@ -33,15 +33,16 @@ internal sealed class DriftMemory
     public void UpdateFromObservation(EtcdLive live)
     {
         var hasMemberList = live.Membership is not null;
-        var hasAllPods = hasMemberList && live.Members.All(member => member.Entry is null || member.Pod is not null);
-        var isStillResuming = IsResuming && !hasAllPods;
-        var isStillRecreating = IsRecreating && !hasAllPods;
+        var doAllListedMembersHavePods = hasMemberList && live.Members.All(member => member.Entry is null || member.Pod is not null);
+        var isStillResuming = IsResuming && !doAllListedMembersHavePods;
+        var isStillRecreating = IsRecreating && !doAllListedMembersHavePods;
         IsResuming = live.Record is { Hibernates: true } || isStillResuming;
         IsRecreating = live.Record is { Deleted: not null } || isStillRecreating;
 
-        var shouldRun = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null, Successor: not { IsRestored: true } };
+        var isSwitchingToRestoredData = live.Record is { Successor.IsRestored: true };
+        var isClusterActive = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null } && !isSwitchingToRestoredData;
         var hasHadQuorum = HasServed || hasMemberList;
-        HasServed = shouldRun && hasHadQuorum;
+        HasServed = isClusterActive && hasHadQuorum;
 
         _indexesAwaitingVoterLabel = [.. live.Members.Where(HasNotReceivedVoterLabel).Select(member => member.Index)];
         if (live.Record is { HasAuth: false })

@@ -46,9 +46,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         facts.AddRange(CertificateDrift.Detect(view, target, live));
         if (!record.Hibernates)
         {
-            facts.AddRange(EtcdStateDrift.CompareMembership(target, live, new EtcdNames(live.Cluster), record));
-            var authFacts = EtcdStateDrift.CompareAuthentication(target, live).ToArray();
-            facts.AddRange(memory.TrackAndMarkPendingAuthChanges(target.Spec.Auth, live, authFacts));
+            facts.AddRange(DetectMembershipAndAuthDrift(target, live, record, memory));
         }
 
         // An import knows the cluster's ID before the operator has created any object.
@@ -59,6 +57,13 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         }
 
         return [.. facts];
+    }
+
+    private static List<DriftFact> DetectMembershipAndAuthDrift(EtcdTarget target, EtcdLive live, EtcdRecord record, DriftMemory memory)
+    {
+        var membershipFacts = EtcdStateDrift.CompareMembership(target, live, new EtcdNames(live.Cluster), record).ToArray();
+        var authFacts = EtcdStateDrift.CompareAuthentication(target, live).ToArray();
+        return [.. membershipFacts, .. memory.TrackAndMarkPendingAuthChanges(target.Spec.Auth, live, authFacts)];
     }
 
     private static ImmutableArray<DriftFact> ExplainSkippedComparison(EtcdLive live)

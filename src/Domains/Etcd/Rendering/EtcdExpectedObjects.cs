@@ -35,11 +35,14 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         var isRoleKnown = live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap;
         var isJoiningOrLeaving = isRoleKnown && EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member);
         var isDiscarded = _record.Discarded is { } discardedData && discardedData.Members.Any(volume => volume.BelongsTo(member));
-        var shouldRun =
-            !isJoiningOrLeaving
-            && !isDiscarded
-            && MemberExpectation.ShouldRun(new MemberTarget(acceptedTarget, live, member.Index, hashes), member);
-        return shouldRun ? null : "the member is joining, leaving or stopping";
+        const string SkipReason = "the member is joining, leaving or stopping";
+        if (isJoiningOrLeaving || isDiscarded)
+        {
+            return SkipReason;
+        }
+
+        var memberTarget = new MemberTarget(acceptedTarget, live, member.Index, hashes);
+        return MemberExpectation.ShouldRun(memberTarget, member) ? null : SkipReason;
     }
 
     /// <summary>Returns whether a member was stopped on purpose, and has at most a PVC left.</summary>
@@ -106,8 +109,8 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         return new(
             V1StatefulSet.KubeKind,
             _names.GetMemberName(member.Index),
-            statefulSet =>
-                PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(memberTarget, member.Index, isVoter), (V1StatefulSet)statefulSet)
+            liveObject =>
+                PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(memberTarget, member.Index, isVoter), (V1StatefulSet)liveObject)
         )
         {
             CacheInputs = (new TargetValues(memberTarget), isVoter),
@@ -168,14 +171,15 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
 
     private DriftFact AdjustDriftForMemberState(MemberLive member, DriftFact fact)
     {
-        if (live.Membership is null && !MemberExpectation.CanHoldData(member))
+        var hasQuorum = live.Membership is not null;
+        if (!hasQuorum && !MemberExpectation.CanHoldData(member))
         {
             // A user may be restoring the volume. Scaling the member up would make Kubernetes create an empty PVC in its place.
             const string PostponedRevertAction = "not reverted until the member's volume or the quorum is restored";
             return fact.Reverts ? fact with { Reverts = false, Action = PostponedRevertAction } : fact;
         }
 
-        var mayBeStarting = live.Membership is null ? !Memory.HasServed : Memory.IsResuming;
+        var mayBeStarting = hasQuorum ? Memory.IsResuming : !Memory.HasServed;
         return mayBeStarting ? MarkMissingAsUnchecked(fact) : fact;
     }
 

@@ -68,7 +68,7 @@ public sealed record EtcdHashes(
     /// All inputs that affect the hash of a member's StatefulSet. The object's annotations are omitted, because the hash excludes them.
     /// </summary>
     /// <param name="Index">
-    /// The member's index. Null when caching the <c>Desired</c> hash, because that hash is the same for all members with the same TLS
+    /// The member's index. Null when caching the settings hash, because that hash is the same for all members with the same TLS
     /// settings.
     /// </param>
     private readonly record struct MemberInputs(

@@ -33,7 +33,7 @@ public static partial class EtcdRendering
                 .. ListHostNames(desired, memberIndex),
                 names.ClientService,
                 clientServiceHost,
-                .. QualifyHostName(desired, $"{clientServiceHost}.svc"),
+                .. ListQualifiedNameIfItFits(desired, $"{clientServiceHost}.svc"),
                 "localhost",
                 "127.0.0.1",
                 "::1",
@@ -48,9 +48,9 @@ public static partial class EtcdRendering
                 names.PeerService,
                 peerServiceHost,
                 $"{peerServiceHost}.svc",
-                .. QualifyHostName(desired, $"{peerServiceHost}.svc"),
+                .. ListQualifiedNameIfItFits(desired, $"{peerServiceHost}.svc"),
                 $"*.{peerServiceHost}.svc",
-                .. QualifyHostName(desired, $"*.{peerServiceHost}.svc"),
+                .. ListQualifiedNameIfItFits(desired, $"*.{peerServiceHost}.svc"),
             ],
         };
     }
@@ -62,13 +62,13 @@ public static partial class EtcdRendering
         return
         [
             names.GetPodHost(memberIndex),
-            .. QualifyHostName(desired, names.GetPodHost(memberIndex)),
+            .. ListQualifiedNameIfItFits(desired, names.GetPodHost(memberIndex)),
             $"{names.ClientService}.{desired.Cluster.Namespace}.svc",
         ];
     }
 
     /// <summary>Returns the fully qualified host name, or an empty sequence if that name is too long for a certificate.</summary>
-    private static IEnumerable<string> QualifyHostName(EtcdTarget desired, string host)
+    private static IEnumerable<string> ListQualifiedNameIfItFits(EtcdTarget desired, string host)
     {
         var name = $"{host}.{(desired.Spec.Tls ?? new EtcdTls()).ClusterDomain}";
         return name.Length <= HostName.MaxLength ? [name] : [];
@@ -107,7 +107,7 @@ public static partial class EtcdRendering
     /// <param name="previousCa">
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
-    /// <param name="rotationToken">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
+    /// <param name="rotationToken">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if it was not set.</param>
     internal static V1Secret RenderAuthoritySecret(
         EtcdTarget desired,
         KeyPair keyPair,

@@ -80,8 +80,8 @@ public static partial class EtcdRendering
         sequentialContainers.AddRange(RenderRestoreContainers(desired, memberIndex, incarnation, snapshotPath, operatorImage));
 
         V1Container[] finalContainers = [];
-        var requiresClientCertificates = desired.Spec.Tls is { Clients: TlsMode.Required };
-        if (operatorImage is not null && !requiresClientCertificates)
+        var shouldDisableAuth = desired.Spec.Tls is not { Clients: TlsMode.Required };
+        if (shouldDisableAuth && operatorImage is not null)
         {
             volumes.Add(RenderLoopbackKeysVolume());
             sequentialContainers.Add(RenderLoopbackKeysContainer(operatorImage));
@@ -92,7 +92,8 @@ public static partial class EtcdRendering
 
         // A request in the manifest takes precedence, because the user may know the size of the snapshot.
         var hasStorageRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) ?? false;
-        if (!isSnapshotOnClaim && !hasStorageRequest && context.DatabaseBytes is { } estimatedBytes)
+        var needsScratchRequest = !isSnapshotOnClaim && !hasStorageRequest;
+        if (needsScratchRequest && context.DatabaseBytes is { } estimatedBytes)
         {
             RequestScratchSpace(pod, estimatedBytes);
             pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";

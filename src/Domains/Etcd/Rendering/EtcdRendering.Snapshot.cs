@@ -68,7 +68,8 @@ public static partial class EtcdRendering
         var snapshotPath = $"{SnapshotsMount}/{storedFile}";
 
         // If the member's image has no snapshot tool, try the image of the etcd version that the cluster is changing to.
-        var toolImage = EtcdImage.FindSnapshotTool(image, version) is null && verifier is not null ? verifier.Etcd : image;
+        var hasSnapshotTool = EtcdImage.FindSnapshotTool(image, version) is not null;
+        var toolImage = hasSnapshotTool || verifier is null ? image : verifier.Etcd;
         var snapshotToolPath = GetSnapshotToolPath(desired, toolImage, version);
         var scratchMount = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
         V1VolumeMount[] mounts = [MountSnapshots(), scratchMount];

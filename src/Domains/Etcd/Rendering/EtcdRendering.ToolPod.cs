@@ -91,13 +91,13 @@ public static partial class EtcdRendering
     /// </param>
     /// <param name="finalContainers">
     /// The containers that run concurrently after all other containers finish. If this list is empty, the last container in
-    /// <paramref name="containers"/> becomes the pod's main container.
+    /// <paramref name="sequentialContainers"/> becomes the pod's main container.
     /// </param>
     private static V1Pod RenderToolPod(
         EtcdTarget desired,
         string name,
         int memberIndex,
-        V1Container[] containers,
+        V1Container[] sequentialContainers,
         V1Container[] finalContainers,
         List<V1Volume> volumes,
         ToolPodContext context
@@ -106,7 +106,7 @@ public static partial class EtcdRendering
         var metadata = RenderMetadata(desired, name, GetSchedulableLabels(desired, name, context), desired.Spec.Pods.Annotations);
         var memberPod = RenderPodSpec(desired, new EtcdNames(desired.Cluster), memberIndex);
         var etcdContainer = memberPod.Containers.First(container => container.Name == EtcdContainer);
-        foreach (var toolContainer in containers.Concat(finalContainers))
+        foreach (var toolContainer in sequentialContainers.Concat(finalContainers))
         {
             toolContainer.Resources ??= etcdContainer.Resources;
             toolContainer.SecurityContext = etcdContainer.SecurityContext;
@@ -114,8 +114,8 @@ public static partial class EtcdRendering
         }
 
         var hasFinalContainers = finalContainers.Length > 0;
-        var initContainers = hasFinalContainers ? containers : containers[..^1];
-        var mainContainers = hasFinalContainers ? finalContainers : [containers[^1]];
+        var initContainers = hasFinalContainers ? sequentialContainers : sequentialContainers[..^1];
+        var mainContainers = hasFinalContainers ? finalContainers : [sequentialContainers[^1]];
         return new()
         {
             ApiVersion = "v1",

@@ -59,7 +59,8 @@ internal static class MemberDefaults
                 statefulSet.SpecHash,
                 hashes
             );
-            if (matchingTarget is { Defaults.HasZonePlacement: true })
+            var hasCurrentReleaseDefaults = matchingTarget is { Defaults.HasZonePlacement: true };
+            if (hasCurrentReleaseDefaults)
             {
                 return true;
             }

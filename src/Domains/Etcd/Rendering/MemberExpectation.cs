@@ -24,17 +24,24 @@ internal static class MemberExpectation
             return false;
         }
 
-        if (target.Live.Membership is not null)
+        var hasMemberList = target.Live.Membership is not null;
+        if (hasMemberList)
         {
             return member.Entry is { Started: true } && memberIntent is not EtcdIntent.Remove;
         }
 
         return memberIntent switch
         {
-            EtcdIntent.Add => member.Boot is not { IsSealed: false } && !IsAwaitingFirstBootConfigMap(member),
-            EtcdIntent.Remove => !HasLeftCluster(target),
+            EtcdIntent.Add => MayHaveJoined(member),
+            EtcdIntent.Remove => !IsRemovalProvenByStorageVersion(target),
             _ => true,
         };
+    }
+
+    private static bool MayHaveJoined(MemberLive member)
+    {
+        var isBeforeFirstStart = member.Boot is { IsSealed: false } || IsAwaitingFirstBootConfigMap(member);
+        return !isBeforeFirstStart;
     }
 
     public static bool CanHoldData(MemberLive member)
@@ -61,7 +68,7 @@ internal static class MemberExpectation
     /// list. etcd cannot raise the storage version while any member runs an older minor release. If another member's storage version is
     /// newer than this member's release, this member must have left.
     /// </summary>
-    private static bool HasLeftCluster(MemberTarget target)
+    private static bool IsRemovalProvenByStorageVersion(MemberTarget target)
     {
         var version = target.OnCreation.Spec.Version;
         return target.Live.Members.Any(member => HasNewerStorageVersionThan(member, version));

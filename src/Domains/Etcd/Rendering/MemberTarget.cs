@@ -26,7 +26,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             }
 
             // Volume claim templates are immutable, so a difference in them is never drift.
-            var knownManifest = Waiting is null ? null : FindTargetMatchingStatefulSet(statefulSet, trust: null);
+            var knownManifest = Waiting is null ? null : FindTargetMatchingStatefulSet(statefulSet, trustBundleOverride: null);
             var manifest = knownManifest ?? Accepted.WithStorageFrom(statefulSet);
             return MemberDefaults.FindTargetMatchingHash(manifest, Index, statefulSet.SpecHash, Hashes) ?? manifest;
         }
@@ -182,17 +182,17 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
 
     private bool IsNewMember(WaitingMembers waitingMembers) => Intent is EtcdIntent.Add || !waitingMembers.Indexes.Contains(Index);
 
-    /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
-    private EtcdTarget? FindTargetMatchingStatefulSet(StatefulSetLive statefulSet, string? trust)
+    /// <param name="trustBundleOverride">The CA certificates with which to compare the hashes, or null for the current ones.</param>
+    private EtcdTarget? FindTargetMatchingStatefulSet(StatefulSetLive statefulSet, string? trustBundleOverride)
     {
         foreach (var knownTarget in ListEarlierTargets().Prepend(Accepted))
         {
             var candidate = knownTarget.WithStorageFrom(statefulSet);
-            var shouldReplaceTrust = trust is not null && candidate.Transport.TrustBundle is not null;
+            var shouldReplaceTrust = trustBundleOverride is not null && candidate.Transport.TrustBundle is not null;
             var targetToHash = shouldReplaceTrust
                 ? candidate with
                 {
-                    Transport = candidate.Transport with { TrustBundle = trust },
+                    Transport = candidate.Transport with { TrustBundle = trustBundleOverride },
                 }
                 : candidate;
             if (Hashes.Desired(targetToHash, Index) == statefulSet.DesiredHash)
@@ -211,12 +211,12 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     private AcceptedSpec? FindPodManifest()
     {
         var podHash = Member.Pod?.DesiredHash;
-        if (Waiting is null || podHash is null)
+        if (Waiting is not { } waitingMembers || podHash is null)
         {
             return null;
         }
 
-        var earlierStorages = ListEarlierManifests(Waiting).Select(manifest => manifest.Spec.Storage).Distinct().ToArray();
+        var earlierStorages = ListEarlierManifests(waitingMembers).Select(manifest => manifest.Spec.Storage).Distinct().ToArray();
         foreach (var knownTarget in ListEarlierTargets().Append(Accepted))
         {
             foreach (var storage in earlierStorages)
@@ -265,24 +265,31 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         var knownManifest = KnownManifest is { } manifest && manifest.Spec.Version == LastVersion ? manifest : null;
         var baseManifest = knownManifest ?? ChoosePreviousManifest(waitingMembers);
-        if (LastVersion is { } version && version != baseManifest.Spec.Version)
+        var hasChangedVersion = LastVersion is { } version && version != baseManifest.Spec.Version;
+        if (hasChangedVersion)
         {
             return Accepted;
         }
 
-        // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
-        var hasUnknownSettings = knownManifest is null && Member.StatefulSet is not null;
-        var isJoining = IsNewMember(waitingMembers) && Member.Entry is not { IsLearner: false };
-        var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
-        var podRepair = hasUnknownSettings || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
-        var repairs = podRepair | PendingRepairs.FindRequiredRepairs(Member) | FindRequiredQuotaRepair(baseManifest);
+        var isVoter = Member.Entry is { IsLearner: false };
+        var isJoining = IsNewMember(waitingMembers) && !isVoter;
+        var repairs = SelectRepairs(baseManifest, isManifestKnown: knownManifest is not null, isJoining);
         var repairedTarget = WithRepairs(baseManifest, repairs);
         var shouldUseAcceptedStorage = isJoining && repairs.HasFlag(RepairSettings.Pod);
         return shouldUseAcceptedStorage ? repairedTarget.WithStorage(Accepted.Spec.Storage) : repairedTarget;
     }
 
+    private RepairSettings SelectRepairs(AcceptedSpec baseManifest, bool isManifestKnown, bool isJoining)
+    {
+        // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
+        var hasUnknownSettings = !isManifestKnown && Member.StatefulSet is not null;
+        var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
+        var podRepair = hasUnknownSettings || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
+        return podRepair | PendingRepairs.FindRequiredRepairs(Member) | FindRequiredQuotaRepair(baseManifest);
+    }
+
     private RepairSettings FindRequiredQuotaRepair(AcceptedSpec earlierManifest) =>
-        PendingRepairs.FindRequiredRepairs(Live, earlierManifest.Spec, Accepted);
+        PendingRepairs.FindRequiredQuotaRepair(Live, earlierManifest.Spec, Accepted);
 
     /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
     private AcceptedSpec ChoosePreviousManifest(WaitingMembers waitingMembers)

@@ -26,14 +26,14 @@ internal static class OutdatedMember
 
         // Ignore the new volume size if Kubernetes rejected the expansion or the new StatefulSet, because a restart cannot apply it either.
         var isSizeRefused = IsExpansionRefused(effectiveTarget, member) || IsRecreationRefused(effectiveTarget, member, hashes);
-        var target = isSizeRefused ? effectiveTarget.WithStorageFrom(statefulSet) : effectiveTarget;
-        if (IsObjectOutdated(target, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
+        var achievableTarget = isSizeRefused ? effectiveTarget.WithStorageFrom(statefulSet) : effectiveTarget;
+        if (IsObjectOutdated(achievableTarget, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
         {
             return true;
         }
 
         return member.Pod is { Terminating: false, SpecHash: not null } pod
-            && IsObjectOutdated(target, member, hashes, pod.SpecHash, pod.DesiredHash);
+            && IsObjectOutdated(achievableTarget, member, hashes, pod.SpecHash, pod.DesiredHash);
     }
 
     public static bool IsRecreationRefused(EtcdTarget target, MemberLive member, EtcdHashes hashes) =>

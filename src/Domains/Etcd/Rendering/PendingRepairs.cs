@@ -41,14 +41,14 @@ internal static class PendingRepairs
             return RepairSettings.None;
         }
 
-        var pod = member.Pod;
-        if (pod?.Problem is null || pod.WaitingReason is not null)
+        var hasEtcdExited = member.Pod is { Problem: not null, WaitingReason: null };
+        if (!hasEtcdExited)
         {
             return RepairSettings.Pod;
         }
 
         // A container also shows an exit after a node outage, and a slow kubelet may not have started it since.
-        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && pod.RestartCount >= PodMessages.CrashLoopRestarts;
+        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && member.Pod?.RestartCount >= PodMessages.CrashLoopRestarts;
         return keepsCrashing ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
@@ -56,7 +56,7 @@ internal static class PendingRepairs
     /// Returns the repair for a full database, if the accepted manifest raises the quota. It is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
-    public static RepairSettings FindRequiredRepairs(EtcdLive live, EtcdSpec earlierSpec, EtcdTarget accepted)
+    public static RepairSettings FindRequiredQuotaRepair(EtcdLive live, EtcdSpec earlierSpec, EtcdTarget accepted)
     {
         var earlierQuota = accepted.ComputeQuota(earlierSpec);
         var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.GetStatus(member)?.DbSizeBytes >= earlierQuota);
@@ -74,7 +74,7 @@ internal static class PendingRepairs
 
         var intermediateSpecs = (waitingMembers.Intermediate ?? []).Select(manifest => manifest.Spec);
         var earlierSpecs = intermediateSpecs.Prepend(accepted.PreviousSpec);
-        return earlierSpecs.Any(earlierSpec => FindRequiredRepairs(live, earlierSpec, accepted) == RepairSettings.Quota);
+        return earlierSpecs.Any(earlierSpec => FindRequiredQuotaRepair(live, earlierSpec, accepted) == RepairSettings.Quota);
     }
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
@@ -86,7 +86,8 @@ internal static class PendingRepairs
         {
             // An image that is pinned by tag or digest contains the accepted version.
             var isPinned = acceptedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
-            var imageSource = isPinned && acceptedSpec.Version != previousSpec.Version ? previousSpec : acceptedSpec;
+            var wouldImageChangeVersion = isPinned && acceptedSpec.Version != previousSpec.Version;
+            var imageSource = wouldImageChangeVersion ? previousSpec : acceptedSpec;
             spec = spec with
             {
                 Pods = acceptedSpec.Pods,

@@ -28,13 +28,13 @@ internal static class VoterBudget
         }
 
         var labeledVoters = live.Members.Where(member => member.StatefulSet is { HasVoterRole: true }).ToArray();
-        var shouldIgnoreDesiredSize =
+        var isRestartingOrStalled =
             IsGrowthStalled(live)
             || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
             || labeledVoters.Any(member => OutdatedMember.NeedsRestart(effectiveTarget, member, hashes));
-        var currentSize = Math.Max(labeledVoters.Length, live.Voters.Count());
-        var minSize = shouldIgnoreDesiredSize ? 1 : effectiveTarget.Spec.Size;
-        return Quorum.GetMajority(Math.Max(minSize, currentSize));
+        var currentVoterCount = Math.Max(labeledVoters.Length, live.Voters.Count());
+        var minVoterCount = isRestartingOrStalled ? 1 : effectiveTarget.Spec.Size;
+        return Quorum.GetMajority(Math.Max(minVoterCount, currentVoterCount));
     }
 
     /// <summary>Checks both the pod template and the pod, because the label may have been removed from one of them.</summary>

@@ -41,7 +41,7 @@ internal static class EtcdConditions
     }
 
     private static Condition ReportAccepted(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
-        FindRefusal(context, decision) is { } refusal
+        FindRefusalOrDeferral(context, decision) is { } refusal
             ? new("Accepted", false, refusal.Rule, refusal.Reason)
             : new("Accepted", true, "Accepted", "The manifest in Git is accepted");
 
@@ -54,7 +54,7 @@ internal static class EtcdConditions
     /// Returns the reason why the operator rejects the latest manifest or defers it during hibernation, or else null. A rejection is
     /// reported even while the planner is handling a more urgent problem.
     /// </summary>
-    private static Blocker? FindRefusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
+    private static Blocker? FindRefusalOrDeferral(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
         if (decision is Decision<EtcdStep>.Refused refusal)
         {
@@ -72,9 +72,14 @@ internal static class EtcdConditions
             return null;
         }
 
+        if (VersionChangeRules.DecideManifestRefusal(context)?.Cause is { } refusalCause)
+        {
+            return refusalCause;
+        }
+
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        var deferral = isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.DeferredChangeBlocker : null;
-        return VersionChangeRules.DecideManifestRefusal(context)?.Cause ?? deferral;
+        var isChangeDeferred = isHibernating && accepted.Spec != context.Desired.Spec;
+        return isChangeDeferred ? HibernationRules.DeferredChangeBlocker : null;
     }
 
     /// <summary>

@@ -19,9 +19,8 @@ public static class EtcdReport
         var certificates = ReportCertificates(context);
         var nextIndex = live.Record?.NextIndex ?? live.DeletedRecord?.NextIndex ?? desired.KnownNextIndex;
         var expiryConditions = phase == ClusterPhase.Suspended ? CertificateValidity.CreateConditions(certificates) : [];
-        var foreignMemberReports = live.Record is { Import: not null }
-            ? live.ForeignVoters.Select(member => ReportMember(context, member))
-            : [];
+        var isImporting = live.Record is { Import: not null };
+        var foreignMemberReports = isImporting ? live.ForeignVoters.Select(member => ReportMember(context, member)) : [];
         return new()
         {
             Cluster = live.Cluster,
@@ -29,9 +28,7 @@ public static class EtcdReport
             NextMember = nextIndex is { } index ? context.GetName(index) : null,
             Revision = desired.Source.Commit,
             Path = desired.Source.Path,
-            Desired = desired.Tombstone is not null
-                ? "deleted"
-                : $"{Plural.Format(desired.Spec.Size, "member")}, etcd {desired.Spec.Version}",
+            Desired = DescribeDesiredState(desired),
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
             Summary = Summarize(context, phase),
@@ -52,6 +49,9 @@ public static class EtcdReport
 
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
+
+    private static string DescribeDesiredState(EtcdDesired desired) =>
+        desired.Tombstone is null ? $"{Plural.Format(desired.Spec.Size, "member")}, etcd {desired.Spec.Version}" : "deleted";
 
     private static string DescribeHealth(EtcdPlanningContext context)
     {
@@ -103,9 +103,11 @@ public static class EtcdReport
     {
         var voterCount = context.VoterCount;
         var size = context.Desired.Spec.Size;
-        if (voterCount < size && context.Live.Record?.Voters == size)
+        var hadReachedSize = context.Live.Record?.Voters == size;
+        var missingCount = size - voterCount;
+        if (hadReachedSize && missingCount > 0)
         {
-            return size - voterCount == 1 ? "replacing a lost member" : $"replacing {size - voterCount} lost members";
+            return missingCount == 1 ? "replacing a lost member" : $"replacing {missingCount} lost members";
         }
 
         if (voterCount != size)

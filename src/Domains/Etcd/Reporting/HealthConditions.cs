@@ -106,8 +106,9 @@ internal static class HealthConditions
         }
 
         // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
-        var hasSeveralResponses = context.Statuses.Skip(1).Any();
-        if (context is { Live.IsSettled: true, Leader: null, ForeignLeader: null } && hasSeveralResponses)
+        var hasSeveralResponses = context.Statuses.Count() > 1;
+        var hasNoAgreedLeader = context is { Live.IsSettled: true, Leader: null, ForeignLeader: null };
+        if (hasSeveralResponses && hasNoAgreedLeader)
         {
             return new(DegradedType, true, "LeaderUnclear", "The responding members do not agree on a leader");
         }

@@ -27,7 +27,7 @@ internal static class PlacementConditions
             return [];
         }
 
-        return [ReportCrowding(context) ?? ReportUncrowdedPlacement(context)];
+        return [ReportCrowding(context) ?? ReportSpreadOrUnknownPlacement(context)];
     }
 
     private static Condition? ReportCrowding(EtcdPlanningContext context)
@@ -51,7 +51,7 @@ internal static class PlacementConditions
         );
     }
 
-    private static Condition ReportUncrowdedPlacement(EtcdPlanningContext context)
+    private static Condition ReportSpreadOrUnknownPlacement(EtcdPlanningContext context)
     {
         var unscheduledVoters = context.Voters.Where(voter => voter.Pod?.Node is null).ToArray();
         if (unscheduledVoters.Length > 0)

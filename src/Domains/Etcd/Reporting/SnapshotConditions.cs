@@ -82,38 +82,38 @@ internal static class SnapshotConditions
             return [];
         }
 
-        var attempt = record.Scheduled;
+        var lastAttempt = record.Scheduled;
 
-        var summary = attempt?.LastSuccess is { } time
-            ? $"The latest backup was taken at {RestoreRequest.FormatTime(time)}"
+        var lastBackupText = lastAttempt?.LastSuccess is { } lastSuccessTime
+            ? $"The latest backup was taken at {RestoreRequest.FormatTime(lastSuccessTime)}"
             : "There is no backup yet";
-        if (attempt is { Error: null } && AreAllLost(context.Live))
+        if (lastAttempt is { Error: null } && AreAllLost(context.Live))
         {
-            return [ReportLostSnapshots(context.Live, "BackedUp", summary)];
+            return [ReportLostSnapshots(context.Live, "BackedUp", lastBackupText)];
         }
 
         // The attempt fails only after the provisioning limit, but no new node helps if the volume is lost.
-        if (ToolPod.ForSnapshot(context) is { IsVolumeUnreachable: true, Error: { } cause })
+        if (ToolPod.ForSnapshot(context) is { IsVolumeUnreachable: true, Error: { } volumeError })
         {
-            var remedy = KeptSnapshots.SuggestNewClaim(context, cause, isVolumeUnreachable: true);
-            var message = $"{summary}. The next backup cannot start: {cause.TrimEnd('.')}{remedy}";
+            var remedy = KeptSnapshots.SuggestNewClaim(context, volumeError, isVolumeUnreachable: true);
+            var message = $"{lastBackupText}. The next backup cannot start: {volumeError.TrimEnd('.')}{remedy}";
             return [new("BackedUp", false, "Failed", message)];
         }
 
-        if (attempt is null)
+        if (lastAttempt is null)
         {
             return [new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy")];
         }
 
-        if (attempt.Error is { } error)
+        if (lastAttempt.Error is { } error)
         {
-            var failure = $"{summary}. The backup attempt at {RestoreRequest.FormatTime(attempt.AttemptedAt)} failed: {error}";
-            var suggestion = KeptSnapshots.SuggestNewClaim(context, error, attempt.WasVolumeUnreachable).ToString();
+            var failure = $"{lastBackupText}. The backup attempt at {RestoreRequest.FormatTime(lastAttempt.AttemptedAt)} failed: {error}";
+            var suggestion = KeptSnapshots.SuggestNewClaim(context, error, lastAttempt.WasVolumeUnreachable).ToString();
             return [new("BackedUp", false, "Failed", failure + suggestion)];
         }
 
-        var nextBackup = backup.GetNextStart(attempt.AttemptedAt, record.Incarnation);
+        var nextBackup = backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation);
         var outlook = nextBackup is { } dueAt ? $"The next backup is due at {RestoreRequest.FormatTime(dueAt)}" : "No backup is scheduled";
-        return [new("BackedUp", true, "Verified", $"{summary}. {outlook}")];
+        return [new("BackedUp", true, "Verified", $"{lastBackupText}. {outlook}")];
     }
 }

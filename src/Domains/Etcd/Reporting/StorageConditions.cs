@@ -9,7 +9,8 @@ internal static class StorageConditions
     /// <summary>Returns the condition for members whose PVCs were deleted or lost, or null if all PVCs are intact.</summary>
     public static Condition? ReportDataAtRisk(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { ClusterId: not null, Deleted: null, Successor: not { IsRestored: true } } record)
+        var isSwitchingToRestoredData = context.Live.Record is { Successor.IsRestored: true };
+        if (isSwitchingToRestoredData || context.Live.Record is not { ClusterId: not null, Deleted: null } record)
         {
             return null;
         }
@@ -23,10 +24,13 @@ internal static class StorageConditions
         }
 
         var intactCount = HibernationRules.CountIntactVolumes(context);
-        var message = $"Only {intactCount} of the {context.Size} PVCs of the hibernating cluster are intact";
-        return record.Hibernates && intactCount < context.Size
-            ? new(Condition.DataAtRisk, true, GetReason(VolumeProblem.Missing), message)
-            : null;
+        if (record.Hibernates && intactCount < context.Size)
+        {
+            var message = $"Only {intactCount} of the {context.Size} PVCs of the hibernating cluster are intact";
+            return new(Condition.DataAtRisk, true, GetReason(VolumeProblem.Missing), message);
+        }
+
+        return null;
     }
 
     private static bool IsVoterWithVolumeProblem(EtcdPlanningContext context, MemberLive member)

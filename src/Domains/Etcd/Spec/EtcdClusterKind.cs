@@ -46,12 +46,12 @@ public sealed class EtcdClusterKind : ManifestKind
     {
         var size = ReadSize(spec);
         var version = EtcdImageReader.ReadVersion(spec);
-        var (repository, image) = EtcdImageReader.Read(spec, version);
+        var (repository, imageDetails) = EtcdImageReader.Read(spec, version);
         var storage = ReadStorage(spec);
         var resources = ResourcesReader.Read(spec);
         var options = EtcdOptionsReader.Read(spec, version);
         var pods = PodSettingsReader.Read(spec, EtcdFieldTable.Table, EtcdPodTemplate.Reader);
-        var service = ReadClientService(spec);
+        var clientService = ReadClientService(spec);
         var allowedClientsJson = ReadAllowedClientsJson(spec);
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
@@ -63,7 +63,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var suspend = spec["suspend"].Boolean;
         var hibernate = ReadHibernate(spec, storage);
         var mode = LifecycleReader.ReadMode(spec);
-        var rollout = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
+        var rolloutPolicy = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
         var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(spec, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(spec, mayBeDeleted);
         reader.ValidateRemainingFields(spec);
@@ -77,12 +77,12 @@ public sealed class EtcdClusterKind : ManifestKind
             Size = size.Value,
             Version = version.Value,
             ImageRepository = repository ?? EtcdSpec.DefaultImageRepository,
-            ImageDetails = image,
+            ImageDetails = imageDetails,
             Storage = storage,
             Resources = resources,
             Options = options,
             Pods = pods,
-            ClientService = service,
+            ClientService = clientService,
             Clients = allowedClientsJson,
             Tls = tls,
             Auth = auth,
@@ -94,7 +94,7 @@ public sealed class EtcdClusterKind : ManifestKind
             Suspend = suspend ?? false,
             Hibernate = hibernate,
             Mode = mode,
-            RolloutPolicy = rollout,
+            RolloutPolicy = rolloutPolicy,
             MayBeDeleted = mayBeDeleted,
             DeleteVolumes = deleteVolumes,
         };
@@ -175,14 +175,14 @@ public sealed class EtcdClusterKind : ManifestKind
 
     private static EtcdClientService? ReadClientService(SpecSection spec)
     {
-        if (spec.GetSection("clientService") is not { } service)
+        if (spec.GetSection("clientService") is not { } clientService)
         {
             return null;
         }
 
         var settings = new EtcdClientService(
-            service["type"].Text ?? EtcdClientService.DefaultType,
-            PodSettingsReader.ReadMetadata(service, "annotations", isLabel: false)
+            clientService["type"].Text ?? EtcdClientService.DefaultType,
+            PodSettingsReader.ReadMetadata(clientService, "annotations", isLabel: false)
         );
         return settings == EtcdClientService.Default ? null : settings;
     }

@@ -28,7 +28,8 @@ internal static class EtcdJsonOptions
 
     private static void OmitPropertiesWithDefaultValues(JsonTypeInfo type)
     {
-        if (type.Type.Assembly != typeof(EtcdJsonOptions).Assembly && type.Type != typeof(PodSettings))
+        var isPartOfEtcdRecord = type.Type.Assembly == typeof(EtcdJsonOptions).Assembly || type.Type == typeof(PodSettings);
+        if (!isPartOfEtcdRecord)
         {
             return;
         }

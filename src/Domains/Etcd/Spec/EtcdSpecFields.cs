@@ -25,18 +25,18 @@ public static partial class EtcdSpecFields
             ["storage"] = WriteStorage(spec.Storage),
             ["suspend"] = spec.Suspend,
         };
-        AddUnlessEmpty(
+        AddWithoutNullsUnlessEmpty(
             node,
             "resources",
             new JsonObject { ["requests"] = WriteQuantities(spec.Resources.Requests), ["limits"] = WriteQuantities(spec.Resources.Limits) }
         );
-        AddUnlessEmpty(node, "options", WriteOptions(spec.Options));
+        AddWithoutNullsUnlessEmpty(node, "options", WriteOptions(spec.Options));
         AddPodFields(node, spec.Pods);
 
         if (spec.ClientService is { } service)
         {
             node["clientService"] = new JsonObject { ["type"] = service.Type };
-            AddUnlessEmpty(node["clientService"]!.AsObject(), "annotations", JsonNode.Parse(service.Annotations)!.AsObject());
+            AddWithoutNullsUnlessEmpty(node["clientService"]!.AsObject(), "annotations", JsonNode.Parse(service.Annotations)!.AsObject());
         }
 
         if (spec.Clients is { } clients)
@@ -66,8 +66,8 @@ public static partial class EtcdSpecFields
             node[name] = value?.DeepClone();
         }
 
-        AddUnlessEmpty(node, "podLabels", JsonNode.Parse(pods.Labels)!.AsObject());
-        AddUnlessEmpty(node, "podAnnotations", JsonNode.Parse(pods.Annotations)!.AsObject());
+        AddWithoutNullsUnlessEmpty(node, "podLabels", JsonNode.Parse(pods.Labels)!.AsObject());
+        AddWithoutNullsUnlessEmpty(node, "podAnnotations", JsonNode.Parse(pods.Annotations)!.AsObject());
         if (pods.Template is { } template)
         {
             node["podTemplate"] = new JsonObject { ["spec"] = JsonNode.Parse(template) };
@@ -143,7 +143,7 @@ public static partial class EtcdSpecFields
         }
 
         var extraFlags = new JsonObject(options.ExtraFlags.Select(flag => KeyValuePair.Create(flag.Key, (JsonNode?)flag.Value)));
-        AddUnlessEmpty(node, "extraFlags", extraFlags);
+        AddWithoutNullsUnlessEmpty(node, "extraFlags", extraFlags);
         return node;
     }
 
@@ -169,7 +169,7 @@ public static partial class EtcdSpecFields
         }
     }
 
-    private static void AddUnlessEmpty(JsonObject parent, string name, JsonObject section)
+    private static void AddWithoutNullsUnlessEmpty(JsonObject parent, string name, JsonObject section)
     {
         RemoveNullFields(section);
         if (section.Count > 0)

@@ -25,13 +25,13 @@ internal static class EtcdSpecSize
             return;
         }
 
-        var size = MeasureBytes(etcdSpec);
-        if (size > MaxBytes)
+        var serializedBytes = MeasureBytes(etcdSpec);
+        if (serializedBytes > MaxBytes)
         {
             spec.Findings.AddError(
                 spec.Location,
                 "spec",
-                $"the spec is too large for the operator to store in a ConfigMap ({size} bytes, limit {MaxBytes}). "
+                $"the spec is too large for the operator to store in a ConfigMap ({serializedBytes} bytes, limit {MaxBytes}). "
                     + "Reduce the size of the annotations, podTemplate or auth",
                 EtcdValidationRules.SpecSize
             );

@@ -106,7 +106,9 @@ internal sealed class BoltFile(Stream file)
             var element = SlicePage(page, elementOffset, ElementSize);
             var keyOffset = ReadInt32(element);
             var keySize = ReadInt32(element[4..]);
-            if (i > 0 && SlicePage(page, elementOffset + keyOffset, keySize).SequenceCompareTo(key) > 0)
+            var isFirstChild = i == 0;
+            var startsAfterKey = !isFirstChild && SlicePage(page, elementOffset + keyOffset, keySize).SequenceCompareTo(key) > 0;
+            if (startsAfterKey)
             {
                 break;
             }

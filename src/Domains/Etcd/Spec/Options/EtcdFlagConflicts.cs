@@ -47,16 +47,16 @@ internal static class EtcdFlagConflicts
     /// <summary>Detects a setting that is specified twice. etcd 3.6 accepts some settings under both an old and a new name.</summary>
     private static FlagConflict? FindDuplicateSetting(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
     {
-        var alternateName = EtcdFlags.GetAlternateName(flag);
-        var hasExperimentalPrefix = flag.Length > alternateName.Length;
-        if (!EtcdFlags.Supports(version, flag) || !hasExperimentalPrefix)
+        var isExperimental = flag.StartsWith(EtcdFlags.Experimental, StringComparison.Ordinal);
+        if (!isExperimental || !EtcdFlags.Supports(version, flag))
         {
             return null;
         }
 
-        if (flags.ContainsKey(alternateName) && EtcdFlags.Supports(version, alternateName))
+        var stableName = EtcdFlags.GetAlternateName(flag);
+        if (flags.ContainsKey(stableName) && EtcdFlags.Supports(version, stableName))
         {
-            return new(flag, $"duplicates the {alternateName} flag", "Remove this flag");
+            return new(flag, $"duplicates the {stableName} flag", "Remove this flag");
         }
 
         var gate = EtcdFeatureGates.FindGateNameForFlag(flag);

@@ -44,8 +44,13 @@ internal static partial class EtcdFlagValueValidator
             return FindTypeError(EtcdFlags.FindType(flagName), value);
         }
 
-        var isValidLogLevel = flagName == LogLevel && choices.Contains(value, StringComparer.OrdinalIgnoreCase);
-        return isValidLogLevel || value.Length == 0 ? null : FindChoiceError(choices, value);
+        if (value.Length == 0)
+        {
+            return null;
+        }
+
+        var isLogLevelInAnyCase = flagName == LogLevel && choices.Contains(value, StringComparer.OrdinalIgnoreCase);
+        return isLogLevelInAnyCase ? null : FindChoiceError(choices, value);
     }
 
     public static string? FindWarning(string flagName, string value) =>

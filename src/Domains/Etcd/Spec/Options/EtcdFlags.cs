@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>The flags that each etcd release supports, loaded from <c>flags.txt</c>. etcd fails to start with an unknown flag.</summary>
 internal static partial class EtcdFlags
 {
-    private const string Experimental = "experimental-";
+    public const string Experimental = "experimental-";
 
     private static readonly FrozenDictionary<string, EtcdFlag> FlagsByName = LoadFlags().ToFrozenDictionary(flag => flag.Name);
 

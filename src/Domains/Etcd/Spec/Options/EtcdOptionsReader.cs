@@ -62,15 +62,9 @@ internal static partial class EtcdOptionsReader
 
         var mode = compaction["mode"].Text;
         var retention = compaction["retention"].Text;
-        var isValid = mode switch
+        if (mode is not null && retention is not null && IsValidCompaction(mode, retention))
         {
-            "revision" => retention is not null && RevisionsRegex().IsMatch(retention),
-            "periodic" => retention is not null && DurationRegex().IsMatch(retention),
-            _ => false,
-        };
-        if (isValid)
-        {
-            return new(mode!, retention!);
+            return new(mode, retention);
         }
 
         var invalidFieldName = mode is "revision" or "periodic" ? "retention" : "mode";
@@ -81,6 +75,14 @@ internal static partial class EtcdOptionsReader
         );
         return null;
     }
+
+    private static bool IsValidCompaction(string mode, string retention) =>
+        mode switch
+        {
+            "revision" => RevisionsRegex().IsMatch(retention),
+            "periodic" => DurationRegex().IsMatch(retention),
+            _ => false,
+        };
 
     private static ImmutableSortedDictionary<string, string> ReadExtraFlags(SpecSection options, EtcdVersion? version)
     {

@@ -42,10 +42,15 @@ internal static class EtcdCipherSuites
     /// </summary>
     public static string? FindWarning(string value)
     {
+        if (value.Length == 0)
+        {
+            return null;
+        }
+
         var unknownSuite = value.Split(',').FirstOrDefault(name => !KnownSuites.Contains(name));
-        return value.Length > 0 && unknownSuite is not null
-            ? $"unknown cipher suite '{unknownSuite}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
-                + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces"
-            : null;
+        return unknownSuite is null
+            ? null
+            : $"unknown cipher suite '{unknownSuite}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
+                + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces";
     }
 }
