@@ -129,8 +129,10 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
         var otherReservations = _reservationsWithinQuota.Where(granted => granted != reservation);
         var accountBytes = otherReservations.Where(other => other.Account == reservation.Account).Sum(other => other.Bytes);
         var totalBytes = otherReservations.Sum(other => other.Bytes);
-        var isExhausted = accountBytes + bytes > GuaranteedBytes && totalBytes + bytes > AllSharesBytes;
-        if (bytes > MaxUsualBytes || accountBytes + bytes > ShareBytes || isExhausted)
+        var exceedsSessionLimit = bytes > MaxUsualBytes;
+        var exceedsAccountLimit = accountBytes + bytes > ShareBytes;
+        var exceedsSharedLimit = accountBytes + bytes > GuaranteedBytes && totalBytes + bytes > AllSharesBytes;
+        if (exceedsSessionLimit || exceedsAccountLimit || exceedsSharedLimit)
         {
             return false;
         }

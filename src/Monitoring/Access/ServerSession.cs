@@ -36,12 +36,16 @@ public sealed class ServerSession
     public async Task<bool> IsOkAsync(string path, CancellationToken cancellationToken)
     {
         using var response = await GetAsync(path, cancellationToken);
+        ThrowIfAccessDenied(response);
+        return response.StatusCode == HttpStatusCode.OK;
+    }
+
+    private static void ThrowIfAccessDenied(HttpResponseMessage response)
+    {
         if (AccessDeniedException.IsDenial(response.StatusCode))
         {
             response.EnsureSuccessStatusCode();
         }
-
-        return response.StatusCode == HttpStatusCode.OK;
     }
 
     /// <exception cref="IOException">The session's responses exceed the size limit.</exception>

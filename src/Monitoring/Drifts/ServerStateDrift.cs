@@ -13,15 +13,15 @@ public abstract class ServerStateDrift(ServerComparison context)
     private bool IsRollingOut => context.Live.PublishedDigest != context.Live.Confirmed!.Digest;
 
     /// <summary>Returns all differences of the cluster.</summary>
-    /// <param name="objectFacts">The differences in the cluster's <see cref="ServerExpectedObjects"/>.</param>
-    public ImmutableArray<DriftFact> Detect(ImmutableArray<DriftFact> objectFacts)
+    /// <param name="objectDrifts">The differences in the cluster's <see cref="ServerExpectedObjects"/>.</param>
+    public ImmutableArray<DriftFact> Detect(ImmutableArray<DriftFact> objectDrifts)
     {
         if (ServerExpectedObjects.FindSkipReason(context) is { } reason)
         {
             return [DriftFact.CreateNotChecked(DriftFact.AllTargets, path: "", reason)];
         }
 
-        return [.. ListPendingGitChanges(), .. objectFacts, .. context.Pods.ShardsWithWorkload.SelectMany(ListReplicaDrifts)];
+        return [.. ListPendingGitChanges(), .. objectDrifts, .. context.Pods.ShardsWithWorkload.SelectMany(ListReplicaDrifts)];
     }
 
     private IEnumerable<DriftFact> ListReplicaDrifts(ShardLive shard) =>

@@ -16,7 +16,7 @@ public sealed class ClusterHealth
     public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
     {
         _desired = desired;
-        _groups = GroupRunningReplicas(desired, live);
+        _groups = GroupRunningReplicasByShardOrNode(desired, live);
         var isScaledToZero = desired is { Replicas: 0, OnEachNode: false };
         Results = isScaledToZero ? [] : [.. checks.Select(CombineResults)];
     }
@@ -49,7 +49,7 @@ public sealed class ClusterHealth
         return $"! {problem.Text}{certaintySuffix}{causeSuffix}";
     }
 
-    private static List<List<ReplicaLive>> GroupRunningReplicas(ServersDesired desired, ServersLive live)
+    private static List<List<ReplicaLive>> GroupRunningReplicasByShardOrNode(ServersDesired desired, ServersLive live)
     {
         List<List<ReplicaLive>> replicasByShard = [];
         foreach (var shardIndex in Enumerable.Range(0, desired.Shards))

@@ -17,7 +17,7 @@ internal sealed class GroupCounters
     {
         Dictionary<string, HealthSample> latestSamplesByPodUid = [];
         List<CheckIncrease> increases = [];
-        var hasReloaded = false;
+        var hasAnyPodReloaded = false;
         foreach (var podUid in podUids)
         {
             var previousSample = _lastSamplesByPodUid.GetValueOrDefault(podUid);
@@ -28,14 +28,14 @@ internal sealed class GroupCounters
             }
 
             // An old pod that responds late may have counted failures long ago.
-            var isInitialPod = _initialPodUids is not null && _initialPodUids.Contains(podUid);
-            if (isInitialPod)
+            var existedAtFirstSample = _initialPodUids is not null && _initialPodUids.Contains(podUid);
+            if (existedAtFirstSample)
             {
                 previousSample ??= currentSample;
             }
 
             latestSamplesByPodUid[podUid] = currentSample;
-            hasReloaded |= previousSample?.LoadedAt != currentSample.LoadedAt;
+            hasAnyPodReloaded |= previousSample?.LoadedAt != currentSample.LoadedAt;
             increases.AddRange(ListIncreases(previousSample, currentSample));
         }
 
@@ -47,7 +47,7 @@ internal sealed class GroupCounters
         var summedSamples = ImmutableArray.CreateBuilder<CheckSample>();
         foreach (var sample in samplesByPodUid.Values.First().Checks)
         {
-            var deliveries = SumByDestination(increasesByCheck[sample.Check], hasReloaded, isPartial);
+            var deliveries = SumByDestination(increasesByCheck[sample.Check], hasAnyPodReloaded, isPartial);
             summedSamples.Add(sample with { Deliveries = [.. deliveries] });
         }
 

@@ -64,17 +64,17 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         if (requestNumber is not null)
         {
             var samples = await Task.WhenAll(
-                servingReplicas.Select(pod => probe.SampleAsync(pod.Address!, pod.Server!, cancellationToken))
+                servingReplicas.Select(replica => probe.SampleAsync(replica.Address!, replica.Server!, cancellationToken))
             );
-            Dictionary<string, HealthSample> samplesByPod = [];
+            Dictionary<string, HealthSample> samplesByPodUid = [];
             foreach (var (replica, sample) in servingReplicas.Zip(samples))
             {
                 if (sample is not null)
                 {
-                    samplesByPod.Add(replica.PodUid, sample);
+                    samplesByPodUid.Add(replica.PodUid, sample);
                 }
             }
-            RecordSamples(requestNumber.Value, replicas.ConvertAll(replica => replica.PodUid), samplesByPod);
+            RecordSamples(requestNumber.Value, replicas.ConvertAll(replica => replica.PodUid), samplesByPodUid);
         }
 
         return servingReplicas.ToDictionary(replica => replica.PodUid, replica => ListResults(replica.PodUid));
@@ -118,8 +118,8 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
             }
 
             var now = Now;
-            var lastReload = samples.Values.Max(sample => sample.LoadedAt);
-            var secondsSinceReload = time.GetUtcNow().ToUnixTimeSeconds() - lastReload;
+            var lastReloadUnixSeconds = samples.Values.Max(sample => sample.LoadedAt);
+            var secondsSinceReload = time.GetUtcNow().ToUnixTimeSeconds() - lastReloadUnixSeconds;
             if (!_hasSample && secondsSinceReload >= SettledAge.TotalSeconds)
             {
                 _loadedAt = now - SettledAge;

@@ -20,13 +20,14 @@ public static class HealthCanary
         DecideRolloutHold(context) switch
         {
             Blocked blocked => blocked,
-            Progress pending when restart is Act => pending,
+            Progress healthCheckWait when restart is Act => healthCheckWait,
             _ => restart,
         };
 
     private static Decision<ServerStep>? DecideRolloutHold(ServerComparison context)
     {
-        if (context.Pods.OutdatedReplicas.FirstOrDefault().Shard is not { } shard)
+        var shard = context.Pods.OutdatedReplicas.Select(shardReplica => shardReplica.Shard).FirstOrDefault();
+        if (shard is null)
         {
             return null;
         }

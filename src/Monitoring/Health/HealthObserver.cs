@@ -17,14 +17,14 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
         where TLive : ServersLive
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToList();
-        var cluster = $"{live.Cluster}";
-        foreach (var groupKey in ListStoppedGroupKeys(live, cluster, replicas))
+        var clusterGroupKey = $"{live.Cluster}";
+        foreach (var groupKey in ListStoppedGroupKeys(live, clusterGroupKey, replicas))
         {
             _trackersByGroupKey.TryRemove(groupKey, out _);
         }
 
         var groupsToSample = replicas
-            .GroupBy(replica => probe.SendsAsCluster ? cluster : replica.PodUid)
+            .GroupBy(replica => probe.SendsAsCluster ? clusterGroupKey : replica.PodUid)
             .Where(group => group.Any(GroupTracker.CanSample));
         var groupResults = await Task.WhenAll(
             groupsToSample.Select(group => GetOrAddTracker(group.Key).ObserveAsync([.. group], cancellationToken))
@@ -52,7 +52,7 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
     }
 
     /// <summary>A cluster's failures outlast its pods. A single replica's next process starts over, and needs time to settle.</summary>
-    private IEnumerable<string> ListStoppedGroupKeys(ServersLive live, string cluster, List<ReplicaLive> replicas)
+    private IEnumerable<string> ListStoppedGroupKeys(ServersLive live, string clusterGroupKey, List<ReplicaLive> replicas)
     {
         if (!probe.SendsAsCluster)
         {
@@ -60,21 +60,25 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
         }
 
         var isClusterDeleted = replicas.Count == 0 && live.Shards.All(shard => shard.Set is null);
-        return isClusterDeleted ? [cluster] : [];
+        return isClusterDeleted ? [clusterGroupKey] : [];
     }
 
-    private GroupTracker GetOrAddTracker(string key)
+    private GroupTracker GetOrAddTracker(string groupKey)
     {
-        if (_trackersByGroupKey.TryGetValue(key, out var tracker))
+        if (_trackersByGroupKey.TryGetValue(groupKey, out var tracker))
         {
             return tracker;
         }
 
+        EvictIdleTrackers();
+        return _trackersByGroupKey.GetOrAdd(groupKey, _ => new(probe, time));
+    }
+
+    private void EvictIdleTrackers()
+    {
         foreach (var idleGroup in _trackersByGroupKey.Where(entry => entry.Value.IdleTime > MaxIdleTime))
         {
             _trackersByGroupKey.TryRemove(idleGroup);
         }
-
-        return _trackersByGroupKey.GetOrAdd(key, _ => new(probe, time));
     }
 }

@@ -28,10 +28,11 @@ public sealed record HeldChange(
     /// </summary>
     public bool MatchesManifest(string desiredHash, string commit)
     {
-        var heldManifestHash = Change.Split('/')[0];
         var matchesCommit = Commit is null || Commit == commit;
-        return heldManifestHash == desiredHash && matchesCommit;
+        return RemoveLegacyDigestSuffix(Change) == desiredHash && matchesCommit;
     }
+
+    private static string RemoveLegacyDigestSuffix(string change) => change.Split('/')[0];
 
     /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
     public static HeldChange? Parse(string? text) =>

@@ -87,8 +87,8 @@ public abstract record ServersLive
 
     public ImmutableArray<ShardLive> ListShardsWithDueRestarts(ServersDesired desired, RestartRequests requests) =>
         ListShardsWithRestartMarks(
-            fact => !fact.AwaitsRevert,
-            replica => requests.IsRestartDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt)
+            causesRestart: drift => !drift.AwaitsRevert,
+            isRestartRequested: replica => requests.IsRestartDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt)
         );
 
     internal ImmutableArray<ShardLive> ListShardsWithRestartMarks(

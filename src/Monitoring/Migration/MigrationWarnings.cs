@@ -34,9 +34,12 @@ internal static class MigrationWarnings
             yield break;
         }
 
-        var privileges = values.Privileges.IsEmpty ? "" : $", and its allow.privileges must include {string.Join(", ", values.Privileges)}";
+        var privilegesClause = values.Privileges.IsEmpty
+            ? ""
+            : $", and its allow.privileges must include {string.Join(", ", values.Privileges)}";
         yield return $"the values configure no repository. One of the operator's repositories must include {manifests}. Its "
-            + $"allow.namespaces must include every namespace that has monitors or rules{privileges}. For a new operator, use --repository";
+            + $"allow.namespaces must include every namespace that has monitors or rules{privilegesClause}. "
+            + "For a new operator, use --repository";
         yield return "the values enable objectsFromCluster for every server that the operator manages. If it already manages servers that "
             + "must not select the chart's resources, first annotate their manifests with gitops-operator.dev/objects-from: Git";
         if (!values.Namespaces.IsEmpty)
@@ -129,7 +132,7 @@ internal static class MigrationWarnings
 
         foreach (var server in release.Servers)
         {
-            foreach (var fieldPath in FindCredentialPaths(server.Spec, path: "spec", name: ""))
+            foreach (var fieldPath in FindCredentialPaths(server.Spec, path: "spec", settingName: ""))
             {
                 yield return $"{server} may have a credential in {fieldPath}. Move the credential to a Secret before you commit";
             }
@@ -137,17 +140,19 @@ internal static class MigrationWarnings
     }
 
     /// <summary>Returns the fields that look like inline credentials. More people can often read Git than Helm values.</summary>
-    private static IEnumerable<string> FindCredentialPaths(SpecNode node, string path, string name)
+    private static IEnumerable<string> FindCredentialPaths(SpecNode node, string path, string settingName)
     {
         if (node.NonEmptyText is { } text)
         {
             var hasPassword = Uri.TryCreate(text, UriKind.Absolute, out var url) && url.UserInfo.Length > 0;
-            return hasPassword || IsCredentialName(name) ? [path] : [];
+            return hasPassword || IsCredentialName(settingName) ? [path] : [];
         }
 
         // An environment variable or an additional argument has its name in a sibling field.
-        string GetName(string key) => key == "value" ? node["name"].Text ?? "" : key;
-        var pathsInFields = node.Fields.SelectMany(field => FindCredentialPaths(field.Value, $"{path}.{field.Key}", GetName(field.Key)));
+        string GetSettingName(string key) => key == "value" ? node["name"].Text ?? "" : key;
+        var pathsInFields = node.Fields.SelectMany(field =>
+            FindCredentialPaths(field.Value, $"{path}.{field.Key}", GetSettingName(field.Key))
+        );
         var pathsInItems = node.Items.SelectMany((item, index) => FindCredentialPaths(item, $"{path}[{index}]", ""));
         return pathsInFields.Concat(pathsInItems);
     }

@@ -70,7 +70,7 @@ internal static class ServerManifest
         };
         if (!release.FollowsChart)
         {
-            manifest["spec"] = CopySpec(release, server);
+            manifest["spec"] = RenderManifestSpec(release, server);
         }
 
         return YamlOutput.Serialize(
@@ -80,7 +80,7 @@ internal static class ServerManifest
         );
     }
 
-    private static JsonObject CopySpec(StackRelease release, ReleaseObject server)
+    private static JsonObject RenderManifestSpec(StackRelease release, ReleaseObject server)
     {
         var spec = server.Spec.IsMapping ? JsonNode.Parse(server.Spec.ToString())!.AsObject() : [];
         spec.Remove("paused");

@@ -42,13 +42,13 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
         var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
         var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
-        var migration = new ConvertedRelease(release, convertedServers, manifestFolder, repository, operatorNamespace, valuesFolder);
-        var files = migration.RenderFiles();
+        var convertedRelease = new ConvertedRelease(release, convertedServers, manifestFolder, repository, operatorNamespace, valuesFolder);
+        var files = convertedRelease.RenderFiles();
         await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
         request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
-        migration.PrintWarnings(request);
-        migration.PrintNextSteps(request);
-        return migration.HasErrors ? Verdict.Blocked : Verdict.Done;
+        convertedRelease.PrintWarnings(request);
+        convertedRelease.PrintNextSteps(request);
+        return convertedRelease.HasErrors ? Verdict.Blocked : Verdict.Done;
     }
 
     private async Task<StackRelease?> ReadReleaseAsync(ConversionRequest request, CancellationToken cancellationToken)

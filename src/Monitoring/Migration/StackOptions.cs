@@ -56,12 +56,12 @@ internal sealed class StackOptions
     public IEnumerable<Option> All =>
         [Release, FollowChart, Repository, Manifests, ValuesDirectory, OperatorNamespace, DiscardSilences, Force];
 
-    private static void AddValidator(Option<string> option, Func<string, bool> isValid, string fix) =>
+    private static void AddValidator(Option<string> option, Func<string, bool> isValid, string remediation) =>
         option.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var text }] && !isValid(text))
             {
-                result.AddError($"{option.Name}: invalid value '{text}'. {fix}");
+                result.AddError($"{option.Name}: invalid value '{text}'. {remediation}");
             }
         });
 }

@@ -59,17 +59,16 @@ internal sealed partial record StackRelease(
             .ToList();
         ReleaseName[] releaseNames = [.. chartServers.Select(server => GetReleaseName(server, objects)).Distinct()];
         var releaseName = requestedName ?? GetSingleRelease(releaseNames);
-        ImmutableArray<ReleaseObject> servers =
-        [
-            .. chartServers
-                .Where(server => server.Kind != ReleaseObject.ThanosRuler && BelongsToRelease(server, releaseName, isLive))
-                .OrderBy(server => server.Kind == ReleaseObject.Alertmanager),
-        ];
+        var serversWithAlertmanagerLast = chartServers
+            .Where(server => server.Kind != ReleaseObject.ThanosRuler && BelongsToRelease(server, releaseName, isLive))
+            .OrderBy(server => server.Kind == ReleaseObject.Alertmanager);
+        ImmutableArray<ReleaseObject> servers = [.. serversWithAlertmanagerLast];
         if (servers.IsEmpty)
         {
             var otherReleases = releaseNames.Where(name => name != releaseName).ToList();
-            var fix = otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
-            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {releaseName}. {fix}");
+            var remediation =
+                otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
+            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {releaseName}. {remediation}");
         }
 
         ThrowIfNotConvertible(releaseName, servers);

@@ -21,7 +21,8 @@ public sealed record AssumedServer(string Version, bool HasLoaded, TimeSpan Read
         var readySince = pod.Status.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime;
 
         // A pod that another operator created does not mount the files that this operator wrote.
-        var hasLoaded = replica.TemplateHash is not null && LocalServer.HasHadTimeToLoadFiles(pod, writtenAt, now);
-        return new(pod.GetLabel("app.kubernetes.io/version") ?? "unknown", hasLoaded, (now - readySince) ?? TimeSpan.Zero);
+        var isOwnPod = replica.TemplateHash is not null;
+        var hasLoadedFiles = isOwnPod && LocalServer.HasHadTimeToLoadFiles(pod, writtenAt, now);
+        return new(pod.GetLabel("app.kubernetes.io/version") ?? "unknown", hasLoadedFiles, (now - readySince) ?? TimeSpan.Zero);
     }
 }

@@ -54,25 +54,28 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
             return false;
         }
 
-        var versions = string.Join(' ', foreignBudgets.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}"));
-        var completeBudgets = await GetOrListBudgetsAsync(@namespace, versions, cancellationToken);
+        var resourceVersions = string.Join(
+            ' ',
+            foreignBudgets.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}")
+        );
+        var completeBudgets = await GetOrListBudgetsAsync(@namespace, resourceVersions, cancellationToken);
         var foreignSelectors = completeBudgets.Where(IsForeign).Select(budget => budget.Spec?.Selector);
         return foreignSelectors.Any(selector => pods.Any(pod => SelectsPod(selector, pod)));
     }
 
     private async Task<ImmutableArray<V1PodDisruptionBudget>> GetOrListBudgetsAsync(
         string @namespace,
-        string versions,
+        string resourceVersions,
         CancellationToken cancellationToken
     )
     {
-        if (_budgetsByNamespace.TryGetValue(@namespace, out var cacheEntry) && cacheEntry.Versions == versions)
+        if (_budgetsByNamespace.TryGetValue(@namespace, out var cacheEntry) && cacheEntry.Versions == resourceVersions)
         {
             return cacheEntry.Budgets;
         }
 
         var budgets = await ListBudgetsAsync(@namespace, cancellationToken);
-        _budgetsByNamespace[@namespace] = (versions, budgets);
+        _budgetsByNamespace[@namespace] = (resourceVersions, budgets);
         return budgets;
     }
 

@@ -91,7 +91,7 @@ public abstract class ReplicaReader(
     {
         if (!container.CanBeQueried(pod))
         {
-            return TrackReadyTime(desired, replica with { Server = inferStatus(pod, replica) });
+            return TrackWhetherReadyLongEnough(desired, replica with { Server = inferStatus(pod, replica) });
         }
 
         if (container.FindAddress(pod) is not { } address)
@@ -116,7 +116,7 @@ public abstract class ReplicaReader(
 
         var isUnresponsive = replica is { Ready: true, Server: null };
         var isUnreachable = _unresponsivePods.RecordResponseAndCheckLastingOutage(replica.PodUid, isUnresponsive);
-        return TrackReadyTime(desired, replica with { IsUnreachable = isUnreachable });
+        return TrackWhetherReadyLongEnough(desired, replica with { IsUnreachable = isUnreachable });
     }
 
     private ReplicaLive ReadPodStatus(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
@@ -185,7 +185,7 @@ public abstract class ReplicaReader(
     private static string DescribeUnreadyContainer(V1Pod pod, V1ContainerStatus status) =>
         $"container {status.Name}: {PodMessages.FindNotReadyReason(pod, status) ?? "not ready"}";
 
-    private ReplicaLive TrackReadyTime(ServersDesired desired, ReplicaLive replica)
+    private ReplicaLive TrackWhetherReadyLongEnough(ServersDesired desired, ReplicaLive replica)
     {
         var isReadyOrServing = replica.Ready || replica.Server is { Ready: true };
         if (!isReadyOrServing)

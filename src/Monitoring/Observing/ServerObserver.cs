@@ -33,26 +33,29 @@ public sealed class ServerObserver<TLive>(
         view.EnsureFresh();
         var objects = new OwnObjects(view, desired);
         var (kind, otherKind) = desired.OnEachNode ? (NodeSet.Kind, StatefulSet) : (StatefulSet, NodeSet.Kind);
-        var sets = await FindSetsAsync(desired, objects, kind, cancellationToken);
-        var otherModeWorkloads = await FindSetsAsync(desired, objects, otherKind, cancellationToken);
+        var workloads = await FindWorkloadsAsync(desired, objects, kind, cancellationToken);
+        var otherModeWorkloads = await FindWorkloadsAsync(desired, objects, otherKind, cancellationToken);
         var service = view.Services.Find(desired.Cluster.Namespace, desired.Names.GoverningService);
         var isServiceUpstream = desired.IsUpstream(service);
         var isServiceForeign = service is not null && !isServiceUpstream && !Ownership.IsOwned(service.Metadata, desired.Owner);
         var names = desired.Names with
         {
-            UsesSeparateFileNames = await NeedsSeparateNamesAsync(desired, objects, sets, isServiceUpstream, cancellationToken),
+            UsesSeparateFileNames = await NeedsSeparateNamesAsync(desired, objects, workloads, isServiceUpstream, cancellationToken),
         };
         var live = ReadStoredState(objects, names);
-        var shards = FindShards(desired, objects, names, sets);
+        var shards = FindShards(desired, objects, names, workloads);
         var budgetNames = shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName);
         var pods = shards.SelectMany(shard => shard.Pods).Select(numberedPod => numberedPod.Pod).ToList();
-        var foreignSets = sets.Where(set => set.IsForeign).Select(set => $"{kind}/{set.Set.Metadata.Name}");
+        var foreignWorkloads = workloads.Where(workload => workload.IsForeign).Select(workload => $"{kind}/{workload.Set.Metadata.Name}");
         string[] foreignServices = isServiceForeign ? [$"Service/{names.GoverningService}"] : [];
         return live with
         {
-            ForeignObjects = [.. foreignSets, .. foreignServices],
-            OtherOperator = sets.Concat(otherModeWorkloads).Max(set => set.Upstream?.Hold),
-            OtherMode = [.. otherModeWorkloads.Where(set => !set.IsForeign).Select(set => ToOtherModeLive(otherKind, set))],
+            ForeignObjects = [.. foreignWorkloads, .. foreignServices],
+            OtherOperator = workloads.Concat(otherModeWorkloads).Max(workload => workload.Upstream?.Hold),
+            OtherMode =
+            [
+                .. otherModeWorkloads.Where(workload => !workload.IsForeign).Select(workload => ToOtherModeLive(otherKind, workload)),
+            ],
             IsServiceUpstream = isServiceUpstream,
             ServiceHash = service?.GetAnnotation(ObjectLabels.SpecHashAnnotation),
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
@@ -61,7 +64,7 @@ public sealed class ServerObserver<TLive>(
         };
     }
 
-    private static OtherModeLive ToOtherModeLive(string kind, FoundSet workload) =>
+    private static OtherModeLive ToOtherModeLive(string kind, FoundWorkload workload) =>
         new(kind, workload.Set.Metadata.Name, workload.Set.Metadata.Uid) { IsUpstream = workload.Upstream is not null };
 
     private TLive ReadStoredState(OwnObjects objects, ServerNames names)
@@ -80,7 +83,7 @@ public sealed class ServerObserver<TLive>(
         };
     }
 
-    private async Task<List<FoundSet>> FindSetsAsync(
+    private async Task<List<FoundWorkload>> FindWorkloadsAsync(
         ServersDesired desired,
         OwnObjects objects,
         string kind,
@@ -89,7 +92,7 @@ public sealed class ServerObserver<TLive>(
     {
         var cachedSets =
             kind == StatefulSet ? view.StatefulSets.Objects.Values : view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet);
-        var sets = new List<FoundSet>();
+        var workloads = new List<FoundWorkload>();
         foreach (var (index, statefulSet) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(indexedSet => indexedSet.Key))
         {
             var isUpstream = desired.Names.Upstream.HasCreatedOrAdopted(statefulSet.Metadata);
@@ -97,33 +100,35 @@ public sealed class ServerObserver<TLive>(
                 ? await _upstreamSets.ReadOperatedSetAsync(desired.Names, kind, statefulSet.Metadata.Name, cancellationToken)
                 : null;
             var isForeign = upstream is null && !objects.IsOwned(statefulSet);
-            if (isUpstream && isForeign)
+            var isDeletedByTakeover = isUpstream && isForeign;
+            if (isDeletedByTakeover)
             {
-                // A takeover has deleted the workload, but the cache still contains it.
+                // The cache still contains the deleted workload.
                 continue;
             }
 
-            sets.Add(new(index, upstream?.Set ?? statefulSet, upstream, isForeign));
+            workloads.Add(new(index, upstream?.Set ?? statefulSet, upstream, isForeign));
         }
 
-        return sets;
+        return workloads;
     }
 
     /// <summary>Once a cluster uses the alternative names, it keeps them.</summary>
     private async Task<bool> NeedsSeparateNamesAsync(
         ServersDesired desired,
         OwnObjects objects,
-        List<FoundSet> sets,
+        List<FoundWorkload> workloads,
         bool isServiceUpstream,
         CancellationToken cancellationToken
     )
     {
         var defaultNames = desired.Names with { UsesSeparateFileNames = false };
         var separateNames = desired.Names with { UsesSeparateFileNames = true };
-        var mountedSecrets = sets.SelectMany(set => set.Set.Spec?.Template.Spec?.Volumes ?? []).Select(volume => volume.Secret?.SecretName);
-        var secretNames = objects.Secrets.Keys.Concat(mountedSecrets.OfType<string>());
-        var usesSeparateNames = secretNames.Any(secret => separateNames.ParseSecretIndex(secret) is not null);
-        if (usesSeparateNames || sets.Any(set => set.Upstream is not null))
+        var volumes = workloads.SelectMany(workload => workload.Set.Spec?.Template.Spec?.Volumes ?? []);
+        var mountedSecretNames = volumes.Select(volume => volume.Secret?.SecretName).OfType<string>();
+        var secretNames = objects.Secrets.Keys.Concat(mountedSecretNames);
+        var alreadyUsesSeparateNames = secretNames.Any(secretName => separateNames.ParseSecretIndex(secretName) is not null);
+        if (alreadyUsesSeparateNames || workloads.Any(workload => workload.Upstream is not null))
         {
             return true;
         }
@@ -136,14 +141,14 @@ public sealed class ServerObserver<TLive>(
     /// Finds the shards that have a workload or a configuration. A desired shard also counts if only its pods or its budget are left.
     /// A removed shard does not, because its configuration would be published again while its pods terminate.
     /// </summary>
-    private List<FoundShard> FindShards(ServersDesired desired, OwnObjects objects, ServerNames names, List<FoundSet> sets)
+    private List<FoundShard> FindShards(ServersDesired desired, OwnObjects objects, ServerNames names, List<FoundWorkload> workloads)
     {
         var secretIndexes = objects.Secrets.Keys.Select(names.ParseSecretIndex).OfType<int>();
-        var storedIndexes = sets.Select(set => set.Index).Concat(secretIndexes).ToHashSet();
+        var storedIndexes = workloads.Select(candidate => candidate.Index).Concat(secretIndexes).ToHashSet();
         var shards = new List<FoundShard>();
         foreach (var index in storedIndexes.Union(Enumerable.Range(0, desired.Shards)).Order())
         {
-            var workload = sets.Find(set => set.Index == index && !set.IsForeign);
+            var workload = workloads.Find(candidate => candidate.Index == index && !candidate.IsForeign);
             var candidatePods = workload?.Upstream?.Pods ?? objects.Pods.Values;
             var pods = ListPodsWithOrdinals(desired, candidatePods, $"{names.GetShardName(index)}-");
             if (storedIndexes.Contains(index) || pods.Count > 0 || objects.Budgets.ContainsKey(names.GetBudgetName(index)))
@@ -200,7 +205,7 @@ public sealed class ServerObserver<TLive>(
 
         var filesWrittenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
         var liveReplicas = await replicaReader.ReadAsync(desired, foundShard.Pods, filesWrittenAt, InferStatus, cancellationToken);
-        var set = foundShard.Set is null ? null : ReadWorkload(foundShard.Set, live);
+        var set = foundShard.Set is null ? null : ReadSetWithLayout(foundShard.Set, live);
         if (set is not null && liveReplicas.Length < set.Replicas)
         {
             set = set with { PodRefusal = await _podRefusals.ReadLastErrorAsync(namespaceName, set.Uid, cancellationToken) };
@@ -215,10 +220,10 @@ public sealed class ServerObserver<TLive>(
         };
     }
 
-    private ShardSetLive ReadWorkload(FoundSet workload, TLive live)
+    private ShardSetLive ReadSetWithLayout(FoundWorkload workload, TLive live)
     {
-        var set = SetReader.ReadShardSet(workload.Set, replicaReader.Container.Name, isUpstream: workload.Upstream is not null);
-        return set with { Layout = codec.ReadLayout(workload.Set.Spec.Template.Spec, live) };
+        var liveSet = SetReader.ReadShardSet(workload.Set, replicaReader.Container.Name, isUpstream: workload.Upstream is not null);
+        return liveSet with { Layout = codec.ReadLayout(workload.Set.Spec.Template.Spec, live) };
     }
 
     /// <summary>Returns null if the budget does not exist, and an empty string if the budget has no hash.</summary>
@@ -230,7 +235,7 @@ public sealed class ServerObserver<TLive>(
 
     /// <param name="Upstream">The workload and its pods if prometheus-operator created them, otherwise null.</param>
     /// <param name="IsForeign">True if the workload belongs neither to this cluster nor to prometheus-operator.</param>
-    private sealed record FoundSet(int Index, V1StatefulSet Set, OperatedSet? Upstream, bool IsForeign);
+    private sealed record FoundWorkload(int Index, V1StatefulSet Set, OperatedSet? Upstream, bool IsForeign);
 
-    private sealed record FoundShard(int Index, FoundSet? Set, List<(V1Pod Pod, int Ordinal)> Pods);
+    private sealed record FoundShard(int Index, FoundWorkload? Set, List<(V1Pod Pod, int Ordinal)> Pods);
 }

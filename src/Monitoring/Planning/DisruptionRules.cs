@@ -15,10 +15,10 @@ internal static class DisruptionRules
     public static Act? DecideDisruptionBudget(ServerComparison context) =>
         context
             .Pods.ShardsWithWorkload.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
-            .Select(shard => DecideShardBudget(context, shard))
+            .Select(shard => DecideShardBudgetChange(context, shard))
             .FirstOrDefault(act => act is not null);
 
-    private static Act? DecideShardBudget(ServerComparison context, ShardLive shard)
+    private static Act? DecideShardBudgetChange(ServerComparison context, ShardLive shard)
     {
         if (!context.Pods.NeedsDisruptionBudget(shard))
         {
@@ -27,8 +27,12 @@ internal static class DisruptionRules
 
         // The "report" drift mode exists to flag manual changes. Do not flag a budget that differs only because a new operator release
         // renders it differently.
-        return DriftRules.IsReportOnly(context) || shard.DisruptionBudgetHash == context.Pods.GetBudgetHash(shard.Index)
-            ? null
-            : new(new ServerStep.ApplyDisruptionBudget(shard.Index));
+        if (DriftRules.IsReportOnly(context))
+        {
+            return null;
+        }
+
+        var isBudgetUpToDate = shard.DisruptionBudgetHash == context.Pods.GetBudgetHash(shard.Index);
+        return isBudgetUpToDate ? null : new(new ServerStep.ApplyDisruptionBudget(shard.Index));
     }
 }

@@ -44,8 +44,8 @@ internal static class DriftRules
 
     private static Act? DecideRevertOfFirstMatch(ServerComparison context, Func<DriftFact, bool> matches)
     {
-        var drift = context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && matches(fact));
-        return drift is null ? null : new(new ServerStep.RevertDrift(drift.Target));
+        var driftToRevert = context.Live.Drifts.FirstOrDefault(drift => drift.Reverts && matches(drift));
+        return driftToRevert is null ? null : new(new ServerStep.RevertDrift(driftToRevert.Target));
     }
 
     private static bool IsFileDrift(DriftFact fact) => FileKinds.Any(kind => fact.Target.StartsWith(kind, StringComparison.Ordinal));
@@ -55,17 +55,17 @@ internal static class DriftRules
     /// </summary>
     public static Blocked? DecideVolumeLossBlock(ServerComparison context)
     {
-        var addedPolicy = context
-            .Live.Drifts.Where(fact => fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy))
-            .FirstOrDefault(fact => IsScaleDownPending(context, fact.Target));
-        if (addedPolicy is null)
+        var retentionPolicyDrift = context
+            .Live.Drifts.Where(drift => drift.IsAddition && drift.IsWithin(AddedSettings.RetentionPolicy))
+            .FirstOrDefault(drift => IsScaleDownPending(context, drift.Target));
+        if (retentionPolicyDrift is null)
         {
             return null;
         }
 
         return new(
             ReconcileBlockers.DestructiveSetting,
-            $"cannot remove replicas: {addedPolicy.Location} was added outside Git, and Kubernetes could delete their PVCs",
+            $"cannot remove replicas: {retentionPolicyDrift.Location} was added outside Git, and Kubernetes could delete their PVCs",
             ReconcileBlockers.RemoveSettingRemediation
         );
     }

@@ -34,14 +34,14 @@ internal static class FileRules
     public static Act? DecideRollback(ServerComparison context)
     {
         var filePlan = context.FilePlan;
-        var confirmedFiles = filePlan.RollbackFiles;
+        var rollbackFiles = filePlan.RollbackFiles;
         var rejection = context.Live.Rejected;
-        if (confirmedFiles is null || rejection is null || context.Files.IsPublished(confirmedFiles))
+        if (rollbackFiles is null || rejection is null || context.Files.IsPublished(rollbackFiles))
         {
             return null;
         }
 
-        var usesFallback = filePlan.IsRejected && filePlan.FilesToPublish is { } fallback && fallback.Digest != confirmedFiles.Digest;
+        var usesFallback = filePlan.IsRejected && filePlan.FilesToPublish is { } fallback && fallback.Digest != rollbackFiles.Digest;
         if (usesFallback)
         {
             return null;
@@ -49,9 +49,7 @@ internal static class FileRules
 
         var areRejectedFilesPublished = context.Live.PublishedDigest == rejection.Digest;
         var hasObsoleteRejectedFiles = areRejectedFilesPublished && filePlan.PreferredFiles?.Digest != rejection.Digest;
-        return filePlan.IsRejected || hasObsoleteRejectedFiles
-            ? CreatePublishAction(context, confirmedFiles, PublishReason.RollBack)
-            : null;
+        return filePlan.IsRejected || hasObsoleteRejectedFiles ? CreatePublishAction(context, rollbackFiles, PublishReason.RollBack) : null;
     }
 
     public static Act? DecideRejectionRecord(ServerComparison context)
@@ -61,14 +59,15 @@ internal static class FileRules
             return null;
         }
 
-        var rejection = FindRejection(context)?.Record;
-        if (rejection is null || rejection.Digest == confirmedFiles.Digest)
+        var rejectedFiles = FindRejection(context)?.Record;
+        if (rejectedFiles is null || rejectedFiles.Digest == confirmedFiles.Digest)
         {
             return null;
         }
 
-        var isFallbackRejected = context.FilePlan.IsRejected && context.FilePlan.Candidates.All(files => files.Digest != rejection.Digest);
-        var rejectionToStore = isFallbackRejected ? context.Live.Rejected! with { FallbackDigest = rejection.Digest } : rejection;
+        var isFallbackRejected =
+            context.FilePlan.IsRejected && context.FilePlan.Candidates.All(files => files.Digest != rejectedFiles.Digest);
+        var rejectionToStore = isFallbackRejected ? context.Live.Rejected! with { FallbackDigest = rejectedFiles.Digest } : rejectedFiles;
         return new(new ServerStep.Reject(rejectionToStore));
     }
 
@@ -172,11 +171,12 @@ internal static class FileRules
             if (!context.Processes.RunsPublishedFiles(shard, replica) && FindLoadError(context, replica, files) is { } error)
             {
                 var previousRejection = context.Live.Rejected;
-                var isRepeated = previousRejection is not null && previousRejection.Digest == files.Digest;
+                var repeatCount =
+                    previousRejection is not null && previousRejection.Digest == files.Digest ? previousRejection.RepeatCount + 1 : 0;
                 var rejectedFiles = new RejectedFiles(files.Digest, $"{context.GetPodName(shard, replica)}: {error}")
                 {
                     TemplateHash = replica.TemplateHash,
-                    RepeatCount = isRepeated ? previousRejection!.RepeatCount + 1 : 0,
+                    RepeatCount = repeatCount,
                 };
                 return new(shard, files, rejectedFiles);
             }
@@ -192,9 +192,10 @@ internal static class FileRules
             .Pods.DesiredShardsWithWorkload.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
             .Select(shard => shard.Index)
             .ToHashSet();
+        var isUpgradeYetToStart = upgradedShardIndexes.Count == 0;
         foreach (var (shard, replica) in context.Pods.UpToDateReplicas)
         {
-            if (upgradedShardIndexes.Count == 0 || upgradedShardIndexes.Contains(shard.Index))
+            if (isUpgradeYetToStart || upgradedShardIndexes.Contains(shard.Index))
             {
                 yield return (shard, replica);
             }

@@ -22,9 +22,9 @@ internal static class RepairRules
     /// </summary>
     public static Blocked? DecideVersionChangeBlock(ServerComparison context)
     {
-        var unrepairedShards = ListShardsToRepair(context).Where(shard => !KeepsVersion(context, shard)).OrderByDescending(HasFailure);
-        var lostShards = context.Live.Shards.Where(shard => SetRules.IsRecreationBlockedByUpgrade(context, shard));
-        if (unrepairedShards.Concat(lostShards).FirstOrDefault() is not { } blockedShard)
+        var shardsChangingVersion = ListShardsToRepair(context).Where(shard => !KeepsVersion(context, shard)).OrderByDescending(HasFailure);
+        var shardsAwaitingRecreation = context.Live.Shards.Where(shard => SetRules.IsRecreationBlockedByUpgrade(context, shard));
+        if (shardsChangingVersion.Concat(shardsAwaitingRecreation).FirstOrDefault() is not { } blockedShard)
         {
             return null;
         }

@@ -123,17 +123,17 @@ public static class ReplicaRules
 
     private static int CountRequiredPeers(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart, List<ReplicaLive> peers)
     {
-        var peerCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
+        var expectedPeerCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
         // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
         var maySkipMissingPeers = peers.Count > 0 || context.Live.Approval.IsActive;
         if (!shard.Set.RequiresClaimMissingFrom(replicaToRestart) || !maySkipMissingPeers)
         {
-            return peerCount;
+            return expectedPeerCount;
         }
 
         var lowerPeerCount = replicaToRestart.Ordinal;
         var existingHigherPeerCount = peers.Count(peer => peer.Ordinal > replicaToRestart.Ordinal);
-        return Math.Min(peerCount, lowerPeerCount + existingHigherPeerCount);
+        return Math.Min(expectedPeerCount, lowerPeerCount + existingHigherPeerCount);
     }
 
     /// <summary>Describes the condition that the replicas must meet to cover for others, as an infinitive clause.</summary>
@@ -153,8 +153,8 @@ public static class ReplicaRules
     internal static bool CanServeInPlaceOfPeers(ServerComparison context, ShardLive shard, ReplicaLive peer)
     {
         var isOutdated = peer.IsRestartDue || peer.TemplateHash != shard.Set!.TemplateHash || !context.Pods.IsTemplateAsDesired(shard);
-        var isReadyEnough = ProcessComparison.IsReady(peer) || isOutdated;
-        return context.Processes.HasCaughtUp(peer) && isReadyEnough;
+        var isReadyOrOutdated = ProcessComparison.IsReady(peer) || isOutdated;
+        return context.Processes.HasCaughtUp(peer) && isReadyOrOutdated;
     }
 
     /// <summary>
@@ -193,8 +193,10 @@ public static class ReplicaRules
         // Skip new shards whose first configuration was rejected. These shards have no configuration to roll back to, and the rejection is
         // already reported.
         var confirmedShardCount = context.Live.Confirmed?.ShardCount ?? 0;
+        bool IsNewShardWithRejectedFiles(ShardLive shard) => context.FilePlan.IsRejected && shard.Index >= confirmedShardCount;
+
         return context
-            .Pods.ShardsWithWorkload.Where(shard => !context.FilePlan.IsRejected || shard.Index < confirmedShardCount)
+            .Pods.ShardsWithWorkload.Where(shard => !IsNewShardWithRejectedFiles(shard))
             .Select(shard => DecideWaitForShard(context, shard))
             .FirstOrDefault(decision => decision is not null);
     }

@@ -17,9 +17,7 @@ internal static class ReviewRules
             return null;
         }
 
-        var commit = context.Desired.Commit;
-        var isAlreadyHeld = context.Live.HeldChange is { } storedHold && storedHold.MatchesManifest(context.Pods.DesiredHash, commit);
-        var heldChange = isAlreadyHeld ? context.Live.HeldChange : null;
+        var heldChange = FindHeldChangeOfDesiredManifest(context);
         var reviewedPlan = heldChange?.Reviewed ?? context.Desired.Reviewed;
         if (ReviewHold.Decide(reviewedPlan, computePlan) is not { } hold)
         {
@@ -32,9 +30,14 @@ internal static class ReviewRules
             return new Blocked(hold.Blocker);
         }
 
-        var changeToHold = new HeldChange(context.Pods.DesiredHash, hold.Reviewed) { Commit = commit };
+        var changeToHold = new HeldChange(context.Pods.DesiredHash, hold.Reviewed) { Commit = context.Desired.Commit };
         return new Act(new ServerStep.HoldBack(changeToHold));
     }
+
+    private static HeldChange? FindHeldChangeOfDesiredManifest(ServerComparison context) =>
+        context.Live.HeldChange is { } heldChange && heldChange.MatchesManifest(context.Pods.DesiredHash, context.Desired.Commit)
+            ? heldChange
+            : null;
 
     /// <summary>Returns whether the change has already started, or is the first deployment. Such a change is never put on hold.</summary>
     private static bool HasChangeStarted(ServerComparison context) =>

@@ -203,7 +203,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         }
     }
 
-    private ImmutableArray<string> ListChanges(string kind, Func<ImmutableArray<string>> listChanges)
+    private ImmutableArray<string> ListChanges(string kind, Func<ImmutableArray<string>> listFileChanges)
     {
         if (observedState.OtherOperator is not null)
         {
@@ -215,7 +215,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             return [$"new {kind}: {_context.DescribeDesired()}"];
         }
 
-        return _context.FilePlan.DesiredFiles is { } files && files.Digest != confirmedFiles.Digest ? listChanges() : [];
+        return _context.FilePlan.DesiredFiles is { } files && files.Digest != confirmedFiles.Digest ? listFileChanges() : [];
     }
 
     private (TLive InitialState, ImmutableArray<ReplicaLive> OmittedAgents) LimitSimulatedAgents()

@@ -18,7 +18,8 @@ internal static class SetRules
             return null;
         }
 
-        return DriftRules.IsReportOnly(context) && context.Pods.IsServiceOwned ? null : new(new ServerStep.ApplyService());
+        var keepsLiveService = DriftRules.IsReportOnly(context) && context.Pods.IsServiceOwned;
+        return keepsLiveService ? null : new(new ServerStep.ApplyService());
     }
 
     /// <summary>Takes over the pods and volumes of a shard that prometheus-operator no longer manages.</summary>
@@ -51,7 +52,7 @@ internal static class SetRules
 
         var hasChanges =
             context.Pods.ShardsWithWorkload.Any(shard => !context.Pods.IsWorkloadAsDesired(shard))
-            || context.Pods.DesiredShardIndexes.Any(shard => context.Live.FindShard(shard)?.Set is null);
+            || context.Pods.DesiredShardIndexes.Any(shardIndex => context.Live.FindShard(shardIndex)?.Set is null);
         return hasChanges ? new(new ServerStep.Begin()) : null;
     }
 
@@ -75,7 +76,8 @@ internal static class SetRules
         var hasConfirmedFiles = context.HasConfirmedFiles(shard);
         var prefersConfirmedFiles = context.FilePlan.IsRejected || shard.Set is not null;
         var files = prefersConfirmedFiles && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
-        if (context.FilePlan.IsRejected && files == preferredFiles)
+        var wouldStartWithRejectedFiles = context.FilePlan.IsRejected && files == preferredFiles;
+        if (wouldStartWithRejectedFiles)
         {
             return null;
         }
@@ -142,11 +144,11 @@ internal static class SetRules
         // Before a scale-down, the remaining replicas must be able to do the work of the removed replicas.
         var desiredCount = context.Pods.GetReplicaCount(shard);
         var remainingReplicas = shard.Replicas.Where(replica => replica.Ordinal < desiredCount).ToList();
-        var canCover =
+        var canRemainingReplicasTakeOver =
             remainingReplicas.Count >= desiredCount
             && remainingReplicas.TrueForAll(replica => ReplicaRules.CanServeInPlaceOfPeers(context, shard, replica));
         var removesLiveReplica = shard.Replicas.Any(replica => replica.Ordinal >= desiredCount && !IsDown(replica));
-        var isUnsafeScaleDown = desiredCount < shard.Set!.Replicas && removesLiveReplica && !canCover;
+        var isUnsafeScaleDown = desiredCount < shard.Set!.Replicas && removesLiveReplica && !canRemainingReplicasTakeOver;
         return isUnsafeScaleDown
             ? DecideScaleDownPreparation(context, shard, remainingReplicas, desiredCount)
             : CreateUpdateAction(context, shard, desiredCount);
@@ -199,8 +201,10 @@ internal static class SetRules
     /// </summary>
     public static StepPurpose GetUpdatePurpose(ServerComparison context, ShardLive shard)
     {
-        var reachedShards = context.Live.Shards.Where(candidate => candidate.Set is null || context.Pods.IsTemplateAsDesired(candidate));
-        var hasRolloutStarted = reachedShards.Any(HasPodWithOtherTemplate);
+        var updatedOrOrphanedShards = context.Live.Shards.Where(candidate =>
+            candidate.Set is null || context.Pods.IsTemplateAsDesired(candidate)
+        );
+        var hasRolloutStarted = updatedOrOrphanedShards.Any(HasPodWithOtherTemplate);
         return hasRolloutStarted || context.Pods.IsTemplateAsDesired(shard) ? StepPurpose.Continuation : StepPurpose.NewRollout;
     }
 

@@ -16,13 +16,13 @@ internal static class StorageRules
     public static Refused? DecideStorageChangeRefusal(ServerComparison context)
     {
         var desiredClaim = context.Pods.DesiredClaim;
-        foreach (
-            var shard in context.Pods.DesiredShardsWithWorkload.Where(shard =>
-                shard.Set!.Claim is not null && !RevertsUnusedClaims(context, shard)
-            )
-        )
+        foreach (var shard in context.Pods.DesiredShardsWithWorkload)
         {
-            var liveClaim = shard.Set!.Claim!;
+            if (shard.Set!.Claim is not { } liveClaim || RevertsUnusedClaims(context, shard))
+            {
+                continue;
+            }
+
             if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind)
             {
                 return CreateRefusal(
@@ -46,7 +46,13 @@ internal static class StorageRules
     /// <summary>Returns true if the manifest withdraws PVCs before any replica has received a volume.</summary>
     private static bool RevertsUnusedClaims(ServerComparison context, ShardLive shard)
     {
-        if (context.Pods.DesiredClaim is not null || shard.Replicas.IsEmpty || shard.Claims.Any(claim => claim.Capacity is not null))
+        if (context.Pods.DesiredClaim is not null || shard.Replicas.IsEmpty)
+        {
+            return false;
+        }
+
+        var hasBoundClaim = shard.Claims.Any(claim => claim.Capacity is not null);
+        if (hasBoundClaim)
         {
             return false;
         }
@@ -136,7 +142,7 @@ internal static class StorageRules
     /// <summary>Returns the step that deletes the shard's StatefulSet, or null if no immutable field changes.</summary>
     public static ServerStep? CreateOrphanStepIfNeeded(ServerComparison context, ShardLive shard)
     {
-        if (!ReceivesChanges(context, shard) || !NeedsRecreation(context, shard))
+        if (!IsStillUpdatedFromGit(context, shard) || !NeedsRecreation(context, shard))
         {
             return null;
         }
@@ -152,7 +158,7 @@ internal static class StorageRules
     /// Returns true if the operator applies changes from Git to the shard's StatefulSet or DaemonSet. A shard that the manifest no longer
     /// includes continues to receive changes until the shard is scaled to zero.
     /// </summary>
-    private static bool ReceivesChanges(ServerComparison context, ShardLive shard)
+    private static bool IsStillUpdatedFromGit(ServerComparison context, ShardLive shard)
     {
         if (shard.Index < context.Desired.Shards)
         {
@@ -160,22 +166,23 @@ internal static class StorageRules
         }
 
         var isScaledToZero = context.Desired.IsBeingRemoved(shard) && shard.Set!.Replicas == 0;
-        return !context.Pods.IsRolledOut && !isScaledToZero;
+        var isRollingOut = !context.Pods.IsRolledOut;
+        return isRollingOut && !isScaledToZero;
     }
 
     private static bool NeedsRecreation(ServerComparison context, ShardLive shard)
     {
         var set = shard.Set!;
-        var hasImmutableChange = set.ServiceName != context.Pods.ServiceName || set.PodManagement != context.Pods.PodManagement;
+        var hasOtherServiceOrPodManagement = set.ServiceName != context.Pods.ServiceName || set.PodManagement != context.Pods.PodManagement;
 
         // A webhook may add labels to every new StatefulSet, so compare labels only if the StatefulSet needs an update anyway.
-        var hasOtherLabels =
+        var hasOtherClaimMetadata =
             set.Claim?.Metadata != context.Pods.DesiredClaim?.Metadata
             && !context.Pods.IsRolledOut
             && set.Hash != context.Pods.GetSetHash(shard.Index);
         var hasOtherClaimSize = set.Claim?.Size != context.Pods.DesiredClaim?.Size;
-        var changesImmutableSetField = hasImmutableChange && !context.Desired.OnEachNode;
-        return hasOtherClaimSize || hasOtherLabels || changesImmutableSetField;
+        var changesImmutableSetField = hasOtherServiceOrPodManagement && !context.Desired.OnEachNode;
+        return hasOtherClaimSize || hasOtherClaimMetadata || changesImmutableSetField;
     }
 
     private static Refused CreateRefusal(ServerComparison context, ShardLive shard, string reason)

@@ -27,14 +27,14 @@ internal static class SuspectRules
             return null;
         }
 
-        var changes = ListChangedResources(context, rejection.Files);
-        var changedResources = changes.FindAll(change => change.Name != SuspectResources.ManifestKey);
+        var changesIncludingManifest = ListChangedResources(context, rejection.Files);
+        var changedResources = changesIncludingManifest.FindAll(change => change.Name != SuspectResources.ManifestKey);
         if (changedResources.Count == 0)
         {
             return null;
         }
 
-        var hasManifestChanged = changedResources.Count < changes.Count;
+        var hasManifestChanged = changedResources.Count < changesIncludingManifest.Count;
         return DecideBisectionStep(context, changedResources, hasManifestChanged, rejection.Record.Error);
     }
 

@@ -12,7 +12,9 @@ internal static class WebAdvice
     {
         var usesTls = WebConfiguration.IsEncrypted(context.Desired.Spec);
         var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Address).OfType<ServerAddress>();
-        var changesScheme = addresses.Any(address => usesTls != (address.CertificateFile is not null));
+        static bool ServesTls(ServerAddress address) => address.CertificateFile is not null;
+
+        var changesScheme = addresses.Any(address => ServesTls(address) != usesTls);
         if (addresses.Any(address => address.Root.LocalPath.Trim('/') != context.Desired.RoutePrefix))
         {
             var path = DisplayText.Quote($"/{context.Desired.RoutePrefix}");

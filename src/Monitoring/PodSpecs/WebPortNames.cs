@@ -41,7 +41,8 @@ public sealed partial class WebPortNames
     {
         foreach (var (index, portName) in _customNames.Append(Default).Index())
         {
-            var portNumber = index == 0 ? port : port + AliasOffset + index - 1;
+            var isAlias = index > 0;
+            var portNumber = isAlias ? port + AliasOffset + index - 1 : port;
             yield return new()
             {
                 Name = portName,

@@ -54,7 +54,9 @@ internal sealed class FileMounts(IReadOnlyCollection<string> alertingPaths, IEnu
     private bool ReadsAlertingFile(CheckoutFile file, YamlNode generator)
     {
         // Each source has the format [KEY=]PATH.
-        var sourcePaths = ListScalarTexts(generator.FindField("files")).Select(source => source.Split('=')[^1]);
+        static string RemoveKeyPrefix(string source) => source.Split('=')[^1];
+
+        var sourcePaths = ListScalarTexts(generator.FindField("files")).Select(RemoveKeyPrefix);
         return sourcePaths.Any(sourcePath => RefersToAlertingFile(file, sourcePath));
     }
 

@@ -24,7 +24,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
         foreach (var root in outerFile.Roots)
         {
             _comparedFields.Clear();
-            var values = ListNodeValues(outerFile, root, field: "", isAlerting: false);
+            var values = ListValuesAndRecordComparedFields(outerFile, root, field: "", isAlerting: false);
             var objectIdentity = string.Join(' ', values.Where(value => IdentityRegex().IsMatch(value.Field)));
             foreach (var comparedField in _comparedFields)
             {
@@ -45,10 +45,10 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
 
         return file
             .Roots.Where(root => !IsUnrelatedDocument(root))
-            .SelectMany(root => ListNodeValues(file, root, field, isAlerting: false));
+            .SelectMany(root => ListValuesAndRecordComparedFields(file, root, field, isAlerting: false));
     }
 
-    private IEnumerable<FileValue> ListNodeValues(CheckoutFile file, YamlNode node, string field, bool isAlerting)
+    private IEnumerable<FileValue> ListValuesAndRecordComparedFields(CheckoutFile file, YamlNode node, string field, bool isAlerting)
     {
         if (IsCompared(node))
         {
@@ -69,7 +69,9 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
         return node switch
         {
             YamlMapping { Entries.Count: > 0 } mapping => ListMappingValues(file, mapping, field, isAlerting),
-            YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item => ListNodeValues(file, item, field, isAlerting)),
+            YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item =>
+                ListValuesAndRecordComparedFields(file, item, field, isAlerting)
+            ),
             YamlScalar scalar when !isAlerting && file.FindEmbeddedFile(scalar) is { } embeddedFile => ListFileValues(embeddedFile, field),
             _ => [new(field, (node as YamlScalar)?.Text ?? node.Description, isAlerting)],
         };
@@ -78,7 +80,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     private IEnumerable<FileValue> ListMappingValues(CheckoutFile file, YamlMapping mapping, string field, bool isAlerting) =>
         mapping
             .Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal)
-            .SelectMany(entry => ListNodeValues(file, entry.Value, JoinFieldPath(field, entry.Key.Text), isAlerting));
+            .SelectMany(entry => ListValuesAndRecordComparedFields(file, entry.Value, JoinFieldPath(field, entry.Key.Text), isAlerting));
 
     /// <summary>In other formats, indentation is the only guide to the structure.</summary>
     public static IEnumerable<FileValue> ListLineValues(string text, string field)
@@ -143,8 +145,9 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     {
         var kind = node.FindText("kind") ?? "";
         var name = node.FindField("metadata").FindText("name") ?? "";
-        var holdsConfiguration = kind is "SealedSecret" or "ExternalSecret" && name.Contains("alertmanager", StringComparison.Ordinal);
-        return AlertingKindRegex().IsMatch(kind) || holdsConfiguration;
+        var generatesSecret = kind is "SealedSecret" or "ExternalSecret";
+        var isAlertmanagerSecret = generatesSecret && name.Contains("alertmanager", StringComparison.Ordinal);
+        return AlertingKindRegex().IsMatch(kind) || isAlertmanagerSecret;
     }
 
     /// <summary>Returns the field that a JSON patch or a Helm parameter of Argo CD sets.</summary>

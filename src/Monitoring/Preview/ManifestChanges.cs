@@ -13,16 +13,16 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
     {
         foreach (var version in checkout.Versions)
         {
-            MarkInputFilesAsCompared(version);
+            RecordComparedAlertingFiles(version);
         }
 
         var causedFindings = checkout.After.Manifests.Findings.Where(IsRelevantFinding).Where(IsCausedByChange);
         checkout.Findings.AddRange([.. causedFindings.Except(checkout.Findings)]);
-        ReportOldBuildError();
+        RecordPreexistingBuildError();
         ReportSelectionChanges();
     }
 
-    private void MarkInputFilesAsCompared(CheckoutVersion version)
+    private void RecordComparedAlertingFiles(CheckoutVersion version)
     {
         var paths = ListManifests(version).SelectMany(manifest => (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path));
         foreach (var path in paths.Distinct())
@@ -83,7 +83,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
         && text.Contains(kind.Name, StringComparison.Ordinal)
         && text.Contains($"name: {key.Name}\n", StringComparison.Ordinal);
 
-    private void ReportOldBuildError()
+    private void RecordPreexistingBuildError()
     {
         var error = checkout.After.BuildError;
         if (error is null || checkout.Findings.Contains(error))

@@ -60,7 +60,7 @@ public sealed class ClusterObjects : ISelectableObjects
         [
             .. from resource in proposed?.Resources ?? []
             join kind in manifestKinds on resource.Kind equals kind.Name
-            select (kind.Name, TrimAndCacheYaml(kind, resource)),
+            select (kind.Name, CacheYamlAndTrimObject(kind, resource)),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
         _allKinds = cache.GroupKinds([.. namespaces, .. _kinds]);
@@ -115,7 +115,7 @@ public sealed class ClusterObjects : ISelectableObjects
     private CachedKind<CustomObject> RequestCachedKind(KubernetesCache cache, ManifestKind kind, string plural) =>
         cache.RegisterOnDemandWatch<CustomObject>(
             ApiResources.CreateCustom(kind.Name, kind.ApiGroup, kind.Version, plural),
-            resource => TrimAndCacheYaml(kind, resource),
+            resource => CacheYamlAndTrimObject(kind, resource),
             resource => NotifyUnlessStatusOnly(kind.Name, resource)
         );
 
@@ -199,7 +199,7 @@ public sealed class ClusterObjects : ISelectableObjects
     /// Caches the object as YAML text and discards the parsed spec. If an update changed only the object's status, the previously cached
     /// text is reused.
     /// </summary>
-    private CustomObject TrimAndCacheYaml(ManifestKind kind, CustomObject resource)
+    private CustomObject CacheYamlAndTrimObject(ManifestKind kind, CustomObject resource)
     {
         var metadata = resource.Metadata;
         var trimmedResource = new CustomObject

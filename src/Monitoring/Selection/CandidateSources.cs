@@ -53,13 +53,16 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
         var unreadableCandidates = ListUnreadableCandidates(invalidKeys).ToList();
         var gitCandidates = GitManifests.Select(manifest => CreateGitCandidate(manifest, isInvalid: invalidKeys.Contains(manifest.Key)));
 
+        var unreadableWithKnownPath = unreadableCandidates.Where(candidate => candidate.Path is not null);
+        var inClusterCandidates = ListInClusterCandidates().Where(candidate => !invalidKeys.Contains(candidate.Key));
+        var unreadableWithUnknownPath = unreadableCandidates.Where(candidate => candidate.Path is null);
+
         // The first candidate with a key wins. A loaded resource whose file was not recorded may have come from the cluster.
-        return gitCandidates
-            .Concat(unreadableCandidates.Where(candidate => candidate.Path is not null))
-            .Concat(ListInClusterCandidates().Where(candidate => !invalidKeys.Contains(candidate.Key)))
-            .Concat(unreadableCandidates.Where(candidate => candidate.Path is null))
-            .DistinctBy(candidate => candidate.Key)
-            .OrderBy(candidate => candidate.Key);
+        var candidatesByPrecedence = gitCandidates
+            .Concat(unreadableWithKnownPath)
+            .Concat(inClusterCandidates)
+            .Concat(unreadableWithUnknownPath);
+        return candidatesByPrecedence.DistinctBy(candidate => candidate.Key).OrderBy(candidate => candidate.Key);
     }
 
     internal static string DescribeFinding(Finding finding) =>

@@ -159,8 +159,9 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
         public SelectedObject ToSelectedObject()
         {
-            var reason = IsIncluded && Error is not null ? $"using the last known good version: {Error}" : Error;
-            return new(Candidate.Name, Candidate.Location, IsIncluded, reason ?? SelectionReason)
+            var usesLastKnownGood = IsIncluded && Error is not null;
+            var reason = usesLastKnownGood ? $"using the last known good version: {Error}" : Error ?? SelectionReason;
+            return new(Candidate.Name, Candidate.Location, IsIncluded, reason)
             {
                 Error = Error,
                 HasOptionalTargets = Candidate.HasOptionalTargets,

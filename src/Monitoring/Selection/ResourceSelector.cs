@@ -57,7 +57,7 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
         return new(IsSelected: true, reason);
     }
 
-    private string? FindNamespaceMismatch(string @namespace, IReadOnlyDictionary<string, string>? labels)
+    private string? FindNamespaceMismatch(string @namespace, IReadOnlyDictionary<string, string>? namespaceLabels)
     {
         if (!_namespaceSelector.Exists)
         {
@@ -72,12 +72,14 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
             return null;
         }
 
-        if (labels is null && NeedsNamespaceLabels)
+        if (namespaceLabels is null && NeedsNamespaceLabels)
         {
             return $"cannot evaluate {prefix}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
-        var failedCondition = new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltInLabels(@namespace));
+        var failedCondition = new LabelSelector(_namespaceSelector).FindMismatch(
+            namespaceLabels ?? NamespaceLabels.GetBuiltInLabels(@namespace)
+        );
         return failedCondition is null
             ? null
             : $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({failedCondition})";

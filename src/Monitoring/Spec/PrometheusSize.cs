@@ -43,9 +43,9 @@ public static partial class PrometheusSize
     /// <summary>Converts a size that the manifest schema has accepted: a bare <c>0</c>, or one number of any length with a unit.</summary>
     public static long ParseValidated(string text)
     {
-        var digits = text.TrimEnd('B', 'i', 'K', 'M', 'G', 'T', 'P', 'E');
-        var unit = text.Length > digits.Length ? text[digits.Length] : 'B';
-        return (long)(double.Parse(digits, CultureInfo.InvariantCulture) * GetUnitBytes(unit));
+        var numberText = text.TrimEnd('B', 'i', 'K', 'M', 'G', 'T', 'P', 'E');
+        var unit = text.Length > numberText.Length ? text[numberText.Length] : 'B';
+        return (long)(double.Parse(numberText, CultureInfo.InvariantCulture) * GetUnitBytes(unit));
     }
 
     private static long GetUnitBytes(char unit) => 1L << (10 * "BKMGTPE".IndexOf(unit, StringComparison.Ordinal));

@@ -135,10 +135,9 @@ public sealed partial class ReloaderVariables
     private static IEnumerable<string> FindVariableNames(string text)
     {
         var isSentence = text.Any(char.IsWhiteSpace);
-        return ReferenceRegex()
-            .Matches(text)
-            .Select(match => match.Groups["name"].Value)
-            .Where(name => !isSentence || !name.Any(char.IsAsciiLetterLower))
-            .Distinct();
+        bool IsLikelyShellCommand(string name) => isSentence && name.Any(char.IsAsciiLetterLower);
+
+        var names = ReferenceRegex().Matches(text).Select(match => match.Groups["name"].Value);
+        return names.Where(name => !IsLikelyShellCommand(name)).Distinct();
     }
 }

@@ -68,8 +68,10 @@ public sealed class SecretManifest
             return true;
         }
 
+        static bool IsRegexGroupReference(string reference) => char.IsAsciiDigit(reference.FirstOrDefault());
+
         var textsAfterOpeningBrace = text.Split("${").Skip(1);
-        return textsAfterOpeningBrace.Any(variable => !char.IsAsciiDigit(variable.FirstOrDefault()));
+        return textsAfterOpeningBrace.Any(reference => !IsRegexGroupReference(reference));
     }
 
     private static IEnumerable<SecretManifest> ReadSecretsInFile(SourceFile file)

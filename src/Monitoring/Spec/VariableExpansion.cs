@@ -67,11 +67,20 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
     }
 
     private string Expand(string text) =>
-        ReloaderVariables.ReferenceRegex().Replace(text, match => ResolveVariable(match.Groups["name"].Value) ?? match.Value);
+        ReloaderVariables
+            .ReferenceRegex()
+            .Replace(text, match => ResolveVariableWithinSizeLimit(match.Groups["name"].Value) ?? match.Value);
 
-    private string? ResolveVariable(string name)
+    private string? ResolveVariableWithinSizeLimit(string name)
     {
-        var value = variables.FindLiteralValue(name);
+        var value = ReadValueAndRecordUsage(name);
+        _insertedLength += value?.Length ?? 0;
+        return _insertedLength > MaxInsertedLength ? null : value;
+    }
+
+    private string? ReadValueAndRecordUsage(string name)
+    {
+        var literalValue = variables.FindLiteralValue(name);
         var source = variables.FindSource(name);
         var isForbiddenSecret = source is { IsSecret: true } && !allowSecrets;
         if (source is not null && !isForbiddenSecret)
@@ -79,15 +88,15 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
             _sources.Add(source);
 
             // A value that was created from a file usually ends with a line break, which is not part of a URL or a key.
-            value = readValue(source)?.TrimEnd('\r', '\n');
+            return readValue(source)?.TrimEnd('\r', '\n');
         }
-        else if (value is null)
+
+        if (literalValue is null)
         {
             _unexpandedNames.Add(name);
         }
 
-        _insertedLength += value?.Length ?? 0;
-        return _insertedLength > MaxInsertedLength ? null : value;
+        return literalValue;
     }
 
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,17}|-[1-9][0-9]{0,17}|true|false)\z", RegexOptions.CultureInvariant)]

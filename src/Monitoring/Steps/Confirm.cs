@@ -37,8 +37,8 @@ public abstract partial record ServerStep
                 return $"record configuration {Files.Digest} as last known good (unverified, because spec.listenLocal is set)";
             }
 
-            var areAllResponsive = IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive);
-            var replicasPhrase = areAllResponsive ? "all replicas" : "all responsive replicas";
+            var coversAllReplicas = IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive);
+            var replicasPhrase = coversAllReplicas ? "all replicas" : "all responsive replicas";
             return $"record that {replicasPhrase} have loaded configuration {Files.Digest}";
         }
     }

@@ -133,7 +133,7 @@ public abstract partial record ServerStep
                 var mayBeIncomplete = isFirstAttempt && !shard.AdditionalFiles.IsEmpty;
                 return mayBeIncomplete
                     ? new StepOutcome.NotYet("the reload failed, but the kubelet may not have delivered all files yet")
-                    : RecordRefusal(execution, reloadError);
+                    : HandleReloadError(execution, reloadError);
             }
 
             execution.Refusals.RecordSuccess(execution.Live.Cluster, PodUid, Digest);
@@ -142,7 +142,7 @@ public abstract partial record ServerStep
             return isLoaded ? Done : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
         }
 
-        private StepOutcome RecordRefusal(ServerExecution execution, string message)
+        private StepOutcome HandleReloadError(ServerExecution execution, string message)
         {
             var error = new ReloadError(Digest, execution.Rendering.MaskSecrets(message, Shard));
             if (!execution.Refusals.RecordRefusalUnlessFilesMayBeStale(execution.Live, PodUid, error))

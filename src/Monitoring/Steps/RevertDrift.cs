@@ -37,9 +37,9 @@ public abstract partial record ServerStep
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var markedShards = live.ListShardsWithRestartMarks(fact => fact.Workload == Target, replica => replica.IsRestartDue);
+            var markedShards = live.ListShardsWithRestartMarks(drift => drift.Workload == Target, replica => replica.IsRestartDue);
             var revertedState = SimulateRevert(live with { Shards = markedShards }, model);
-            return revertedState with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
+            return revertedState with { Drifts = live.Drifts.RemoveAll(drift => drift.Target == Target) };
         }
 
         /// <summary>
@@ -65,21 +65,21 @@ public abstract partial record ServerStep
             var replicaCount = context.Pods.GetReplicaCount(driftedShard);
 
             // If an older operator version rendered the pod template, the revert keeps that template.
-            var keepsTemplate = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
+            var keepsTemplate = live.Drifts.Any(drift => drift.Target == Target && drift.IsOlderRendering);
             var liveSet = driftedShard.Set!;
-            var set = keepsTemplate
+            var revertedSet = keepsTemplate
                 ? liveSet with
                 {
                     Replicas = replicaCount,
                 }
                 : context.Pods.PredictSet(driftedShard.Index, replicaCount, liveSet.Uid);
-            return ServerModel.WithShard(live, driftedShard.Index, shard => shard with { Set = set });
+            return ServerModel.WithShard(live, driftedShard.Index, shard => shard with { Set = revertedSet });
         }
 
         /// <summary>
         /// Returns true if a user edited the data of the Secret or ConfigMap. A server may have loaded the edited files. The restored files
         /// therefore get a new generation ID, which makes the operator reload all servers.
         /// </summary>
-        private bool HasEditedFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
+        private bool HasEditedFiles(ServersLive live) => live.Drifts.Any(drift => drift.Target == Target && drift.Path == "data");
     }
 }

@@ -40,7 +40,7 @@ public abstract class ServerModel
                 return WithShard(live, shard.Index, oldShard => oldShard with { Set = null });
             }
 
-            var advancedReplicas = AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard));
+            var advancedReplicas = SimulateRetainedReplicas(live, shard).Concat(CreateMissingReplicas(live, shard));
             var newReplicas = SimulatePeers([.. advancedReplicas.OrderBy(replica => replica.Ordinal)]).ToImmutableArray();
             var newClaims = AddMissingClaims(shard).Select(ExpandClaim).ToImmutableArray();
             var hasShardChanged = !newReplicas.SequenceEqual(shard.Replicas) || !newClaims.SequenceEqual(shard.Claims);
@@ -72,7 +72,7 @@ public abstract class ServerModel
         return live with { Shards = [.. live.Shards.Where(shard => shard.Index != index).Append(newShard).OrderBy(shard => shard.Index)] };
     }
 
-    private IEnumerable<ReplicaLive> AdvanceReplicas(ServersLive live, ShardLive shard)
+    private IEnumerable<ReplicaLive> SimulateRetainedReplicas(ServersLive live, ShardLive shard)
     {
         foreach (var replica in shard.Replicas.Where(replica => replica.Ordinal < shard.Set!.Replicas && !replica.Terminating))
         {

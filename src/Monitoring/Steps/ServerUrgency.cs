@@ -14,7 +14,8 @@ public static class ServerUrgency
     public static (bool Urgent, bool? HasStarted) Classify(ServersLive live, ServerStep step)
     {
         var isContinuation = step is ServerStep.Restart || step.Purpose == StepPurpose.Continuation;
-        return (Urgent: IsUrgent(live, step), HasStarted: isContinuation ? null : false);
+        bool? unknown = null;
+        return (Urgent: IsUrgent(live, step), HasStarted: isContinuation ? unknown : false);
     }
 
     /// <summary>

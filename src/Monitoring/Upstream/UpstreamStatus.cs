@@ -52,13 +52,14 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
         var lowestReadyCount = context?.Pods.DesiredShardIndexes.Min(shardIndex =>
             context.Live.FindShard(shardIndex)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
         );
-        var isUnknown = context is null || report.Conditions.Any(condition => condition is { Type: "Ready", Status: null });
-        if (isUnknown)
+        static bool IsUnknownReadiness(Condition condition) => condition is { Type: "Ready", Status: null };
+
+        if (context is null || report.Conditions.Any(IsUnknownReadiness))
         {
             return RenderCondition("Available", "Unknown", "NotObserved", "The operator cannot observe the replicas");
         }
 
-        if (lowestReadyCount >= context!.Desired.Replicas)
+        if (lowestReadyCount >= context.Desired.Replicas)
         {
             return RenderCondition("Available", "True", "AllPodsReady", report.Summary);
         }

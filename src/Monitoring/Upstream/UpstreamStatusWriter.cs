@@ -46,7 +46,13 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
             desired.Source.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation)
             || context is { Live.UsesSeparateFileNames: true }
             || _lastWritesByCluster.ContainsKey(cluster);
-        if (!mayHaveObject || services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false)) is not null)
+        if (!mayHaveObject)
+        {
+            return;
+        }
+
+        var denial = services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false));
+        if (denial is not null)
         {
             return;
         }

@@ -110,8 +110,10 @@ public sealed class FilePlan
             return true;
         }
 
-        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !_context.Pods.IsTemplateAsDesired(shard);
-        return !isOutdated && !HasNoEarlierFiles;
+        var isPodUpToDate = replica.TemplateHash == shard.Set?.TemplateHash && _context.Pods.IsTemplateAsDesired(shard);
+        bool CanRollBack() => !HasNoEarlierFiles;
+
+        return isPodUpToDate && CanRollBack();
     }
 
     /// <summary>Returns true if a reload or restart of the replica would drop targets that no other replica scrapes yet.</summary>

@@ -19,7 +19,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
     public static string? FindSkipReason(ServerComparison context) =>
         context switch
         {
-            { Live: not { ForeignObjects.IsEmpty: true, OtherOperator: null } } => "some objects have another owner",
+            { Live.ForeignObjects.IsEmpty: false } or { Live.OtherOperator: not null } => "some objects have another owner",
             { FilePlan.DesiredFiles: null } or { Live.Confirmed: null } => "the operator has no working configuration to compare with",
             _ => null,
         };
@@ -31,13 +31,15 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
             return new(context.Desired.Cluster, []);
         }
 
-        var leavingObjects = context.Pods.ShardsWithWorkload.Where(context.Desired.IsBeingRemoved).SelectMany(ListShardExpectations);
+        var removedShardExpectations = context
+            .Pods.ShardsWithWorkload.Where(context.Desired.IsBeingRemoved)
+            .SelectMany(ListShardExpectations);
         return new(
             context.Desired.Cluster,
             [
                 .. ListExpectedServices(),
                 .. ListShards().Where(ShouldHaveWorkload).SelectMany(ListShardExpectations),
-                .. leavingObjects.Select(expectation => expectation with { Interpret = KeepOnlyAddition }),
+                .. removedShardExpectations.Select(expectation => expectation with { Interpret = KeepOnlyAddition }),
                 .. ListExpectedBudgets(),
                 .. rendering.ListMountedFiles(ListConfigurationSecrets()).Select(ExpectFiles),
             ]
@@ -72,10 +74,11 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         var podCount = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
         var podOrdinals = Enumerable.Range(0, podCount).Union(shard.Replicas.Select(replica => replica.Ordinal)).ToList();
         var pods = podOrdinals.Select(ordinal => ExpectPod(shard, ordinal, workload));
+        bool IsLeftOverFromScaleDown(ReplicaClaimLive claim) =>
+            context.Pods.IsRolledOut && claim.Ordinal >= context.Desired.Replicas && !podOrdinals.Contains(claim.Ordinal);
+
         var unusedClaims = shard
-            .Claims.Where(claim =>
-                context.Pods.IsRolledOut && claim.Ordinal >= context.Desired.Replicas && !podOrdinals.Contains(claim.Ordinal)
-            )
+            .Claims.Where(IsLeftOverFromScaleDown)
             .Select(claim => new UnusedClaim(shard.Set!.Claim!.GetClaimName($"{workload.Name}-{claim.Ordinal}")));
         return [workload, .. pods, .. unusedClaims];
     }
@@ -107,7 +110,8 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
     {
         // During a rollout, the plan controls the replica count, so a count that differs from the manifest is not drift.
         var isRollingOut = !context.Pods.IsRolledOut || context.Pods.IsSecondReplicaDue;
-        var replicaCount = isRollingOut && !IsRevert && shard.Set is { } liveSet ? liveSet.Replicas : context.Pods.GetReplicaCount(shard);
+        var keepsLiveReplicaCount = isRollingOut && !IsRevert;
+        var replicaCount = keepsLiveReplicaCount && shard.Set is { } liveSet ? liveSet.Replicas : context.Pods.GetReplicaCount(shard);
         var statefulSet = rendering.RenderStatefulSet(shard.Index, replicaCount);
         return context.Desired.OnEachNode ? NodeSet.ToDaemonSet(statefulSet) : statefulSet;
     }
@@ -154,19 +158,21 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         }
     }
 
-    private ExpectedObject ExpectFiles(MountedFiles files)
-    {
-        var isConfirmed = context.Live.PublishedDigest == context.Live.Confirmed!.Digest;
-        var confirmedDigest = isConfirmed ? context.Live.PublishedDigest : null;
-        var contentInputs = files.Inputs ?? confirmedDigest;
-        object? cacheInputs = contentInputs is null ? null : (context.Desired, contentInputs, files.Digest);
-        return new(files.Kind, files.Name, _ => files.Render(Generation))
+    private ExpectedObject ExpectFiles(MountedFiles files) =>
+        new(files.Kind, files.Name, _ => files.Render(Generation))
         {
             HoldsFiles = true,
             IsIncomplete = files.Digest is null,
             ActionWhenMissing = files.IsRequired ? "recreated" : null,
-            CacheInputs = cacheInputs,
+            CacheInputs = FindCacheInputs(files),
         };
+
+    private object? FindCacheInputs(MountedFiles files)
+    {
+        var isPublishedConfirmed = context.Live.PublishedDigest == context.Live.Confirmed!.Digest;
+        var digestIfConfirmed = isPublishedConfirmed ? context.Live.PublishedDigest : null;
+        var contentInputs = files.Inputs ?? digestIfConfirmed;
+        return contentInputs is null ? null : (context.Desired, contentInputs, files.Digest);
     }
 }
 
