@@ -43,7 +43,7 @@ public static class ToolPods
     /// Renders a pod that runs once, with a member's identity and node constraints. Pod affinity and anti-affinity are not inherited.
     /// </summary>
     public static V1PodSpec RenderSpec(
-        V1PodSpec memberPod,
+        V1PodSpec memberPodSpec,
         V1Container[] initContainers,
         V1Container[] containers,
         List<V1Volume> volumes
@@ -53,18 +53,18 @@ public static class ToolPods
             RestartPolicy = "Never",
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
-            ServiceAccountName = memberPod.ServiceAccountName,
-            RuntimeClassName = memberPod.RuntimeClassName,
-            SchedulerName = memberPod.SchedulerName,
-            DnsPolicy = memberPod.DnsPolicy,
-            DnsConfig = memberPod.DnsConfig,
-            HostAliases = memberPod.HostAliases,
-            SecurityContext = memberPod.SecurityContext,
-            NodeSelector = memberPod.NodeSelector,
-            Tolerations = memberPod.Tolerations,
-            Affinity = memberPod.Affinity?.NodeAffinity is { } nodeAffinity ? new V1Affinity { NodeAffinity = nodeAffinity } : null,
-            PriorityClassName = memberPod.PriorityClassName,
-            ImagePullSecrets = memberPod.ImagePullSecrets,
+            ServiceAccountName = memberPodSpec.ServiceAccountName,
+            RuntimeClassName = memberPodSpec.RuntimeClassName,
+            SchedulerName = memberPodSpec.SchedulerName,
+            DnsPolicy = memberPodSpec.DnsPolicy,
+            DnsConfig = memberPodSpec.DnsConfig,
+            HostAliases = memberPodSpec.HostAliases,
+            SecurityContext = memberPodSpec.SecurityContext,
+            NodeSelector = memberPodSpec.NodeSelector,
+            Tolerations = memberPodSpec.Tolerations,
+            Affinity = memberPodSpec.Affinity?.NodeAffinity is { } nodeAffinity ? new V1Affinity { NodeAffinity = nodeAffinity } : null,
+            PriorityClassName = memberPodSpec.PriorityClassName,
+            ImagePullSecrets = memberPodSpec.ImagePullSecrets,
             InitContainers = initContainers,
             Containers = containers,
             Volumes = volumes,
@@ -83,15 +83,26 @@ public static class ToolPods
         }
         else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existingClaim) < desiredSize)
         {
-            try
-            {
-                await objects.ExpandClaimAsync(key, existingClaim.Metadata.Uid, desiredSize, cancellationToken);
-            }
-            catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
-            {
-                // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its pod
-                // reports an error.
-            }
+            await ExpandClaimUnlessRefusedAsync(objects, key, existingClaim.Metadata.Uid, desiredSize, cancellationToken);
+        }
+    }
+
+    private static async Task ExpandClaimUnlessRefusedAsync(
+        OwnedObjects objects,
+        ObjectKey key,
+        string uid,
+        Quantity size,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await objects.ExpandClaimAsync(key, uid, size, cancellationToken);
+        }
+        catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
+        {
+            // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its pod
+            // reports an error.
         }
     }
 

@@ -45,12 +45,7 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
     {
         lock (_lock)
         {
-            var unusedKeys = _attemptsByKey.Keys.Where(attemptKey => HasExpired(_attemptsByKey[attemptKey], Retention)).ToList();
-            foreach (var unusedKey in unusedKeys)
-            {
-                _attemptsByKey.Remove(unusedKey);
-            }
-
+            RemoveUnusedAttempts();
             if (_attemptsByKey.TryGetValue(key, out var lastAttempt) && !HasExpired(lastAttempt, lifetime))
             {
                 return lastAttempt;
@@ -60,6 +55,16 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
             var newAttempt = new Attempt(RunTimedRequestAsync(requestAsync, startedAt), startedAt, lastAttempt?.Result);
             _attemptsByKey[key] = newAttempt;
             return newAttempt;
+        }
+    }
+
+    /// <summary>The caller must hold the lock.</summary>
+    private void RemoveUnusedAttempts()
+    {
+        var unusedKeys = _attemptsByKey.Keys.Where(key => HasExpired(_attemptsByKey[key], Retention)).ToList();
+        foreach (var unusedKey in unusedKeys)
+        {
+            _attemptsByKey.Remove(unusedKey);
         }
     }
 

@@ -111,14 +111,14 @@ public static class CertificateAuthority
             return "must be a self-signed CA certificate. Intermediate CAs are not supported";
         }
 
-        if (certificate.GetRSAPublicKey() is { KeySize: < MinRsaBits and var bits })
+        var rsaKey = certificate.GetRSAPublicKey();
+        if (rsaKey is { KeySize: < MinRsaBits and var bits })
         {
             return string.Create(CultureInfo.InvariantCulture, $"has a {bits}-bit RSA key, but the minimum is {MinRsaBits} bits");
         }
 
-        return certificate.GetRSAPublicKey() is null && certificate.GetECDsaPublicKey() is null
-            ? "has a key that is neither ECDSA nor RSA"
-            : null;
+        var hasSupportedKey = rsaKey is not null || certificate.GetECDsaPublicKey() is not null;
+        return hasSupportedKey ? null : "has a key that is neither ECDSA nor RSA";
     }
 
     /// <summary>

@@ -28,10 +28,10 @@ public sealed class ChainVerifier : IDisposable
         };
 
     /// <summary>Returns the CAs from the certificate's issuer to its root, or null if the certificate is not trusted.</summary>
-    /// <param name="certificates">A certificate in PEM format, followed by any intermediate CAs.</param>
-    public string[]? FindIssuers(string? certificates)
+    /// <param name="chainPem">A certificate in PEM format, followed by any intermediate CAs.</param>
+    public string[]? FindIssuers(string? chainPem)
     {
-        var presentedCertificates = LoadCertificates(certificates);
+        var presentedCertificates = LoadCertificates(chainPem);
         _certificatesToDispose.AddRange(presentedCertificates);
         using var chain = new X509Chain { ChainPolicy = Policy.Clone() };
         chain.ChainPolicy.ExtraStore.AddRange(presentedCertificates);

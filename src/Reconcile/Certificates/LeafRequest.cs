@@ -18,9 +18,9 @@ public sealed record LeafRequest(string CommonName, ImmutableArray<string> Names
     /// <summary>
     /// Returns whether a certificate with the given names satisfies this request. The names use the format of <see cref="AllNames"/>.
     /// </summary>
-    public bool IsMetBy(string names)
+    public bool IsMetBy(string commaSeparatedNames)
     {
-        var actualNames = names.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var actualNames = commaSeparatedNames.Split(',', StringSplitOptions.RemoveEmptyEntries);
         var hasAllRequiredNames = Names.All(actualNames.Contains);
         var hasOnlyRequestedNames = actualNames.All(name => Names.Contains(name) || OptionalNames.Contains(name));
         return hasAllRequiredNames && hasOnlyRequestedNames;

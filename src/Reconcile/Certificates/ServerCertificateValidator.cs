@@ -34,8 +34,10 @@ public static class ServerCertificateValidator
         using var verifier = new ChainVerifier(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey));
         verifier.Policy.VerificationFlags = X509VerificationFlags.NoFlag;
         verifier.Policy.VerificationTime = now.UtcDateTime;
-        return verifier.FindIssuers(CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey)) is null
-            ? $"{subject} needs the usage \"server auth\", and a chain to a valid root CA in the key {CertificateSecret.TrustKey}"
-            : null;
+        var chainPem = CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey);
+        var isTrusted = verifier.FindIssuers(chainPem) is not null;
+        return isTrusted
+            ? null
+            : $"{subject} needs the usage \"server auth\", and a chain to a valid root CA in the key {CertificateSecret.TrustKey}";
     }
 }

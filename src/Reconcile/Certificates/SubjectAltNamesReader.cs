@@ -34,7 +34,7 @@ public static class SubjectAltNamesReader
                 rule
             );
         }
-        else if (!name.Contains(':', StringComparison.Ordinal) && !normalizedName.Equals(name, StringComparison.OrdinalIgnoreCase))
+        else if (IsNonCanonicalIPv4Address(name, normalizedName))
         {
             tls.Warn(
                 "subjectAltNames",
@@ -43,5 +43,12 @@ public static class SubjectAltNamesReader
                 rule
             );
         }
+    }
+
+    private static bool IsNonCanonicalIPv4Address(string name, string normalizedName)
+    {
+        var isIPv6Address = name.Contains(':', StringComparison.Ordinal);
+        var isCanonical = normalizedName.Equals(name, StringComparison.OrdinalIgnoreCase);
+        return !isIPv6Address && !isCanonical;
     }
 }

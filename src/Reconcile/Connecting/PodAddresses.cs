@@ -69,8 +69,8 @@ internal sealed class PodAddresses(IKubernetes client)
         }
         catch (Exception exception) when (exception is System.Net.Sockets.SocketException or TimeoutException)
         {
-            var hasDnsRecord = IsReady(pod) && pod.Metadata?.DeletionTimestamp is null;
-            return hasDnsRecord ? false : null;
+            var shouldHaveDnsRecord = IsReady(pod) && pod.Metadata?.DeletionTimestamp is null;
+            return shouldHaveDnsRecord ? false : null;
         }
     }
 

@@ -87,8 +87,8 @@ public sealed class PodConnections
         }
 
         var route = await GetOrDetectRouteAsync(target.Pod, cancellationToken);
-        var mustGuessRoute = route == Route.Unknown && !_isLongRunning;
-        if (route == Route.Forwarded || mustGuessRoute)
+        var defaultsToForwarding = route == Route.Unknown && !_isLongRunning;
+        if (route == Route.Forwarded || defaultsToForwarding)
         {
             return await ForwardAsync(address, target, cancellationToken);
         }
@@ -156,8 +156,13 @@ public sealed class PodConnections
         var routeErrorsByAddress = new SortedDictionary<string, PortForwardException>(StringComparer.Ordinal);
         foreach (var (address, error) in _forwardErrorsByAddress)
         {
-            var affectsOnlyOnePod = isAnyPodReached && error is { IsPodSpecific: true };
-            if (error is not null && !affectsOnlyOnePod)
+            if (error is null)
+            {
+                continue;
+            }
+
+            var affectsOnlyOnePod = isAnyPodReached && error.IsPodSpecific;
+            if (!affectsOnlyOnePod)
             {
                 routeErrorsByAddress[address] = error;
             }
@@ -199,13 +204,18 @@ public sealed class PodConnections
             return _route;
         }
 
-        var isInsideCluster = await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken);
-        if (isInsideCluster is null)
+        var detectedRoute = await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken) switch
         {
+            true => Route.Direct,
+            false => Route.Forwarded,
+            null => Route.Unknown,
+        };
+        if (detectedRoute == Route.Unknown)
+        {
+            // Another connection may have detected the route in the meantime.
             return _route;
         }
 
-        var detectedRoute = isInsideCluster.Value ? Route.Direct : Route.Forwarded;
         _route = detectedRoute;
         return detectedRoute;
     }
@@ -216,7 +226,8 @@ public sealed class PodConnections
         Volatile.Write(ref _lastForwardAttemptAt, _time.GetTimestamp());
 
         // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
-        _forwardErrorsByAddress.TryAdd(hostAndPort, PortForwardException.CreateTimeout(target.Pod));
+        var errorIfUnanswered = PortForwardException.CreateTimeout(target.Pod);
+        _forwardErrorsByAddress.TryAdd(hostAndPort, errorIfUnanswered);
         try
         {
             var connection = await _forwarding.OpenAsync(target.Pod, target.Port, cancellationToken);
@@ -246,8 +257,15 @@ public sealed class PodConnections
             return;
         }
 
-        PortForwardException? KeepEarlierSuccess(string _, PortForwardException? previousError) => previousError is null ? null : error;
-        _forwardErrorsByAddress.AddOrUpdate(hostAndPort, error, KeepEarlierSuccess);
+        _forwardErrorsByAddress.AddOrUpdate(
+            hostAndPort,
+            error,
+            (_, previousError) =>
+            {
+                var hasSucceededBefore = previousError is null;
+                return hasSucceededBefore ? null : error;
+            }
+        );
     }
 
     public static async Task<Stream> ConnectDirectlyAsync(DnsEndPoint address, CancellationToken cancellationToken)

@@ -19,13 +19,12 @@ internal static class FileDrift
             return facts;
         }
 
-        var editor = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(written, live)).FindOtherManager(
-            FieldPath.Root.WithField("data")
-        );
+        var fieldOwners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(written, live));
+        var changedBy = fieldOwners.FindOtherManager(FieldPath.Root.WithField("data"));
         var target = $"{written.Kind}/{written.Name()}";
         var expectedDigest = ContentDigest.Compute(ListNamesAndContents(written));
         var actualDigest = ContentDigest.Compute(ListNamesAndContents(live));
-        return facts.Add(new(target, "data", DriftClass.Drift, expectedDigest, actualDigest, editor, Reverts: true, "reverted"));
+        return facts.Add(new(target, "data", DriftClass.Drift, expectedDigest, actualDigest, changedBy, Reverts: true, "reverted"));
     }
 
     /// <summary>Compares the bytes of a Secret, because decoding megabytes of scrape jobs is needed only to report a difference.</summary>

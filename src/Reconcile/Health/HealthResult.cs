@@ -38,8 +38,8 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
     public bool IsPending => IsSettling || Problems.Any(problem => problem.State == ProblemState.Suspected);
 
     /// <summary>Describes how a check that was observable before a change fails without any problem, or returns null.</summary>
-    /// <param name="hadMoreWork">True if <see cref="KindsOfWork"/> was higher before the change.</param>
-    public string? FindUnreportedLoss(bool hadMoreWork)
+    /// <param name="hasLostWorkingItems">True if <see cref="KindsOfWork"/> was higher before the change.</param>
+    public string? FindUnreportedLoss(bool hasLostWorkingItems)
     {
         if (IsPending || IsAssumed)
         {
@@ -51,7 +51,7 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
             return $"the operator can no longer check {Check.Type}";
         }
 
-        if (!hadMoreWork)
+        if (!hasLostWorkingItems)
         {
             return null;
         }
@@ -75,7 +75,10 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
 
     public bool Equals(HealthResult? other) =>
         other is not null
-        && (Check, IsObserved, HasVerdict, IsSettling) == (other.Check, other.IsObserved, other.HasVerdict, other.IsSettling)
+        && Check == other.Check
+        && IsObserved == other.IsObserved
+        && HasVerdict == other.HasVerdict
+        && IsSettling == other.IsSettling
         && Problems.SequenceEqual(other.Problems)
         && HasSuccess == other.HasSuccess
         && Unproven.SetEquals(other.Unproven)

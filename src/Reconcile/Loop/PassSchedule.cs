@@ -49,14 +49,11 @@ internal sealed class PassSchedule(
     /// </param>
     public void ScheduleAfterWait(TimeSpan? dueIn, bool isPostponed)
     {
-        var waitCount = _waitCount + 1;
-        var delay = timing.Progress.GetDelay(waitCount);
-        if (dueIn > TimeSpan.Zero && dueIn < delay)
-        {
-            delay = dueIn.Value;
-        }
-
-        SetDelay(delay, waitCount, isPostponed);
+        var nextWaitCount = _waitCount + 1;
+        var backoff = timing.Progress.GetDelay(nextWaitCount);
+        var isDueDuringBackoff = dueIn > TimeSpan.Zero && dueIn < backoff;
+        var delay = isDueDuringBackoff ? dueIn.GetValueOrDefault() : backoff;
+        SetDelay(delay, nextWaitCount, isPostponed);
     }
 
     /// <summary>

@@ -10,14 +10,14 @@ public static class IngressRules
 {
     public static V1NetworkPolicyPeer CreateOperatorPeer(string? operatorNamespace)
     {
-        var operatorPods = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
-        operatorPods.NamespaceSelector = new();
+        var peer = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
+        peer.NamespaceSelector = new();
         if (operatorNamespace is { Length: > 0 } namespaceName)
         {
-            operatorPods.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = namespaceName };
+            peer.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = namespaceName };
         }
 
-        return operatorPods;
+        return peer;
     }
 
     public static V1NetworkPolicyPeer[] ParsePeers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);

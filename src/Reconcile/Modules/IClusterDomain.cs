@@ -188,11 +188,13 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
         };
 
     /// <summary>Returns true if the planner would make the same decisions for both sources. Collections are compared by content.</summary>
-    internal bool LeadsToSameDecisions(ManifestRevision other)
+    internal bool LeadsToSameDecisions(ManifestRevision other) =>
+        HasSameInputsIgnoringCollections(other) && Approvals.SequenceEqual(other.Approvals) && HasSameResourceCommits(other);
+
+    private bool HasSameInputsIgnoringCollections(ManifestRevision other)
     {
-        var areEqualExceptCollections =
-            DecisionInputs == other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits };
-        return areEqualExceptCollections && Approvals.SequenceEqual(other.Approvals) && HasSameResourceCommits(other);
+        var otherWithSharedCollections = other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits };
+        return DecisionInputs == otherWithSharedCollections;
     }
 
     private bool HasSameResourceCommits(ManifestRevision other) =>

@@ -85,17 +85,13 @@ public sealed record PlanForecast(
     public PlanForecast WithBlocker(Blocker blocker, PlanVerdict verdict)
     {
         var isStopped = Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
-        if (blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped)
-        {
-            verdict = PlanVerdict.ReportOnly;
-        }
-
+        var onlyReportsDrift = blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped;
         return this with
         {
             Steps = [],
             Summary = default,
             Assumptions = [],
-            Verdict = verdict,
+            Verdict = onlyReportsDrift ? PlanVerdict.ReportOnly : verdict,
             Stop = blocker,
         };
     }

@@ -319,14 +319,14 @@ public sealed record ClusterReport
     public ClusterReport WithPendingCommit(Blocker holdReason)
     {
         var report = WithConditionIfRejected(holdReason);
-        if (IsAtRest)
+        if (report.IsAtRest)
         {
             return report with { Phase = ClusterPhase.Blocked, Conditions = report.ListConditionsAsBlocked(), Blocker = holdReason };
         }
 
-        if (Blocker?.Kind == holdReason.Kind)
+        if (report.Blocker?.Kind == holdReason.Kind)
         {
-            var blockerWithApproval = Blocker with { Approval = Blocker.Approval ?? holdReason.Approval };
+            var blockerWithApproval = report.Blocker with { Approval = report.Blocker.Approval ?? holdReason.Approval };
             return report with { Blocker = blockerWithApproval };
         }
 

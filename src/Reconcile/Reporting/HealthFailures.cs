@@ -159,13 +159,13 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     /// <summary>Adds the problems that the servers have forgotten, so that a stopped rollout does not continue without a success.</summary>
     private ClusterReport WithOpenProblems(ClusterReport report, HealthResult checkResult)
     {
-        var forgottenProblems = ExceptByKey(_openProblemsByCheck[checkResult.Check], checkResult.Problems).ToList();
-        if (checkResult.IsSettling || forgottenProblems.Count == 0)
+        var noLongerReportedProblems = ExceptByKey(_openProblemsByCheck[checkResult.Check], checkResult.Problems).ToList();
+        if (checkResult.IsSettling || noLongerReportedProblems.Count == 0)
         {
             return report;
         }
 
-        var unresolvedProblems = forgottenProblems.Select(problem => problem with { State = ProblemState.Unresolved });
+        var unresolvedProblems = noLongerReportedProblems.Select(problem => problem with { State = ProblemState.Unresolved });
         var allProblems = checkResult.Problems.Concat(unresolvedProblems).OrderBy(GetKey, StringComparer.Ordinal);
         var completedResult = checkResult with { Problems = [.. allProblems] };
         return report with { Health = report.Health.Replace(checkResult, completedResult) };

@@ -22,16 +22,16 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
     /// </summary>
     /// <param name="isConverged">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
-    internal static Incident? Update(Incident? incident, ImmutableArray<MemberReport> members, bool isConverged, DateTimeOffset now)
+    internal static Incident? Update(Incident? lastIncident, ImmutableArray<MemberReport> members, bool isConverged, DateTimeOffset now)
     {
-        if (incident is { Ended: null })
+        if (lastIncident is { Ended: null })
         {
-            var outcome = FindOutcome(incident, members, isConverged);
-            return outcome is null ? incident : incident with { Ended = now, Outcome = outcome };
+            var outcome = FindOutcome(lastIncident, members, isConverged);
+            return outcome is null ? lastIncident : lastIncident with { Ended = now, Outcome = outcome };
         }
 
         var lostMember = members.FirstOrDefault(member => member.IsLost && now - member.Since >= MinDuration);
-        return lostMember is null ? incident : new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail);
+        return lostMember is null ? lastIncident : new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail);
     }
 
     /// <summary>Returns null while the incident is ongoing.</summary>

@@ -45,11 +45,7 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
             yield return new(ChangeImportance.DataRisk, $"{risk.Type}: {risk.Message}");
         }
 
-        if (
-            previousReport is not null
-            && report.LastIncident is { Ended: null } incident
-            && incident.Lost != previousReport.LastIncident?.Lost
-        )
+        if (FindNewOpenIncident(previousReport, report) is { } incident)
         {
             yield return new(ChangeImportance.Failure, $"{incident.Member} is lost: {incident.Because}");
         }
@@ -76,6 +72,17 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
         {
             yield return new(ChangeImportance.Warning, skippedResource.Message);
         }
+    }
+
+    private static Incident? FindNewOpenIncident(ClusterReport? previousReport, ClusterReport report)
+    {
+        if (previousReport is null || report.LastIncident is not { Ended: null } incident)
+        {
+            return null;
+        }
+
+        var isAlreadyReported = incident.Lost == previousReport.LastIncident?.Lost;
+        return isAlreadyReported ? null : incident;
     }
 
     private static IEnumerable<ReportChange> ListRecoveries(ClusterReport previousReport, ClusterReport report)

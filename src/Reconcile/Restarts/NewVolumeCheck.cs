@@ -13,9 +13,9 @@ internal sealed class NewVolumeCheck(IKubernetes client)
 {
     private const string Subject = "the StorageClass of the new volume";
 
-    public async Task<PodProblem?> FindStorageClassProblemAsync(V1StatefulSet newSet, V1PodSpec currentPod)
+    public async Task<PodProblem?> FindStorageClassProblemAsync(V1StatefulSet newSet, V1PodSpec currentPodSpec)
     {
-        var newClassNames = ListNewStorageClassNames(newSet, currentPod);
+        var newClassNames = ListNewStorageClassNames(newSet, currentPodSpec);
         if (newClassNames.Count == 0)
         {
             return null;
@@ -44,15 +44,15 @@ internal sealed class NewVolumeCheck(IKubernetes client)
     }
 
     /// <summary>Null stands for the default class. An empty name requests a volume without a class.</summary>
-    private static List<string?> ListNewStorageClassNames(V1StatefulSet newSet, V1PodSpec currentPod)
+    private static List<string?> ListNewStorageClassNames(V1StatefulSet newSet, V1PodSpec currentPodSpec)
     {
         const string NoStorageClass = "";
-        var boundVolumeNames = (currentPod.Volumes ?? [])
+        var boundVolumeNames = (currentPodSpec.Volumes ?? [])
             .Where(volume => volume.PersistentVolumeClaim is not null)
             .Select(volume => volume.Name);
         var newClaims = (newSet.Spec.VolumeClaimTemplates ?? []).ExceptBy(boundVolumeNames, claim => claim.Name());
         var newClaimClasses = newClaims.Select(claim => claim.Spec?.StorageClassName);
-        var newEphemeralClasses = ListEphemeralClasses(newSet.Spec.Template.Spec).Except(ListEphemeralClasses(currentPod));
+        var newEphemeralClasses = ListEphemeralClasses(newSet.Spec.Template.Spec).Except(ListEphemeralClasses(currentPodSpec));
         return [.. newClaimClasses.Union(newEphemeralClasses).Where(className => className != NoStorageClass)];
     }
 

@@ -52,17 +52,17 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
 
         // A policy may reject every pod that this account creates, and still admit the pods of a controller. OpenShift also chooses a
         // pod's security context constraints by account.
-        var dependsOnAccount =
+        var isDeniedByPolicy =
             RefusedWrite.IsDeniedByAdmission(error) || error.Message.Contains("security context constraint", StringComparison.Ordinal);
         var hasRejectionStatus = error.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity;
-        var isRejection = hasRejectionStatus || dependsOnAccount;
+        var isRejection = hasRejectionStatus || isDeniedByPolicy;
         if (!isRejection || PodProblem.IsMissingPermission(error))
         {
             return PodProblem.FromFailedRequest("the new pod", error);
         }
 
         const string Fix = "Correct the manifest, or provide the object or exemption that the message names";
-        var verdict = dependsOnAccount ? PodVerdict.MayFail : PodVerdict.Fails;
+        var verdict = isDeniedByPolicy ? PodVerdict.MayFail : PodVerdict.Fails;
         return new(verdict, error.Message, Fix) { Rule = ReconcileBlockers.WriteRefused };
     }
 }

@@ -59,10 +59,12 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
         }
 
         problems.AddRange(await _requiredObjects.FindMissingObjectsAsync(newPod, currentPod));
-        if (
-            currentPod?.Spec is not null
-            && await _volumeCheck.FindStorageClassProblemAsync(newPod.Set, currentPod.Spec) is { } volumeProblem
-        )
+        if (currentPod?.Spec is not { } currentPodSpec)
+        {
+            return problems;
+        }
+
+        if (await _volumeCheck.FindStorageClassProblemAsync(newPod.Set, currentPodSpec) is { } volumeProblem)
         {
             problems.Add(volumeProblem);
         }

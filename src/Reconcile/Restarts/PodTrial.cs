@@ -21,29 +21,29 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
     private readonly PodRefusals _mountErrors = new(client, time, "FailedMount");
-    private (string Uid, long FirstSeenAt)? _lastPod;
+    private (string Uid, long FirstSeenAt)? _lastSeenTrialPod;
 
     /// <summary>Advances the trial without waiting for the pod. Returns null if the trial has passed.</summary>
-    /// <param name="shouldStartAgain">Whether to discard an existing result.</param>
+    /// <param name="shouldRestartTrial">Whether to discard an existing result.</param>
     public async Task<PodProblem?> AdvanceAsync(
         PodReplacement replacement,
         V1Pod? currentPod,
-        bool shouldStartAgain,
+        bool shouldRestartTrial,
         CancellationToken cancellationToken
     )
     {
         var trialKey = new ObjectKey(replacement.Cluster.Namespace, TrialPod.GetName(replacement));
         var trialPod = await OwnedObjects.FindAsync(objects.Kinds.Pods, trialKey, cancellationToken);
-        if (trialPod is null || shouldStartAgain || IsOutdated(trialPod, replacement, currentPod))
+        if (trialPod is null || shouldRestartTrial || IsOutdated(trialPod, replacement, currentPod))
         {
             await DeleteTrialPodAsync(trialPod, cancellationToken);
-            var nodes = await ChooseInitialNodesAsync(currentPod, cancellationToken);
-            return await CreateTrialPodAsync(replacement, currentPod, nodes, cancellationToken);
+            var nodeChoice = await ChooseInitialNodesAsync(currentPod, cancellationToken);
+            return await CreateTrialPodAsync(replacement, currentPod, nodeChoice, cancellationToken);
         }
 
-        if (_lastPod?.Uid != trialPod.Uid())
+        if (_lastSeenTrialPod?.Uid != trialPod.Uid())
         {
-            _lastPod = (trialPod.Uid(), time.GetTimestamp());
+            _lastSeenTrialPod = (trialPod.Uid(), time.GetTimestamp());
         }
 
         var isUnschedulable = TrialResult.FindSchedulingError(trialPod) is not null;
@@ -95,7 +95,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
 
     /// <summary>The pod's creation time comes from another clock.</summary>
     private bool HasExpired(V1Pod pod) =>
-        _lastPod is { } lastPod && lastPod.Uid == pod.Uid() && time.GetElapsedTime(lastPod.FirstSeenAt) > Lifetime;
+        _lastSeenTrialPod is { } lastPod && lastPod.Uid == pod.Uid() && time.GetElapsedTime(lastPod.FirstSeenAt) > Lifetime;
 
     private async Task<PodProblem?> ReadResultAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
     {
@@ -119,16 +119,16 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     private async Task<PodProblem> CreateTrialPodAsync(
         PodReplacement replacement,
         V1Pod? currentPod,
-        NodeChoice nodes,
+        NodeChoice nodeChoice,
         CancellationToken cancellationToken
     )
     {
         string? firstRefusal = null;
         foreach (var trialResources in TrialResources.Sizes)
         {
-            var pod = RenderTrialPod(replacement, currentPod, nodes);
-            var releasedPod = nodes.IsCurrentNode ? currentPod?.Spec : null;
-            trialResources.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, releasedPod);
+            var pod = RenderTrialPod(replacement, currentPod, nodeChoice);
+            var releasedPodSpec = nodeChoice.IsCurrentNode ? currentPod?.Spec : null;
+            trialResources.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, releasedPodSpec);
             var refusal = await ApplyOrGetRefusalAsync(pod, cancellationToken);
             if (refusal is null)
             {
@@ -138,7 +138,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
             firstRefusal ??= refusal;
         }
 
-        var purpose = nodes.IsCurrentNode ? "" : " for another node, which the new pod's node labels or resources require";
+        var purpose = nodeChoice.IsCurrentNode ? "" : " for another node, which the new pod's node labels or resources require";
         return new(
             PodVerdict.MayFail,
             $"cannot create a trial pod{purpose}: {firstRefusal}",
@@ -146,13 +146,13 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         );
     }
 
-    private static V1Pod RenderTrialPod(PodReplacement replacement, V1Pod? currentPod, NodeChoice nodes)
+    private static V1Pod RenderTrialPod(PodReplacement replacement, V1Pod? currentPod, NodeChoice nodeChoice)
     {
         var pod = TrialPod.Render(replacement, currentPod);
         pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, ComputeTrialDigest(replacement, currentPod));
-        pod.SetAnnotation(MovedAnnotation, nodes.IsCurrentNode ? null : nodes.SkippedCheck);
+        pod.SetAnnotation(MovedAnnotation, nodeChoice.IsCurrentNode ? null : nodeChoice.SkippedCheck);
         TrialPlacement.IgnoreCurrentPod(pod.Spec, replacement.PodName);
-        nodes.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));
+        nodeChoice.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));
         return pod;
     }
 

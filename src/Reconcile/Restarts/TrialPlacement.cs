@@ -5,9 +5,9 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <summary>Adjusts a trial pod so that the scheduler treats it like the replacement after the current pod has stopped.</summary>
 internal static class TrialPlacement
 {
-    public static void IgnoreCurrentPod(V1PodSpec trial, string podName)
+    public static void IgnoreCurrentPod(V1PodSpec trialPodSpec, string podName)
     {
-        var terms = trial.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
+        var terms = trialPodSpec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
         foreach (var selector in terms.Select(term => term.LabelSelector).OfType<V1LabelSelector>())
         {
             var otherPodRequirement = new V1LabelSelectorRequirement
@@ -20,7 +20,7 @@ internal static class TrialPlacement
         }
 
         // The constraints still require their node label.
-        foreach (var constraint in trial.TopologySpreadConstraints ?? [])
+        foreach (var constraint in trialPodSpec.TopologySpreadConstraints ?? [])
         {
             constraint.MaxSkew = short.MaxValue;
         }
@@ -38,11 +38,11 @@ internal static class TrialPlacement
     }
 
     /// <summary>The terms of a selector are alternatives, so each existing term is combined with each new term.</summary>
-    public static void RestrictToNodes(V1PodSpec trial, V1NodeSelector nodes)
+    public static void RestrictToNodes(V1PodSpec trialPodSpec, V1NodeSelector nodes)
     {
-        trial.Affinity ??= new();
-        trial.Affinity.NodeAffinity ??= new();
-        var nodeAffinity = trial.Affinity.NodeAffinity;
+        trialPodSpec.Affinity ??= new();
+        trialPodSpec.Affinity.NodeAffinity ??= new();
+        var nodeAffinity = trialPodSpec.Affinity.NodeAffinity;
         var existingTerms = nodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [new V1NodeSelectorTerm()];
         var combinedTerms = new List<V1NodeSelectorTerm>();
         foreach (var existingTerm in existingTerms)

@@ -36,7 +36,7 @@ internal static class TrialPod
         spec.Volumes = [.. spec.Volumes.Where(volume => ShouldMountInTrial(volume, replacement))];
         spec.Containers =
         [
-            RenderServer(server, replacement, spec),
+            RenderServerThatExitsAtStartup(server, replacement, spec),
             .. sidecars.Select(sidecar => RenderContainer(sidecar.Name, sidecar, [AbsentCommand], spec)),
             .. testCommands.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, spec)),
         ];
@@ -80,7 +80,7 @@ internal static class TrialPod
             NamespaceProperty = statefulSet.Namespace(),
             Labels = labels,
             Annotations = annotations,
-            OwnerReferences = currentPod is null ? null : [RenderOwner(currentPod)],
+            OwnerReferences = currentPod is null ? null : [RenderOwnerReference(currentPod)],
         };
     }
 
@@ -98,13 +98,13 @@ internal static class TrialPod
         return valuesByKey.Keys.Where(IsUserKey).ToDictionary(key => key, key => valuesByKey[key]);
     }
 
-    private static V1OwnerReference RenderOwner(V1Pod pod) =>
+    private static V1OwnerReference RenderOwnerReference(V1Pod ownerPod) =>
         new()
         {
             ApiVersion = "v1",
             Kind = V1Pod.KubeKind,
-            Name = pod.Name(),
-            Uid = pod.Uid(),
+            Name = ownerPod.Name(),
+            Uid = ownerPod.Uid(),
         };
 
     /// <summary>The operator's own files may not exist before the template changes, and only a configuration test reads them.</summary>
@@ -117,15 +117,15 @@ internal static class TrialPod
     }
 
     /// <summary>The servers reject an unknown flag before they print their version. A script could ignore the flag, and serve.</summary>
-    private static V1Container RenderServer(V1Container server, PodReplacement replacement, V1PodSpec pod)
+    private static V1Container RenderServerThatExitsAtStartup(V1Container server, PodReplacement replacement, V1PodSpec podSpec)
     {
         var startsScript = (server.Command ?? []).Any(word => word.EndsWith("sh", StringComparison.Ordinal));
         if (startsScript)
         {
-            return RenderContainer(server.Name, server, [.. replacement.VersionCommand ?? [AbsentCommand]], pod);
+            return RenderContainer(server.Name, server, [.. replacement.VersionCommand ?? [AbsentCommand]], podSpec);
         }
 
-        var container = RenderContainer(server.Name, server, server.Command, pod);
+        var container = RenderContainer(server.Name, server, server.Command, podSpec);
         var arguments = server.Args ?? [];
         if (replacement.FirstFileFlag is { } fileFlag)
         {
@@ -140,7 +140,7 @@ internal static class TrialPod
         return container;
     }
 
-    private static V1Container RenderContainer(string name, V1Container original, IList<string>? command, V1PodSpec pod) =>
+    private static V1Container RenderContainer(string name, V1Container original, IList<string>? command, V1PodSpec podSpec) =>
         new()
         {
             Name = name,
@@ -152,6 +152,6 @@ internal static class TrialPod
             Resources = original.Resources,
             SecurityContext = original.SecurityContext,
             TerminationMessagePolicy = "FallbackToLogsOnError",
-            VolumeMounts = [.. (original.VolumeMounts ?? []).Where(mount => pod.Volumes.Any(volume => volume.Name == mount.Name))],
+            VolumeMounts = [.. (original.VolumeMounts ?? []).Where(mount => podSpec.Volumes.Any(volume => volume.Name == mount.Name))],
         };
 }

@@ -22,9 +22,9 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     /// the quota, so does the replacement.
     /// </summary>
     /// <param name="releasedPod">The current pod, or null to request the resources of the whole replacement.</param>
-    public void ApplyTo(V1PodSpec trialPod, V1PodSpec newPod, V1PodSpec? releasedPod)
+    public void ApplyTo(V1PodSpec trialPodSpec, V1PodSpec newPodSpec, V1PodSpec? releasedPod)
     {
-        foreach (var container in trialPod.Containers)
+        foreach (var container in trialPodSpec.Containers)
         {
             var isTest = container.Name.StartsWith(TrialPod.TestPrefix, StringComparison.Ordinal);
             var memoryLimit = isTest ? TestMemoryLimit : MemoryLimit;
@@ -35,36 +35,36 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
             };
         }
 
-        var serverResources = trialPod.Containers[0].Resources;
-        foreach (var (resourceName, _) in ListAllContainers(newPod).SelectMany(ListRequests))
+        var serverResources = trialPodSpec.Containers[0].Resources;
+        foreach (var (resourceName, _) in ListAllContainers(newPodSpec).SelectMany(ListRequests))
         {
-            var requestIncrease = ComputeIncrease(newPod, releasedPod, container => GetAmount(ListRequests(container), resourceName));
-            var limitIncrease = ComputeIncrease(newPod, releasedPod, container => GetAmount(ListLimits(container), resourceName));
+            var requestIncrease = ComputeIncrease(newPodSpec, releasedPod, container => GetAmount(ListRequests(container), resourceName));
+            var limitIncrease = ComputeIncrease(newPodSpec, releasedPod, container => GetAmount(ListLimits(container), resourceName));
             RaiseToMinimum(serverResources.Requests, resourceName, requestIncrease);
             RaiseToMinimum(serverResources.Limits, resourceName, Math.Max(requestIncrease, limitIncrease));
         }
     }
 
-    private static decimal ComputeIncrease(V1PodSpec newPod, V1PodSpec? releasedPod, Func<V1Container, decimal> getAmount)
+    private static decimal ComputeIncrease(V1PodSpec newPodSpec, V1PodSpec? releasedPod, Func<V1Container, decimal> getAmount)
     {
         // A container that a webhook has injected into the current pod is also injected into its replacement.
-        var newContainerNames = ListAllContainers(newPod).Select(container => container.Name).ToHashSet();
+        var newContainerNames = ListAllContainers(newPodSpec).Select(container => container.Name).ToHashSet();
         var releasedAmount = ComputePodTotal(
             releasedPod,
             container => newContainerNames.Contains(container.Name) ? getAmount(container) : 0
         );
-        return ComputePodTotal(newPod, getAmount) - releasedAmount;
+        return ComputePodTotal(newPodSpec, getAmount) - releasedAmount;
     }
 
-    private static IEnumerable<V1Container> ListAllContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
+    private static IEnumerable<V1Container> ListAllContainers(V1PodSpec podSpec) => podSpec.Containers.Concat(podSpec.InitContainers ?? []);
 
     /// <summary>Init containers run one at a time, except for native sidecars, which keep running.</summary>
-    private static decimal ComputePodTotal(V1PodSpec? pod, Func<V1Container, decimal> getAmount)
+    private static decimal ComputePodTotal(V1PodSpec? podSpec, Func<V1Container, decimal> getAmount)
     {
-        var initContainers = pod?.InitContainers ?? [];
+        var initContainers = podSpec?.InitContainers ?? [];
         var sidecarTotal = initContainers.Where(container => container.RestartPolicy == "Always").Sum(getAmount);
         var initAmounts = initContainers.Where(container => container.RestartPolicy != "Always").Select(getAmount);
-        var mainContainerTotal = (pod?.Containers ?? []).Sum(getAmount);
+        var mainContainerTotal = (podSpec?.Containers ?? []).Sum(getAmount);
         return sidecarTotal + initAmounts.Append(mainContainerTotal).Max();
     }
 

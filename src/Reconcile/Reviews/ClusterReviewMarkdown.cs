@@ -47,7 +47,7 @@ internal static class ClusterReviewMarkdown
 
             WriteBlockersAndAssumptions(text, plan);
             WriteApprovedPlan(text, review);
-            WriteIrreversibleSteps(text, plan);
+            WritePermanentSteps(text, plan);
             WriteDrift(text, review.Drift);
         }
 
@@ -219,25 +219,21 @@ internal static class ClusterReviewMarkdown
 
     private static void WriteBlockersAndAssumptions(StringBuilder text, PlanForecast plan)
     {
-        var hasAssumptions = !plan.Assumptions.IsEmpty && !plan.Steps.IsEmpty;
-        if (plan.Stop is null && !hasAssumptions)
-        {
-            return;
-        }
-
-        text.Append(plan.Stop is null ? "\n**Assumptions**\n\n" : "\n**Blockers and assumptions**\n\n");
+        var assumptions = plan.Steps.IsEmpty ? [] : plan.Assumptions;
         if (plan.Stop is { } stop)
         {
+            text.Append("\n**Blockers and assumptions**\n\n");
             var (reasonLabel, remediationLabel) = PlanText.GetStopLabels(plan);
             text.Append($"- **{reasonLabel}** [{stop.Rule}]: {Escape(stop.Reason)}. {remediationLabel}: {Escape(stop.Remediation)}.\n");
         }
-
-        if (hasAssumptions)
+        else if (!assumptions.IsEmpty)
         {
-            foreach (var assumption in plan.Assumptions)
-            {
-                text.Append($"- The plan assumes that {Escape(assumption)}.\n");
-            }
+            text.Append("\n**Assumptions**\n\n");
+        }
+
+        foreach (var assumption in assumptions)
+        {
+            text.Append($"- The plan assumes that {Escape(assumption)}.\n");
         }
     }
 
@@ -250,10 +246,10 @@ internal static class ClusterReviewMarkdown
 
         text.Append($"\n**After approval**\n\n{Escape(PlanText.FormatSummary(approvedPlan))}\n");
         WriteSteps(text, approvedPlan);
-        WriteIrreversibleSteps(text, approvedPlan);
+        WritePermanentSteps(text, approvedPlan);
     }
 
-    private static void WriteIrreversibleSteps(StringBuilder text, PlanForecast plan)
+    private static void WritePermanentSteps(StringBuilder text, PlanForecast plan)
     {
         var permanentSteps = plan.Steps.Where(step => step.IsPermanent).ToArray();
         if (permanentSteps.Length == 0)

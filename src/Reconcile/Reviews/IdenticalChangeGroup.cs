@@ -10,7 +10,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
     /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
     public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews)
     {
-        var changes = reviews.Select(review => new ComparedChange(review, ComputeExactKey(review), ListWords(review))).ToArray();
+        var changes = reviews.Select(review => new ComparedChange(review, ComputeChangeSignature(review), ListWords(review))).ToArray();
         var clusterNames = SearchValues.Create([.. changes.Select(change => change.Review.Cluster.Name)], StringComparison.Ordinal);
         List<List<ComparedChange>> groups = [];
         Dictionary<string, List<List<ComparedChange>>> groupsByOutline = [];
@@ -40,7 +40,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
     private static IdenticalChangeGroup CreateGroup(List<ComparedChange> changes) =>
         new(First: changes[0].Review, Others: [.. changes.Skip(1).Select(change => change.Review)]);
 
-    private static string ComputeExactKey(ClusterReview review)
+    private static string ComputeChangeSignature(ClusterReview review)
     {
         var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { PlanAfterApproval: not null };
         if (needsOwnSection)
@@ -77,7 +77,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         return $"{step.Sentence} {step.ClientImpact} {step.Rollback} {figures}";
     }
 
-    private sealed record ComparedChange(ClusterReview Review, string ExactKey, string[] Words)
+    private sealed record ComparedChange(ClusterReview Review, string Signature, string[] Words)
     {
         /// <summary>
         /// Returns the change without the words that contain the name of any cluster. Matching changes differ only in such words, so they
@@ -86,13 +86,13 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         public string ComputeOutline(SearchValues<string> clusterNames)
         {
             var maskedWords = Words.Select(word => word.AsSpan().ContainsAny(clusterNames) ? "*" : word);
-            return $"{ExactKey}\n{string.Join(' ', maskedWords)}";
+            return $"{Signature}\n{string.Join(' ', maskedWords)}";
         }
 
         /// <summary>A name such as <c>etcd</c> is also an ordinary word, so it counts as a name only where the two plans differ.</summary>
         public bool Matches(ComparedChange other)
         {
-            if (ExactKey != other.ExactKey || Words.Length != other.Words.Length)
+            if (Signature != other.Signature || Words.Length != other.Words.Length)
             {
                 return false;
             }

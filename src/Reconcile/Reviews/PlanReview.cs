@@ -54,7 +54,7 @@ public static class PlanReview
         var currentPlan = Summarize(plan, reviewedPlan.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            currentPlan = IgnoreRestartsOnNewNodes(currentPlan, reviewedPlan);
+            currentPlan = CapPerNodeCountsAtReviewedPlan(currentPlan, reviewedPlan);
         }
 
         string[] regressions =
@@ -69,7 +69,7 @@ public static class PlanReview
     /// If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart does not
     /// need a new review.
     /// </summary>
-    private static ReviewedPlan IgnoreRestartsOnNewNodes(ReviewedPlan currentPlan, ReviewedPlan reviewedPlan)
+    private static ReviewedPlan CapPerNodeCountsAtReviewedPlan(ReviewedPlan currentPlan, ReviewedPlan reviewedPlan)
     {
         var hadIrreversibleSteps = reviewedPlan.IrreversibleStepCount != 0;
         var irreversibleCount = hadIrreversibleSteps

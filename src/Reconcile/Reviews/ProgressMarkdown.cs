@@ -83,22 +83,24 @@ public static class ProgressMarkdown
         $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | "
         + $"{Escape(cluster.Summary, MaxSummaryLength)} | {FormatStep(cluster)} |\n";
 
-    private static string RenderBlocker(ClusterProgress cluster)
+    private static string RenderBlocker(ClusterProgress clusterProgress)
     {
-        var blocker = cluster.Blocker!;
-        var waitPhrase = "is waiting";
-        if (cluster.WorseThanReviewed)
+        if (clusterProgress.Blocker is not { } blocker)
         {
-            waitPhrase =
-                blocker.Kind == ReconcileBlockers.WorseThanReviewed
-                    ? "is waiting because the plan has become riskier since the review"
-                    : "is waiting for a reason that the review did not predict";
+            return "";
         }
 
+        var clusterName = Escape(clusterProgress.Cluster.ToString());
+        var waitPhrase = clusterProgress.WorseThanReviewed ? DescribeUnreviewedWait(blocker) : "is waiting";
         var reason = Escape(blocker.Reason, MaxMessageLength);
         var remediation = Escape(blocker.Remediation, MaxRemediationLength);
-        return $"\n**{Escape(cluster.Cluster.ToString())}** {waitPhrase} [{blocker.Rule}]: {reason}. Remediation: {remediation}.\n";
+        return $"\n**{clusterName}** {waitPhrase} [{blocker.Rule}]: {reason}. Remediation: {remediation}.\n";
     }
+
+    private static string DescribeUnreviewedWait(Blocker blocker) =>
+        blocker.Kind == ReconcileBlockers.WorseThanReviewed
+            ? "is waiting because the plan has become riskier since the review"
+            : "is waiting for a reason that the review did not predict";
 
     private static string Summarize(MergeProgress progress)
     {
@@ -155,9 +157,11 @@ public static class ProgressMarkdown
             _ => "superseded by a later commit",
         };
 
-    private static string FormatStep(ClusterProgress cluster)
+    private static string FormatStep(ClusterProgress clusterProgress)
     {
-        var remainingNote = cluster.Remaining.IsDefaultOrEmpty ? "" : $" ({Plural.Format(cluster.Remaining.Length, "step")} left)";
-        return cluster.Step is { } step ? Escape(step, MaxStepLength) + remainingNote : "";
+        var remainingNote = clusterProgress.Remaining.IsDefaultOrEmpty
+            ? ""
+            : $" ({Plural.Format(clusterProgress.Remaining.Length, "step")} left)";
+        return clusterProgress.Step is { } step ? Escape(step, MaxStepLength) + remainingNote : "";
     }
 }

@@ -9,16 +9,16 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 public sealed partial class OwnedObjects
 {
-    /// <summary>Applies a merge patch to an object that this operator owns. Has no effect if the object does not exist.</summary>
+    /// <summary>Applies a patch to an object that this operator owns. Has no effect if the object does not exist.</summary>
     public Task PatchAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
         OwnerId owner,
-        object mergePatch,
+        object patch,
         CancellationToken cancellationToken,
         V1Patch.PatchType type = V1Patch.PatchType.MergePatch
     )
-        where T : class, IKubernetesObject<V1ObjectMeta> => PatchOwnedAsync(kind, key, owner.Label, mergePatch, type, cancellationToken);
+        where T : class, IKubernetesObject<V1ObjectMeta> => PatchOwnedAsync(kind, key, owner.Label, patch, type, cancellationToken);
 
     /// <summary>
     /// Adds <see cref="PruneProtection"/> to a pod whose StatefulSet is about to be deleted. Argo CD prunes only objects without an owner,

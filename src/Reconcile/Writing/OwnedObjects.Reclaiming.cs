@@ -73,10 +73,12 @@ public sealed partial class OwnedObjects
         var trackedObject = await SendPatchAsync(kind, key, ApplyPatch.Create(objectWithoutContent), cancellationToken);
 
         // That apply wrote no content, so its time must not be kept.
-        var otherManagers = trackedObject.Metadata.ManagedFields.Where(managedFields => managedFields.Manager != ObjectLabels.FieldManager);
-        trackedObject.Metadata.ManagedFields = [.. otherManagers];
+        RemoveOwnFieldManager(trackedObject.Metadata);
         return trackedObject;
     }
+
+    private static void RemoveOwnFieldManager(V1ObjectMeta metadata) =>
+        metadata.ManagedFields = [.. metadata.ManagedFields.Where(managedFields => managedFields.Manager != ObjectLabels.FieldManager)];
 
     private Task<T> SendPatchAsync<T>(WritableKind<T> kind, ObjectKey key, V1Patch patch, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>

@@ -108,10 +108,11 @@ public sealed partial class OwnedObjects
     {
         var key = ObjectKey.From(rendered);
         var live = await FindOwnedAsync(kind, key, owner.Label, cancellationToken);
-        var addedKeys = ListDataKeys(live).Except(ListDataKeys(rendered)).ToDictionary(name => name, _ => (string?)null);
+        var addedKeys = ListDataKeys(live).Except(ListDataKeys(rendered)).ToList();
         if (addedKeys.Count > 0)
         {
-            await PatchAsync(kind, key, owner, new { data = addedKeys }, cancellationToken);
+            var removalPatch = new { data = addedKeys.ToDictionary(name => name, _ => (string?)null) };
+            await PatchAsync(kind, key, owner, removalPatch, cancellationToken);
         }
     }
 

@@ -28,8 +28,8 @@ public sealed partial class OwnedObjects
     }
 
     /// <summary>
-    /// Validates a replacement StatefulSet with a server-side dry run. The dry run uses a different name, because the current StatefulSet
-    /// still exists.
+    /// Validates a replacement StatefulSet with a server-side dry run. The method renames the replacement, because the current
+    /// StatefulSet still exists.
     /// </summary>
     /// <exception cref="KubernetesCallException">
     /// The API server would reject the replacement, so the current StatefulSet must be kept.

@@ -21,7 +21,7 @@ public sealed record BackupLive(DateTimeOffset Now)
     public static BackupLive Read(V1Pod? pod, V1PersistentVolumeClaim? claim, DateTimeOffset now, BackupLimits limits)
     {
         var terminatingObject = FindTerminatingObject(pod, claim);
-        var isDeletionStuck = terminatingObject?.DeletionTimestamp < now.UtcDateTime - limits.Grace;
+        var startError = FindStuckDeletionError(terminatingObject, now, limits);
         var backupPod = pod is { Metadata.DeletionTimestamp: null } ? BackupPod.Read(pod, now, limits) : null;
         var usableClaimUid = claim is { Metadata.DeletionTimestamp: null, Status: not { Phase: "Lost" } } ? claim.Uid() : null;
         return new(now)
@@ -29,10 +29,19 @@ public sealed record BackupLive(DateTimeOffset Now)
             Pod = backupPod,
             ClaimUid = usableClaimUid,
             AwaitsDeletion = terminatingObject is not null,
-            StartError = isDeletionStuck
-                ? $"the deletion of {terminatingObject!.Name} does not finish. Check its finalizers and its node"
-                : null,
+            StartError = startError,
         };
+    }
+
+    private static string? FindStuckDeletionError(V1ObjectMeta? terminatingObject, DateTimeOffset now, BackupLimits limits)
+    {
+        if (terminatingObject is not { DeletionTimestamp: { } deletedAt })
+        {
+            return null;
+        }
+
+        var isStuck = deletedAt < now.UtcDateTime - limits.Grace;
+        return isStuck ? $"the deletion of {terminatingObject.Name} does not finish. Check its finalizers and its node" : null;
     }
 
     private static V1ObjectMeta? FindTerminatingObject(V1Pod? pod, V1PersistentVolumeClaim? claim)

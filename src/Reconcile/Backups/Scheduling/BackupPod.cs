@@ -51,7 +51,7 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
     private static string? FindFailureMessage(V1Pod pod, V1ContainerStatus? storeStatus)
     {
-        var failedContainer = ListRequiredContainers(pod, storeStatus)
+        var failedContainer = ListRequiredContainerStatuses(pod, storeStatus)
             .FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
         if (pod.Status is { Phase: "Failed", Message.Length: > 0 })
         {
@@ -68,11 +68,11 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
     private static string? FindTimeoutMessage(V1Pod pod, V1ContainerStatus? storeStatus, TimeSpan age, BackupLimits limits)
     {
-        var containers = ListRequiredContainers(pod, storeStatus).ToList();
-        var hasStartError = containers.Exists(status =>
+        var containerStatuses = ListRequiredContainerStatuses(pod, storeStatus).ToList();
+        var hasStartError = containerStatuses.Exists(status =>
             status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating")
         );
-        var hasStarted = containers.Exists(status => status.State is { Running: not null } or { Terminated: not null });
+        var hasStarted = containerStatuses.Exists(status => status.State is { Running: not null } or { Terminated: not null });
         var hasPersistentStartError = hasStartError && age > limits.Grace;
         var hasWaitedTooLong = !hasStarted && age > BackupLimits.Provisioning;
         if (hasPersistentStartError || hasWaitedTooLong)
@@ -84,7 +84,7 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
     }
 
     /// <summary>An injected init container counts, because the later containers wait for it. An injected sidecar does not.</summary>
-    private static IEnumerable<V1ContainerStatus> ListRequiredContainers(V1Pod pod, V1ContainerStatus? storeStatus) =>
+    private static IEnumerable<V1ContainerStatus> ListRequiredContainerStatuses(V1Pod pod, V1ContainerStatus? storeStatus) =>
         (pod.Status?.InitContainerStatuses ?? [])
             .Where(status => !PodContainers.IsNativeSidecar(pod, status))
             .Append(storeStatus)

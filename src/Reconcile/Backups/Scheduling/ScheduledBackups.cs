@@ -33,7 +33,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return DecideForPod(pod);
         }
 
-        var isBackupDue = settings is not null && FindNextStart() <= live.Now;
+        var isBackupDue = settings is not null && FindNextStart(settings) <= live.Now;
         if (!isBackupDue)
         {
             return null;
@@ -106,20 +106,15 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return new(ConditionType, false, "Lost", summary);
         }
 
-        var nextStart = backupSettings.GetNextStart(backupHistory.AttemptedAt, clusterUid);
-        var isOverdue = live.Pod is null && nextStart + OverdueDelay < live.Now;
-        if (isOverdue)
+        if (backupSettings.GetNextStart(backupHistory.AttemptedAt, clusterUid) is not { } dueAt)
         {
-            return new(
-                ConditionType,
-                false,
-                "Overdue",
-                $"{summary}. The backup due at {FormatTime(nextStart!.Value)} waits for a stable cluster"
-            );
+            return new(ConditionType, true, "Verified", $"{summary}. No backup is scheduled");
         }
 
-        var outlook = nextStart is { } dueAt ? $"The next backup is due at {FormatTime(dueAt)}" : "No backup is scheduled";
-        return new(ConditionType, true, "Verified", $"{summary}. {outlook}");
+        var isOverdue = live.Pod is null && dueAt + OverdueDelay < live.Now;
+        return isOverdue
+            ? new(ConditionType, false, "Overdue", $"{summary}. The backup due at {FormatTime(dueAt)} waits for a stable cluster")
+            : new(ConditionType, true, "Verified", $"{summary}. The next backup is due at {FormatTime(dueAt)}");
     }
 
     private BackupAction? DecideForPod(BackupPod pod)
@@ -142,17 +137,19 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
     }
 
     /// <summary>Missed times lead to a single backup. An attempt in the future means that the clock was ahead.</summary>
-    private DateTimeOffset? FindNextStart()
+    private DateTimeOffset? FindNextStart(BackupSettings backupSettings)
     {
         if (history is null || history.Settings != SettingsDigest || history.AttemptedAt > live.Now)
         {
             return live.Now;
         }
 
-        var scheduledStart = settings!.GetNextStart(history.AttemptedAt, clusterUid);
+        var scheduledStart = backupSettings.GetNextStart(history.AttemptedAt, clusterUid);
         if (history.Error is not null)
         {
-            return new[] { scheduledStart, history.AttemptedAt + RetryDelay }.Min();
+            var retryAt = history.AttemptedAt + RetryDelay;
+            var isScheduledBeforeRetry = scheduledStart <= retryAt;
+            return isScheduledBeforeRetry ? scheduledStart : retryAt;
         }
 
         return IsLastBackupOnClaim ? scheduledStart : live.Now;

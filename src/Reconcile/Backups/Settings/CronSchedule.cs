@@ -49,15 +49,24 @@ public sealed record CronSchedule
         }
 
         var zoneName = fields["timeZone"].Text;
-        var isZoneValid = zoneName is null || BackupFields.IsTimeZone(zoneName);
-        var schedule = new CronSchedule(cron, isZoneValid ? zoneName : null);
+        if (zoneName is not null && !BackupFields.IsTimeZone(zoneName))
+        {
+            AddErrorIfNeverRuns(fields, new CronSchedule(cron), cron, rule);
+            return null;
+        }
+
+        var schedule = new CronSchedule(cron, zoneName);
+        AddErrorIfNeverRuns(fields, schedule, cron, rule);
+        return schedule;
+    }
+
+    private static void AddErrorIfNeverRuns(SpecSection fields, CronSchedule schedule, string cron, Rule rule)
+    {
         var neverRuns = schedule.GetNextOccurrence(DateTimeOffset.UnixEpoch) is null;
         if (neverRuns)
         {
             fields.AddError("schedule", $"schedule {DisplayText.Quote(cron)} never runs: {CronTimes.Advice}", rule);
         }
-
-        return isZoneValid ? schedule : null;
     }
 }
 

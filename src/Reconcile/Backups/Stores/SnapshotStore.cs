@@ -45,7 +45,7 @@ public sealed partial class SnapshotStore : IDisposable
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             RetryMode = RequestRetryMode.Standard,
             MaxErrorRetry = 5,
-            HttpClientFactory = new StoreHttpClients(store.Authorities, _stallLimit, CountStall),
+            HttpClientFactory = new StoreHttpClients(store.Authorities, _stallLimit, CountStallAndAbortAtLimit),
         };
         if (store.Endpoint is { } endpoint)
         {
@@ -80,7 +80,7 @@ public sealed partial class SnapshotStore : IDisposable
         Action<string> warn,
         CancellationToken cancellationToken
     ) =>
-        RunWithLocationInErrorsAsync(
+        RunTransferAsync(
             async cancellationToken =>
             {
                 var hash = await HashAndDisposeAsync(File.OpenRead(path), cancellationToken);
@@ -112,7 +112,7 @@ public sealed partial class SnapshotStore : IDisposable
 
     /// <summary>Downloads an object to a new file and returns the object's name.</summary>
     public Task<string> DownloadAsync(string objectName, string path, CancellationToken cancellationToken) =>
-        RunWithLocationInErrorsAsync(
+        RunTransferAsync(
             async cancellationToken =>
             {
                 var expectedHash = await DownloadAndGetStoredHashAsync(objectName, path, cancellationToken);
@@ -234,7 +234,8 @@ public sealed partial class SnapshotStore : IDisposable
                     // Use the object's modification time if it is earlier than the timestamp in the name. Otherwise, a snapshot with a
                     // future timestamp in its name would be kept in place of newer snapshots.
                     var modifiedAt = s3Object.LastModified?.ToUniversalTime() ?? timeInName;
-                    timesByKey[s3Object.Key] = modifiedAt < timeInName ? modifiedAt : timeInName;
+                    var earlierTime = modifiedAt < timeInName ? modifiedAt : timeInName;
+                    timesByKey[s3Object.Key] = earlierTime;
                 }
             }
 
@@ -263,7 +264,7 @@ public sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    private void CountStall()
+    private void CountStallAndAbortAtLimit()
     {
         if (Interlocked.Increment(ref _stallCount) == MaxStalls)
         {
@@ -271,10 +272,7 @@ public sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    private async Task<string> RunWithLocationInErrorsAsync(
-        Func<CancellationToken, Task<string>> startTransfer,
-        CancellationToken cancellationToken
-    )
+    private async Task<string> RunTransferAsync(Func<CancellationToken, Task<string>> startTransfer, CancellationToken cancellationToken)
     {
         var location = _store.Endpoint is { } endpoint ? $"bucket {_store.Bucket} at {endpoint}" : $"bucket {_store.Bucket}";
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -218,8 +218,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             _services.ChangeControl.ReleaseSlot(_cluster);
         }
 
-        var isFirstPass = _reportedTarget != target;
+        var isNewManifest = _reportedTarget != target;
         _reportedTarget = target;
-        _reporter.ReportFailure(error, target, isFirstPass, _schedule);
+        _reporter.ReportFailure(error, target, isNewManifest, _schedule);
     }
 }

@@ -118,11 +118,17 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             return report with { Remaining = _remainingSteps.TrackPlan(pass, plan.Steps) };
         }
 
+        return ReportPlanFailure(report, failure, plan.Commit);
+    }
+
+    /// <summary>Adds a condition to the report, and records an event once for each commit.</summary>
+    private ClusterReport ReportPlanFailure(ClusterReport report, Blocker failure, string commit)
+    {
         var reason = ConditionReason.FromRule(failure.Rule);
         var message = $"cannot list the remaining steps: {failure.Reason}. The operator continues to reconcile the cluster";
-        if (_unplannedCommit != plan.Commit)
+        if (_unplannedCommit != commit)
         {
-            _unplannedCommit = plan.Commit;
+            _unplannedCommit = commit;
             status.AddEvent(new(cluster, ClusterEventKind.Failed, reason, message));
         }
 

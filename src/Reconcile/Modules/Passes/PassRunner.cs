@@ -83,15 +83,15 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         target = target.WithResolvedSpec(desired, desired.SpecRejection);
         var observedAt = _services.Time.GetTimestamp();
         _domain.EnsureReadable(_cluster);
-        var observed = await _domain.ObserveAsync(desired, cancellationToken);
+        var observation = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
-        var live = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observed) : observed;
+        var liveWithoutDrifts = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observation) : observation;
 
         // Add the detected drift to the live state, because the planner reads all observations from the live state.
-        var recordedDrifts = _drifts.RecordObservation(_domain.GetDrifts(live));
-        live = _domain.WithDrifts(live, recordedDrifts);
+        var recordedDrifts = _drifts.RecordObservation(_domain.GetDrifts(liveWithoutDrifts));
+        var live = _domain.WithDrifts(liveWithoutDrifts, recordedDrifts);
         var (decision, rule) = _domain.Decide(desired, live);
-        var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
+        var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observation };
         RecordDecision(pass, rule);
         return pass;
     }

@@ -61,25 +61,34 @@ internal sealed class RestartGate
             return false;
         }
 
-        return !replacement.IsRepair || replacement.SpecHash == _failedSpecHash;
+        var isPlannedRestart = !replacement.IsRepair;
+        var hasFailedBefore = replacement.SpecHash == _failedSpecHash;
+        return isPlannedRestart || hasFailedBefore;
     }
 
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
     public async Task<Decision<TStep>?> DecideWaitAfterChecksAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
     {
         var attempt = FindOrStartAttempt(replacement);
-        var problems = await WaitForChecksAsync(replacement, cancellationToken);
-
-        // Even an approved restart waits for the response, which may be a rejection.
-        var obstacle = problems is null ? SlowResponse : replacement.FindBlockingProblem(problems);
-        if (obstacle is null)
+        if (await WaitForChecksAsync(replacement, cancellationToken) is not { } problems)
         {
-            ReportSkippedChecks(replacement, problems!);
-            _attempt = null;
-            _failedSpecHash = null;
-            return null;
+            // Even an approved restart waits for the response, which may be a rejection.
+            return RecordObstacleAndDecideWait<TStep>(attempt, replacement, SlowResponse);
         }
 
+        if (replacement.FindBlockingProblem(problems) is { } obstacle)
+        {
+            return RecordObstacleAndDecideWait<TStep>(attempt, replacement, obstacle);
+        }
+
+        ReportSkippedChecks(replacement, problems);
+        _attempt = null;
+        _failedSpecHash = null;
+        return null;
+    }
+
+    private Decision<TStep> RecordObstacleAndDecideWait<TStep>(Attempt attempt, PodReplacement replacement, PodProblem obstacle)
+    {
         UpdateFailure(attempt, obstacle);
         if (attempt.Failure is { } failure)
         {

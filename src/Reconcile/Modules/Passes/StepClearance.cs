@@ -65,7 +65,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         RevertNotes.RecordAttempt(drifts, step, violation.Message);
-        var alternativePass = SwitchToAlternativeStep(pass, mayRun: candidate => FindPolicyViolation(pass, candidate) is null);
+        var alternativePass = SwitchToAlternativeStepIfAny(pass, mayRun: candidate => FindPolicyViolation(pass, candidate) is null);
         if (alternativePass is not null)
         {
             return alternativePass;
@@ -76,12 +76,12 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     }
 
     /// <summary>Returns the pass with a step that does not depend on the blocked step, or null if there is none.</summary>
-    private Pass<TDesired, TLive, TStep>? SwitchToAlternativeStep(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
+    private Pass<TDesired, TLive, TStep>? SwitchToAlternativeStepIfAny(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
     {
-        var fallback = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
-        if (fallback is (Decision<TStep>.Act alternative, var rule) && mayRun(alternative.Step))
+        var alternative = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
+        if (alternative is (Decision<TStep>.Act stepDecision, var rule) && mayRun(stepDecision.Step))
         {
-            var alternativePass = pass with { Decision = alternative };
+            var alternativePass = pass with { Decision = stepDecision };
             recordDecision(alternativePass, rule);
             return alternativePass;
         }
@@ -136,7 +136,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         // A typo can block a restart for weeks, so renewals, backups and repairs continue.
-        var alternativePass = SwitchToAlternativeStep(pass, mayRun: candidate => MayRunWhileRestartIsBlocked(pass, candidate));
+        var alternativePass = SwitchToAlternativeStepIfAny(pass, mayRun: candidate => MayRunWhileRestartIsBlocked(pass, candidate));
         return alternativePass ?? pass with { Decision = waitDecision, IsStepRejected = true };
     }
 
@@ -150,10 +150,10 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     {
         bool MayRun(TStep candidate) => FindChangeControlDenial(pass, candidate) is null;
 
-        Pass<TDesired, TLive, TStep> CreateWaitingPass(Blocker? secondBlocker) =>
+        Pass<TDesired, TLive, TStep> CreateWaitingPass(Blocker? alternativeBlocker) =>
             pass with
             {
-                Decision = CreateWaitDecision(denial, secondBlocker),
+                Decision = CreateWaitDecision(denial, alternativeBlocker),
                 PostponedStep = step,
             };
 
@@ -161,18 +161,18 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         var alternative = isDisruptive ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun) : null;
         if (alternative is null)
         {
-            return CreateWaitingPass(secondBlocker: null);
+            return CreateWaitingPass(alternativeBlocker: null);
         }
 
         var (alternativeDecision, rule) = alternative.Value;
         if (alternativeDecision is not Decision<TStep>.Act(var alternativeStep))
         {
-            return CreateWaitingPass(secondBlocker: alternativeDecision.Blocker);
+            return CreateWaitingPass(alternativeBlocker: alternativeDecision.Blocker);
         }
 
         if (FindPolicyViolation(pass, alternativeStep) is not null || !MayRun(alternativeStep))
         {
-            return CreateWaitingPass(secondBlocker: null);
+            return CreateWaitingPass(alternativeBlocker: null);
         }
 
         var alternativePass = pass with { Decision = alternativeDecision };
@@ -193,21 +193,27 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         return request;
     }
 
-    private static Decision<TStep> CreateWaitDecision(Denied denial, Blocker? secondBlocker)
+    private static Decision<TStep> CreateWaitDecision(Denied denial, Blocker? alternativeBlocker)
     {
         if (denial.Remediation is not { } remediation)
         {
             return new Decision<TStep>.Progress(WaitKind.Clearance, denial.Reason);
         }
 
-        if (secondBlocker is null)
+        if (alternativeBlocker is null)
         {
             return new Decision<TStep>.Blocked(denial.Rule, denial.Reason, remediation);
         }
 
-        var reasons = $"{denial.Reason}. In addition, {secondBlocker.Reason}";
-        var combinedBlocker = new Blocker(denial.Rule, reasons, $"{remediation}. {secondBlocker.Remediation}");
-        return new Decision<TStep>.Blocked(combinedBlocker with { Fixes = secondBlocker.Fixes, Approval = secondBlocker.Approval });
+        var reasons = $"{denial.Reason}. In addition, {alternativeBlocker.Reason}";
+        var combinedBlocker = new Blocker(denial.Rule, reasons, $"{remediation}. {alternativeBlocker.Remediation}");
+        return new Decision<TStep>.Blocked(
+            combinedBlocker with
+            {
+                Fixes = alternativeBlocker.Fixes,
+                Approval = alternativeBlocker.Approval,
+            }
+        );
     }
 
     private static string GetMetricLabel(Decision<TStep> decision) =>

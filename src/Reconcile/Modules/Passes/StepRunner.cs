@@ -54,7 +54,8 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
     )
     {
         var timeLimit = step.TimeLimit ?? _services.Timing.StepLimit;
-        var shutdownToken = step.TimeLimit is null ? CancellationToken.None : cancellationToken;
+        var isCanceledOnShutdown = step.TimeLimit is not null;
+        var shutdownToken = isCanceledOnShutdown ? cancellationToken : CancellationToken.None;
         using var timeout = new CancellationTokenSource(timeLimit, _services.Time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdownToken);
         var startedAt = _services.Time.GetTimestamp();

@@ -30,7 +30,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     /// <summary>
     /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
     /// </summary>
-    private ManifestRevision? _acceptedSource;
+    private ManifestRevision? _revisionAtLastLoad;
 
     /// <summary>The target for the next pass, or null if the cluster has no desired state yet.</summary>
     public PassTarget<TDesired>? Target => _target;
@@ -73,7 +73,8 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
         var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == revision.HoldReason;
         if (!isSameTarget)
         {
-            var policy = _targetInputs is null ? revision.Policy : null;
+            var isLoadedFromKubernetes = _targetInputs is null;
+            var policy = isLoadedFromKubernetes ? revision.Policy : null;
             SetTarget(new(desired, revision.HoldReason) { Policy = policy });
         }
 
@@ -127,28 +128,28 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
             return currentDesired;
         }
 
-        var approvedSource = inputs.Revision with
+        var revisionWithApprovals = inputs.Revision with
         {
             Approvals = approvals,
             ReadStoredReport = revision.ReadStoredReport,
             RecordedStatus = revision.RecordedStatus,
         };
-        var approvedDesired = domain.BuildDesired(inputs.Manifest, approvedSource, currentDesired);
-        _targetInputs = inputs with { Revision = approvedSource.DecisionInputs };
+        var approvedDesired = domain.BuildDesired(inputs.Manifest, revisionWithApprovals, currentDesired);
+        _targetInputs = inputs with { Revision = revisionWithApprovals.DecisionInputs };
         return approvedDesired;
     }
 
     private TDesired? LoadDesiredFromKubernetes(ManifestRevision revision)
     {
         var currentDesired = _target?.Desired;
-        var isAlreadyLoaded = _acceptedSource is not null && _acceptedSource.LeadsToSameDecisions(revision);
+        var isAlreadyLoaded = _revisionAtLastLoad is not null && _revisionAtLastLoad.LeadsToSameDecisions(revision);
         if (isAlreadyLoaded)
         {
             return currentDesired;
         }
 
         var storedDesired = domain.LoadAcceptedDesired(cluster, revision);
-        _acceptedSource = revision.DecisionInputs;
+        _revisionAtLastLoad = revision.DecisionInputs;
         return storedDesired ?? currentDesired;
     }
 

@@ -38,8 +38,8 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
             return plan.WithNote(note);
         }
 
-        var isUnknownToPlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.IsStepRejected;
-        return isUnknownToPlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
+        var isBlockedOutsidePlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.IsStepRejected;
+        return isBlockedOutsidePlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
     }
 
     private static string DescribePostponedStep(Pass<TDesired, TLive, TStep> pass)
