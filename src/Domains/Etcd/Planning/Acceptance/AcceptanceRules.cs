@@ -187,17 +187,8 @@ internal static class AcceptanceRules
         var requestedSpec = context.Desired.Spec;
         var isPreviousVersion = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
         var fallbackSpec = isPreviousVersion ? context.PreviousSpec : context.Accepted.Spec;
-        var spec = requestedSpec with { Version = version };
         var pinsImage = requestedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
-        if (pinsImage)
-        {
-            spec = requestedSpec with
-            {
-                Version = fallbackSpec.Version,
-                ImageRepository = fallbackSpec.ImageRepository,
-                ImageDetails = fallbackSpec.ImageDetails,
-            };
-        }
+        var spec = pinsImage ? WithImageOf(requestedSpec, fallbackSpec) : requestedSpec with { Version = version };
 
         var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, spec.Options.ExtraFlags);
         if (supportedFlags.Count == spec.Options.ExtraFlags.Count)
@@ -210,6 +201,14 @@ internal static class AcceptanceRules
             Options = spec.Options with { ExtraFlags = fallbackSpec.Options.ExtraFlags },
         };
     }
+
+    private static EtcdSpec WithImageOf(EtcdSpec spec, EtcdSpec otherSpec) =>
+        spec with
+        {
+            Version = otherSpec.Version,
+            ImageRepository = otherSpec.ImageRepository,
+            ImageDetails = otherSpec.ImageDetails,
+        };
 
     /// <summary>
     /// Returns whether the manifest's storage settings can be accepted now. An expansion is always accepted, because members may need the

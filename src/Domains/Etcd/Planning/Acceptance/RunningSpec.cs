@@ -83,7 +83,13 @@ internal static class RunningSpec
     /// </summary>
     private static EtcdTls? InferTls(MemberLive[] members, EtcdTls? requestedTls)
     {
-        if (requestedTls is not { Clients: TlsMode.Required } || GetStrictestTlsMode(members) != TlsMode.Disabled)
+        if (requestedTls is not { Clients: TlsMode.Required })
+        {
+            return requestedTls;
+        }
+
+        var anyMemberServesTls = GetStrictestTlsMode(members) != TlsMode.Disabled;
+        if (anyMemberServesTls)
         {
             return requestedTls;
         }

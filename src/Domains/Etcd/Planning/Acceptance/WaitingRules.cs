@@ -56,9 +56,10 @@ internal static class WaitingRules
             .Live.Members.Where(member => RunsPreviousManifest(context, member.Index))
             .Select(member => context.GetTarget(member).KnownManifest)
             .ToArray();
-        var isSuperseded = manifests.All(manifest => manifest is not null && manifest.Commit != waiting.Previous.Commit);
-        var isPreviousInUse = !isSuperseded && runningVersions.Contains(waiting.Previous.Spec.Version);
-        if (isPreviousInUse || runningVersions.Any(version => version is null))
+        var mayRunPreviousCommit = manifests.Any(manifest => manifest is null || manifest.Commit == waiting.Previous.Commit);
+        var isPreviousInUse = mayRunPreviousCommit && runningVersions.Contains(waiting.Previous.Spec.Version);
+        var isAnyVersionUnknown = runningVersions.Any(version => version is null);
+        if (isPreviousInUse || isAnyVersionUnknown)
         {
             return waiting.Previous;
         }

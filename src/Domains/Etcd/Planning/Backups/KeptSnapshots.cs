@@ -109,11 +109,16 @@ internal static class KeptSnapshots
     public static Act? DecideStuckPodDeletion(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    private static Decision<EtcdStep> DecideForOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
-        RequestedSnapshotRules.OwnsSnapshotPod(context)
-            ? RequestedSnapshotRules.DecideRequestedSnapshot(context)
-                ?? new Progress(WaitKind.DataTask, $"the snapshot {pod.File} to be saved and verified")
-            : new Act(new EtcdStep.EndSnapshot(pod.Uid));
+    private static Decision<EtcdStep> DecideForOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod)
+    {
+        if (!RequestedSnapshotRules.OwnsSnapshotPod(context))
+        {
+            return new Act(new EtcdStep.EndSnapshot(pod.Uid));
+        }
+
+        return RequestedSnapshotRules.DecideRequestedSnapshot(context)
+            ?? new Progress(WaitKind.DataTask, $"the snapshot {pod.File} to be saved and verified");
+    }
 
     /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>
     /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
@@ -135,7 +140,7 @@ internal static class KeptSnapshots
     public static Decision<EtcdStep> DecideSnapshotStart(EtcdPlanningContext context, EtcdStep.TakeSnapshot step)
     {
         var earlierSnapshots = context.Record.Earlier?.Files ?? [];
-        var record = context.Record with { Earlier = ExcludeFile(earlierSnapshots, step.Location) };
+        var record = context.Record with { Earlier = CreateEarlierSnapshotsExcept(earlierSnapshots, step.Location) };
         var overwritesSnapshot = earlierSnapshots.Any(snapshot => snapshot.File == step.Location);
         return overwritesSnapshot
             ? DecideRecordWrite(context, record, $"{step.Location} on PVC {context.Names.SnapshotClaim} will be overwritten")
@@ -155,7 +160,7 @@ internal static class KeptSnapshots
             TestRestore = verifiedPod.TestRestore,
         };
         var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
-        return context.Record with { Snapshot = newSnapshot, Earlier = ExcludeFile(existingSnapshots, newSnapshot.File) };
+        return context.Record with { Snapshot = newSnapshot, Earlier = CreateEarlierSnapshotsExcept(existingSnapshots, newSnapshot.File) };
     }
 
     /// <summary>
@@ -180,7 +185,7 @@ internal static class KeptSnapshots
             : snapshots.FirstOrDefault(snapshot => snapshot.Object == restore.File);
     }
 
-    private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> snapshots, string excludedFile)
+    private static EarlierSnapshots? CreateEarlierSnapshotsExcept(IEnumerable<KeptSnapshot> snapshots, string excludedFile)
     {
         KeptSnapshot[] remainingSnapshots = [.. snapshots.Where(snapshot => snapshot.File != excludedFile)];
         return remainingSnapshots.Length == 0 ? null : new([.. remainingSnapshots]);

@@ -114,9 +114,9 @@ internal static class RequestedSnapshotRules
             _ => new Act(new EtcdStep.EndSnapshot(pod.Uid)),
         };
 
-    private static Decision<EtcdStep>? DecideSnapshotOutcome(EtcdPlanningContext context, string file, SnapshotLive pod)
+    private static Decision<EtcdStep>? DecideSnapshotOutcome(EtcdPlanningContext context, string file, SnapshotLive livePod)
     {
-        if (pod.State == SnapshotState.Verified)
+        if (livePod.State == SnapshotState.Verified)
         {
             // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
             var versions = VersionChangeRules.ListKnownVoters(context).Select(member => context.GetTarget(member).LastVersion);
@@ -124,14 +124,14 @@ internal static class RequestedSnapshotRules
 
             // This snapshot also serves a rescue. Otherwise, frequent backups could interrupt the rescue's own snapshot indefinitely.
             var rescue = context.Record.Rescue is { } pendingRescue ? pendingRescue with { HasSnapshotEnded = true } : null;
-            var record = KeptSnapshots.WithNewSnapshot(context, pod, version) with { Rescue = rescue };
+            var record = KeptSnapshots.WithNewSnapshot(context, livePod, version) with { Rescue = rescue };
             return DecideResultWrite(context, record, file, error: null);
         }
 
         // Deleting the pod would cancel the request for a new node.
-        if (pod is { State: SnapshotState.InProgress, IsProvisioning: true })
+        if (livePod is { State: SnapshotState.InProgress, IsProvisioning: true })
         {
-            return pod.CannotStart ? KeptSnapshots.DecideClaimReplacement(context) : null;
+            return livePod.CannotStart ? KeptSnapshots.DecideClaimReplacement(context) : null;
         }
 
         var toolPod = ToolPod.ForSnapshot(context);

@@ -49,23 +49,32 @@ internal static class SnapshotRules
         var spec = context.Accepted.Spec;
         var file = $"{PlanText.ShortenCommit(context.Accepted.Source.Commit)}-before-{spec.Version}.db";
         var member = context.Voters.Where(context.IsOutdated).OrderBy(voter => voter.Index == context.Leader?.Index).FirstOrDefault();
-        if (KeptSnapshots.CreateSnapshotStep(context, file, member) is not { } step)
+        if (KeptSnapshots.CreateSnapshotStep(context, file, member) is not { } snapshotStep)
         {
             return null;
         }
 
-        var testsNewImage = spec.Version >= step.Version;
-        step = step with { ServedBy = testsNewImage ? spec.Image : null };
-        var pod = context.Live.Snapshot;
-        var hasImageTestPod = testsNewImage && pod is { Terminating: false } && pod.File == file;
-        if (hasImageTestPod && DecideImageTestBlocker(context, spec, pod!) is { } blocker)
+        var testsNewImage = spec.Version >= snapshotStep.Version;
+        var imageTestPod = testsNewImage ? FindActiveSnapshotPod(context, file) : null;
+        if (imageTestPod is not null && DecideImageTestBlocker(context, spec, imageTestPod) is { } blocker)
         {
             return blocker;
         }
 
-        var description = $"the snapshot required before switching to etcd {spec.Version}";
-        return KeptSnapshots.DecideSnapshotProgress(context, step, description, "or revert spec.version", ClearSnapshotDue);
+        return KeptSnapshots.DecideSnapshotProgress(
+            context,
+            snapshotStep with
+            {
+                ServedBy = testsNewImage ? spec.Image : null,
+            },
+            description: $"the snapshot required before switching to etcd {spec.Version}",
+            alternativeFix: "or revert spec.version",
+            ClearSnapshotDue
+        );
     }
+
+    private static SnapshotLive? FindActiveSnapshotPod(EtcdPlanningContext context, string file) =>
+        context.Live.Snapshot is { Terminating: false } pod && pod.File == file ? pod : null;
 
     public static Act? DecideRetakeBeforeVersionChange(EtcdPlanningContext context)
     {
@@ -75,8 +84,8 @@ internal static class SnapshotRules
             return null;
         }
 
-        var doAllRunOtherVersion = context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != spec.Version);
-        return doAllRunOtherVersion ? DecideStaleSnapshotRetake(context) : null;
+        var isVersionChangeAhead = context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != spec.Version);
+        return isVersionChangeAhead ? DecideStaleSnapshotRetake(context) : null;
     }
 
     /// <summary>

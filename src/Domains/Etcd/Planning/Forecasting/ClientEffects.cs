@@ -41,17 +41,17 @@ internal static class ClientEffects
         return [.. annotatedSteps];
     }
 
-    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previousSpec, EtcdSpec desired)
+    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previousSpec, EtcdSpec desiredSpec)
     {
-        if (action is EtcdStep.ApplyNetworkPolicy && previousSpec.Clients != desired.Clients)
+        if (action is EtcdStep.ApplyNetworkPolicy && previousSpec.Clients != desiredSpec.Clients)
         {
-            return AnnotatePolicyStep(step, previousSpec.Clients, desired.Clients);
+            return AnnotatePolicyStep(step, previousSpec.Clients, desiredSpec.Clients);
         }
 
         if (action is EtcdStep.ApplyShared { ClientServiceType: not null })
         {
             var previousService = previousSpec.ClientService ?? EtcdClientService.Default;
-            var desiredService = desired.ClientService ?? EtcdClientService.Default;
+            var desiredService = desiredSpec.ClientService ?? EtcdClientService.Default;
             return AnnotateServiceStep(step, previousService, desiredService);
         }
 

@@ -125,19 +125,29 @@ public static class EtcdForecast
         }
 
         var nextState = SimulateProgress(desired, model, live);
-        var hasProgressed = !ReferenceEquals(nextState, live);
+        var isUnchanged = ReferenceEquals(nextState, live);
+        if (isUnchanged)
+        {
+            return SimulateElection(desired, model, live, initialAuth) ?? SimulateGraceExpiry(desired, model.Hashes, live);
+        }
 
         // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
         var becomesSettled = nextState.IsSettled && !live.IsSettled;
-        var isIdle = !hasProgressed || becomesSettled;
-        var canElectLeader = isIdle && live.Record?.Discarded is null;
-        var electedState = canElectLeader ? model.RegainQuorum(live, initialAuth) : null;
-        if (electedState is not null && !IsRecoveryApproved(desired, live))
+        var electedState = becomesSettled ? SimulateElection(desired, model, live, initialAuth) : null;
+        return electedState ?? nextState;
+    }
+
+    /// <summary>Returns the cluster state after the members have regained quorum, or null if no election is expected.</summary>
+    private static EtcdLive? SimulateElection(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? initialAuth)
+    {
+        var isDiscardingHistory = live.Record?.Discarded is not null;
+        if (isDiscardingHistory)
         {
-            return electedState;
+            return null;
         }
 
-        return hasProgressed ? nextState : SimulateGraceExpiry(desired, model.Hashes, live);
+        var electedState = model.RegainQuorum(live, initialAuth);
+        return electedState is null || IsRecoveryApproved(desired, live) ? null : electedState;
     }
 
     /// <summary>The approval names the unresponsive members, and declares them lost.</summary>

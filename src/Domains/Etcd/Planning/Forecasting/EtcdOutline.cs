@@ -44,10 +44,10 @@ internal static class EtcdOutline
     /// <summary>
     /// Classifies a step for the summary. A leadership transfer only prepares for the next step, so the two steps are grouped together.
     /// </summary>
-    private static StepKind ClassifyStep(OutlineStep[] steps, int memberIndex) =>
-        steps[memberIndex].Action switch
+    private static StepKind ClassifyStep(OutlineStep[] steps, int stepIndex) =>
+        steps[stepIndex].Action switch
         {
-            EtcdStep.MoveLeader when memberIndex + 1 < steps.Length => ClassifyStep(steps, memberIndex + 1),
+            EtcdStep.MoveLeader when stepIndex + 1 < steps.Length => ClassifyStep(steps, stepIndex + 1),
             EtcdStep.UpdateMember => StepKind.Restart,
             EtcdStep.AddLearner or EtcdStep.PromoteLearner or EtcdStep.RemoveMember or EtcdStep.DeleteClaim when IsReplacement(steps) =>
                 StepKind.Replace,

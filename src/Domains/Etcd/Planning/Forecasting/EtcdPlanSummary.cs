@@ -70,44 +70,44 @@ internal static class EtcdPlanSummary
     private static EtcdStep.StartSeed? FindReplacingSeed(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
         start.Record?.ClusterId is null ? null : actions.OfType<EtcdStep.StartSeed>().FirstOrDefault(seed => seed.IsRestored);
 
-    private static ImmutableArray<string> DescribeSpecChanges(EtcdSpec previousSpec, EtcdSpec desired) =>
+    private static ImmutableArray<string> DescribeSpecChanges(EtcdSpec previousSpec, EtcdSpec desiredSpec) =>
         [
-            .. DescribeChange("size", previousSpec.Size, desired.Size),
-            .. DescribeChange("version", previousSpec.Version, desired.Version),
-            .. DescribeImageChange(previousSpec, desired),
-            .. MentionIf(!previousSpec.Storage.Equals(desired.Storage), "storage changes"),
-            .. MentionIf(!previousSpec.Resources.Equals(desired.Resources), "resources change"),
-            .. MentionIf(!previousSpec.Options.Equals(desired.Options), "options change"),
-            .. PodChanges.DescribeChangedSettings(previousSpec.Pods, desired.Pods),
-            .. MentionIf(previousSpec.Tls != desired.Tls, "TLS settings change"),
-            .. MentionIf(previousSpec.Clients != desired.Clients, "network policy changes"),
-            .. MentionIf(previousSpec.ClientService != desired.ClientService, "client Service changes"),
-            .. MentionIf(previousSpec.Auth != desired.Auth, "users and roles change"),
+            .. DescribeChange("size", previousSpec.Size, desiredSpec.Size),
+            .. DescribeChange("version", previousSpec.Version, desiredSpec.Version),
+            .. DescribeImageChange(previousSpec, desiredSpec),
+            .. MentionIf(!previousSpec.Storage.Equals(desiredSpec.Storage), "storage changes"),
+            .. MentionIf(!previousSpec.Resources.Equals(desiredSpec.Resources), "resources change"),
+            .. MentionIf(!previousSpec.Options.Equals(desiredSpec.Options), "options change"),
+            .. PodChanges.DescribeChangedSettings(previousSpec.Pods, desiredSpec.Pods),
+            .. MentionIf(previousSpec.Tls != desiredSpec.Tls, "TLS settings change"),
+            .. MentionIf(previousSpec.Clients != desiredSpec.Clients, "network policy changes"),
+            .. MentionIf(previousSpec.ClientService != desiredSpec.ClientService, "client Service changes"),
+            .. MentionIf(previousSpec.Auth != desiredSpec.Auth, "users and roles change"),
             .. MentionIf(
-                previousSpec.Size != desired.Size && RequiresRestart(previousSpec, desired),
+                previousSpec.Size != desiredSpec.Size && RequiresRestart(previousSpec, desiredSpec),
                 "the operator repairs any failed members and performs the rolling restart before resizing the cluster"
             ),
         ];
 
-    private static string[] DescribeImageChange(EtcdSpec previousSpec, EtcdSpec desired)
+    private static string[] DescribeImageChange(EtcdSpec previousSpec, EtcdSpec desiredSpec)
     {
         var changesOnlyDetails =
-            previousSpec.ImageRepository == desired.ImageRepository && previousSpec.ImageDetails != desired.ImageDetails;
+            previousSpec.ImageRepository == desiredSpec.ImageRepository && previousSpec.ImageDetails != desiredSpec.ImageDetails;
         return changesOnlyDetails
-            ? DescribeChange("image", previousSpec.Image, desired.Image)
-            : DescribeChange("image.repository", previousSpec.ImageRepository, desired.ImageRepository);
+            ? DescribeChange("image", previousSpec.Image, desiredSpec.Image)
+            : DescribeChange("image.repository", previousSpec.ImageRepository, desiredSpec.ImageRepository);
     }
 
     private static string[] MentionIf(bool applies, string change) => applies ? [change] : [];
 
-    private static bool RequiresRestart(EtcdSpec previousSpec, EtcdSpec desired) =>
-        previousSpec.Version != desired.Version
-        || previousSpec.ImageRepository != desired.ImageRepository
-        || previousSpec.ImageDetails != desired.ImageDetails
-        || !previousSpec.Resources.Equals(desired.Resources)
-        || !previousSpec.Options.Equals(desired.Options)
-        || !previousSpec.Pods.Equals(desired.Pods)
-        || previousSpec.Tls != desired.Tls;
+    private static bool RequiresRestart(EtcdSpec previousSpec, EtcdSpec desiredSpec) =>
+        previousSpec.Version != desiredSpec.Version
+        || previousSpec.ImageRepository != desiredSpec.ImageRepository
+        || previousSpec.ImageDetails != desiredSpec.ImageDetails
+        || !previousSpec.Resources.Equals(desiredSpec.Resources)
+        || !previousSpec.Options.Equals(desiredSpec.Options)
+        || !previousSpec.Pods.Equals(desiredSpec.Pods)
+        || previousSpec.Tls != desiredSpec.Tls;
 
     public static string[] DescribeChange<T>(string field, T previous, T desired) =>
         EqualityComparer<T>.Default.Equals(previous, desired) ? [] : [$"{field} {previous} -> {desired}"];

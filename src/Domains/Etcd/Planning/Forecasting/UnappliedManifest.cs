@@ -21,12 +21,19 @@ internal static class UnappliedManifest
             return forecast;
         }
 
-        var (verdict, stopCause) = VersionChangeRules.DecideManifestRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
+        if (VersionChangeRules.DecideManifestRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) is { } refusal)
         {
-            { } refusal => (PlanVerdict.Refused, refusal.Cause),
-            null when isHibernating => (PlanVerdict.Suspended, HibernationRules.DeferredChangeBlocker),
-            null => (PlanVerdict.Waits, forecast.Stop),
+            return forecast with { Verdict = PlanVerdict.Refused, Stop = refusal.Cause };
+        }
+
+        if (isHibernating)
+        {
+            return forecast with { Verdict = PlanVerdict.Suspended, Stop = HibernationRules.DeferredChangeBlocker };
+        }
+
+        return forecast with
+        {
+            Verdict = PlanVerdict.Waits,
         };
-        return forecast with { Verdict = verdict, Stop = stopCause };
     }
 }

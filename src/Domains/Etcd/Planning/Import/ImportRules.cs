@@ -122,10 +122,8 @@ internal static class ImportRules
             return obstacle;
         }
 
-        if (
-            membership.Entries.FirstOrDefault(memberEntry => memberEntry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is
-            { } tlsEntry
-        )
+        var tlsEntry = membership.Entries.FirstOrDefault(memberEntry => memberEntry.PeerUrl.Contains("https://", StringComparison.Ordinal));
+        if (tlsEntry is not null)
         {
             return new(
                 $"the source cluster uses peer TLS ({tlsEntry.PeerUrl}), so new members would need certificates from its CA",

@@ -290,11 +290,12 @@ internal static class BootstrapRules
         var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
         var isSeedOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
         var isVolumeCompatible = !isSeedOutdated || CanReuseRestoredVolume(context);
-        var keepsRestoredData =
-            bootstrap.IsRestored && !IsRestoreWithdrawn(bootstrap, context.Desired.Spec) && isSameSource && isVolumeCompatible;
+        var isSameRestoreRequested = isSameSource && !IsRestoreWithdrawn(bootstrap, context.Desired.Spec);
+        var keepsRestoredData = bootstrap.IsRestored && isSameRestoreRequested && isVolumeCompatible;
 
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
-        var runsOnRestoredData = bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null };
+        var isSeedDeployed = seed.StatefulSet is not null || seed.Pod is not null;
+        var runsOnRestoredData = bootstrap.IsRestored && isSeedDeployed;
         var isVolumeAffected = isSeedOutdated || runsOnRestoredData;
         var mustRecreateVolume = isVolumeAffected && !keepsRestoredData;
         var changesSource = restore is not null && !isSameSource;
@@ -383,16 +384,16 @@ internal static class BootstrapRules
         EtcdIntent.Bootstrap bootstrap
     )
     {
-        var hasEmptyClaim = seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == bootstrap.EmptyClaim;
+        var hasLeftoverEmptyClaim = seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == bootstrap.EmptyClaim;
         var hasObjects = seed.StatefulSet is not null || seed.Boot is not null;
-        var precedesRestore = hasObjects && bootstrap is { From: not null, IsRestored: false };
-        return context.IsOutdated(seed) || hasEmptyClaim || precedesRestore
-            ? ObjectRules.DecideObjectDeletion(
-                context,
-                seed,
-                shouldDeleteClaim: seed.Claim?.Uid == bootstrap.EmptyClaim,
-                "must be recreated"
-            )
-            : null;
+        var wasCreatedBeforeRestore = hasObjects && bootstrap is { From: not null, IsRestored: false };
+        var mustBeRecreated = context.IsOutdated(seed) || hasLeftoverEmptyClaim || wasCreatedBeforeRestore;
+        if (!mustBeRecreated)
+        {
+            return null;
+        }
+
+        var shouldDeleteClaim = seed.Claim?.Uid == bootstrap.EmptyClaim;
+        return ObjectRules.DecideObjectDeletion(context, seed, shouldDeleteClaim, "must be recreated");
     }
 }

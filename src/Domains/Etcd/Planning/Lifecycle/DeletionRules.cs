@@ -54,12 +54,7 @@ internal static class DeletionRules
             return ImportRules.DecideImportRevert(context);
         }
 
-        // The volumes can be kept only after the data has moved to intact PVCs. A recorded rescue cannot end without the etcd member list,
-        // so in that case only the pods that still hold data delay the deletion.
-        var isRescuing = context.Live.Membership is null
-            ? context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod)
-            : RescueRules.IsInProgress(context);
-        if (context.Record is { Deleted: null, Import: null } && !context.Desired.Spec.DeleteVolumes && isRescuing)
+        if (MustFinishRescueFirst(context))
         {
             return null;
         }
@@ -74,6 +69,22 @@ internal static class DeletionRules
         }
 
         return DecideNextObjectDeletion(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
+    }
+
+    /// <summary>
+    /// The volumes can be kept only after the data has moved to intact PVCs. A recorded rescue cannot end without the etcd member list, so
+    /// in that case only the pods that still hold data delay the deletion.
+    /// </summary>
+    private static bool MustFinishRescueFirst(EtcdPlanningContext context)
+    {
+        var isDeletingOrImporting = context.Record.Deleted is not null || context.Record.Import is not null;
+        if (isDeletingOrImporting || context.Desired.Spec.DeleteVolumes)
+        {
+            return false;
+        }
+
+        var lacksQuorum = context.Live.Membership is null;
+        return lacksQuorum ? context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod) : RescueRules.IsInProgress(context);
     }
 
     private static Decision<EtcdStep> DecideDeletionRecording(EtcdPlanningContext context, MemberLive[] members, MemberLive[] volumeOwners)
@@ -135,14 +146,14 @@ internal static class DeletionRules
             return new Act(new EtcdStep.DeleteShared(DeletesPeerObjects: false));
         }
 
-        var memberDeletion =
-            ToolPod.ForSnapshot(context).DecideDeletion()
+        return ToolPod.ForSnapshot(context).DecideDeletion()
             ?? ToolPod.ForRestore(context).DecideDeletionAndWait()
-            ?? ObjectRules.DecideObjectDeletion(context, members, withVolumes);
-        return memberDeletion is null && context.Live.Shared.PeerServiceHash is not null
-            ? new Act(new EtcdStep.DeleteShared(DeletesPeerObjects: true))
-            : memberDeletion;
+            ?? ObjectRules.DecideObjectDeletion(context, members, withVolumes)
+            ?? DecidePeerObjectDeletion(context);
     }
+
+    private static Act? DecidePeerObjectDeletion(EtcdPlanningContext context) =>
+        context.Live.Shared.PeerServiceHash is null ? null : new Act(new EtcdStep.DeleteShared(DeletesPeerObjects: true));
 
     /// <summary>
     /// Recreates a deleted cluster after a user removes the tombstone annotation from the manifest. If the volumes were kept, the cluster

@@ -10,16 +10,24 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class RetentionRules
 {
     public static EtcdRecord WithRetainedVolume(EtcdRecord record, MemberLive member) =>
-        member.Claim is { Uid: var uid } ? ReplaceRetainedVolume(record, member.Index, new MemberVolume(member.Index, uid)) : record;
+        member.Claim is { Uid: var uid }
+            ? ReplaceRetainedVolumes(record, [.. ListRetainedVolumesExcept(record, member.Index), new MemberVolume(member.Index, uid)])
+            : record;
 
-    public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int memberIndex) => ReplaceRetainedVolume(record, memberIndex);
+    public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int memberIndex) =>
+        ReplaceRetainedVolumes(record, ListRetainedVolumesExcept(record, memberIndex));
 
-    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int memberIndex, params MemberVolume[] replacements)
+    private static MemberVolume[] ListRetainedVolumesExcept(EtcdRecord record, int memberIndex)
     {
         var retainedVolumes = record.Retained?.Members ?? [];
-        MemberVolume[] volumes = [.. retainedVolumes.Where(volume => volume.Index != memberIndex), .. replacements];
-        return record with { Retained = volumes.Length == 0 ? null : new([.. volumes]) };
+        return [.. retainedVolumes.Where(volume => volume.Index != memberIndex)];
     }
+
+    private static EtcdRecord ReplaceRetainedVolumes(EtcdRecord record, MemberVolume[] volumes) =>
+        record with
+        {
+            Retained = volumes.Length == 0 ? null : new([.. volumes]),
+        };
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Retained is { } retainedVolumes

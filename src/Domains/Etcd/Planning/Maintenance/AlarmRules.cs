@@ -41,7 +41,9 @@ internal static class AlarmRules
     public static Decision<EtcdStep>? DecideCorruptMemberReplacement(EtcdPlanningContext context)
     {
         var corruptMembers = context.Voters.Where(IsCorrupt).ToArray();
-        if (context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt } || DescribeCorruptMember(context) is null)
+        var hasCorruptionAlarm = corruptMembers.Length > 0 || IsUnknownMemberCorrupt(context);
+        var isAlreadyReplacing = context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt };
+        if (!hasCorruptionAlarm || isAlreadyReplacing)
         {
             return null;
         }
@@ -224,13 +226,12 @@ internal static class AlarmRules
         }
 
         var largestMember = context.Live.Members.MaxBy(member => MemberHealth.GetStatus(member)?.DbSizeBytes);
-        var status = largestMember is null ? null : MemberHealth.GetStatus(largestMember);
-        if (status is null)
+        if (largestMember is null || MemberHealth.GetStatus(largestMember) is not { } status)
         {
             return null;
         }
 
-        var blocker = QuotaCheck.FindSizeBlocker(context.GetName(largestMember!.Index), status.DbSizeBytes, newQuota, MaxUsageToDisarm);
+        var blocker = QuotaCheck.FindSizeBlocker(context.GetName(largestMember.Index), status.DbSizeBytes, newQuota, MaxUsageToDisarm);
         if (blocker is null)
         {
             return null;

@@ -39,7 +39,7 @@ internal static class MaintenanceRules
             return new Progress(WaitKind.DataTask, "the snapshot to finish before starting defragmentation");
         }
 
-        return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } voter
+        return ChooseVoterToDefragment(context, member => NeedsDefragmentation(context, member)) is { } voter
             ? DecideGatedStep(context, new EtcdStep.Defragment(voter.Index))
             : null;
     }
@@ -97,7 +97,7 @@ internal static class MaintenanceRules
             return null;
         }
 
-        var nextVoter = ChooseNextVoter(context, member => IsFragmented(member) && !WasDefragmentationAttempted(context, member));
+        var nextVoter = ChooseVoterToDefragment(context, member => IsFragmented(member) && !WasDefragmentationAttempted(context, member));
         if (nextVoter is null)
         {
             var record = context.Record with { LastMaintenance = dueAt, Defragmented = null };
@@ -129,7 +129,7 @@ internal static class MaintenanceRules
     private static bool IsSnapshotRunning(EtcdPlanningContext context) =>
         context.Live.Snapshot is { State: SnapshotState.InProgress, TakenAt: null, CannotStart: false, Terminating: false };
 
-    private static MemberLive? ChooseNextVoter(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
+    private static MemberLive? ChooseVoterToDefragment(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
         context
             .Voters.Where(isDue)
             .OrderBy(member => WasDefragmentationAttempted(context, member))

@@ -120,10 +120,10 @@ internal static class DepartureRules
     /// </summary>
     private static bool IsLogBehindRecord(EtcdPlanningContext context) =>
         context.Record.LastLogPosition is { } recordedPosition
-        && GetHighestPosition(context) is { } highestPosition
+        && FindHighestLogPosition(context) is { } highestPosition
         && highestPosition.IsBehind(recordedPosition);
 
-    private static LogPosition? GetHighestPosition(EtcdPlanningContext context) =>
+    private static LogPosition? FindHighestLogPosition(EtcdPlanningContext context) =>
         context
             .Voters.Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
@@ -133,7 +133,7 @@ internal static class DepartureRules
 
     private static string DescribeLag(EtcdPlanningContext context) =>
         IsLogBehindRecord(context)
-            ? $". The responding members are at Raft index {GetHighestPosition(context)!.Index}, but the operator "
+            ? $". The responding members are at Raft index {FindHighestLogPosition(context)!.Index}, but the operator "
                 + $"previously recorded index "
                 + $"{context.Record.LastLogPosition!.Index}, so their data is outdated or has diverged"
             : "";

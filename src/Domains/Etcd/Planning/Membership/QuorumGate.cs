@@ -35,7 +35,7 @@ internal static class QuorumGateChecks
             .Where(id => id != 0)
             .Distinct()
             .ToArray();
-        var hasOnlyExpectedId = clusterIds is [var reportedId] && reportedId == (context.Record.ClusterId ?? reportedId);
+        var hasOnlyExpectedId = clusterIds is [var reportedId] && IsExpectedClusterId(context, reportedId);
         return hasOnlyExpectedId
             ? Pass(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {clusterIds[0]:x}")
             : Block(
@@ -43,6 +43,9 @@ internal static class QuorumGateChecks
                 "cluster ID mismatch: members report " + string.Join(", ", clusterIds.Select(id => $"{id:x}"))
             );
     }
+
+    private static bool IsExpectedClusterId(EtcdPlanningContext context, ulong clusterId) =>
+        context.Record.ClusterId is null || context.Record.ClusterId == clusterId;
 
     private static GateCheck CheckLeader(EtcdPlanningContext context)
     {

@@ -46,7 +46,7 @@ internal static class RemovalRules
     private static Decision<EtcdStep> DecideRemovalFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
         // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
-        return DecideRemovalHold(context, member, removal.Reason)
+        return DecideCancellationOrWait(context, member, removal.Reason)
             ?? DecideGatedStep(
                 context,
                 new EtcdStep.RemoveMember(member.Index, removal.MemberId),
@@ -54,12 +54,12 @@ internal static class RemovalRules
             );
     }
 
-    private static Decision<EtcdStep>? DecideRemovalHold(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
+    private static Decision<EtcdStep>? DecideCancellationOrWait(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
     {
         var isRepair = reason is RemovalReason.Lost or RemovalReason.Wiped;
         if (isRepair && member.Entry is { IsLearner: false })
         {
-            return DecideVoterReplacementHold(context, member);
+            return DecideCancellationOrWaitForFailedVoter(context, member);
         }
 
         if (reason == RemovalReason.Lost && CanResumeJoin(context, member))
@@ -103,13 +103,13 @@ internal static class RemovalRules
             return null;
         }
         var otherVoters = context.Voters.Where(voter => voter.Index != member.Index);
-        if (context.ChooseNextLeader(otherVoters) is { Entry: { } memberEntry } successor)
+        if (context.ChooseNextLeader(otherVoters) is { Entry: { } memberEntry } nextLeader)
         {
-            return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, memberEntry.Id);
+            return new EtcdStep.MoveLeader(member.Index, removal.MemberId, nextLeader.Index, memberEntry.Id);
         }
 
-        return context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } nextLeader
-            ? new EtcdStep.HandBackLeadership(member.Index, removal.MemberId, nextLeader.Member)
+        return context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } foreignVoter
+            ? new EtcdStep.HandBackLeadership(member.Index, removal.MemberId, foreignVoter.Member)
             : null;
     }
 
@@ -120,7 +120,7 @@ internal static class RemovalRules
     /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must
     /// again be unresponsive for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
-    private static Decision<EtcdStep>? DecideVoterReplacementHold(EtcdPlanningContext context, MemberLive member)
+    private static Decision<EtcdStep>? DecideCancellationOrWaitForFailedVoter(EtcdPlanningContext context, MemberLive member)
     {
         if (MemberHealth.GetState(member) == MemberState.Responding)
         {
@@ -137,10 +137,12 @@ internal static class RemovalRules
             return DecideRemovalCancellation(context, member, "its pod is ready again, although the operator cannot reach it");
         }
 
-        return UnrunnableMemberRules.IsReplacementApproved(context, member) ? null : DecideUnapprovedReplacementHold(context, member);
+        return UnrunnableMemberRules.IsReplacementApproved(context, member)
+            ? null
+            : DecideCancellationOrWaitWithoutApproval(context, member);
     }
 
-    private static Decision<EtcdStep>? DecideUnapprovedReplacementHold(EtcdPlanningContext context, MemberLive member)
+    private static Decision<EtcdStep>? DecideCancellationOrWaitWithoutApproval(EtcdPlanningContext context, MemberLive member)
     {
         if (MemberHealth.IsUnrunnable(member))
         {

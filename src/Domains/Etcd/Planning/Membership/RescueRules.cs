@@ -40,7 +40,7 @@ internal static class RescueRules
             return DecideRecordWrite(context, record, "no node can run an extra member, so each old member is removed first");
         }
 
-        return DecideRescueSnapshot(context, rescue) as Act;
+        return DecideRescueSnapshot(context, rescue) is Act snapshotAction ? snapshotAction : null;
     }
 
     private static Decision<EtcdStep> DecideRescueStart(EtcdPlanningContext context, MemberLive[] endangeredVoters)

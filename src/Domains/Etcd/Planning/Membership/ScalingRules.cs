@@ -17,7 +17,7 @@ internal static class ScalingRules
             return null;
         }
 
-        if (!WouldNewMemberBringPendingChange(context))
+        if (!WouldNewMemberApplyPendingChange(context))
         {
             return DecideMemberAddition(context, Addition.Growth);
         }
@@ -36,7 +36,7 @@ internal static class ScalingRules
     /// Returns whether the next member would be the first to run a pending version. For the replacement of a lost member, all pending
     /// settings count. The members of a scale-up start with the pending settings, because the commit that adds them may depend on them.
     /// </summary>
-    private static bool WouldNewMemberBringPendingChange(EtcdPlanningContext context)
+    private static bool WouldNewMemberApplyPendingChange(EtcdPlanningContext context)
     {
         if (context.Record.HasStarted || context.Record.Waiting is null)
         {
@@ -44,9 +44,9 @@ internal static class ScalingRules
         }
 
         var newIndex = context.Record.NextIndex;
-        var newMember = context.GetTarget(new MemberLive(newIndex));
-        var plannedTarget = newMember.OnCreation;
-        var previousTarget = newMember.Repaired;
+        var newMemberTargets = context.GetTarget(new MemberLive(newIndex));
+        var plannedTarget = newMemberTargets.OnCreation;
+        var previousTarget = newMemberTargets.Repaired;
         var changesVersion = plannedTarget.Spec.Version != previousTarget.Spec.Version;
         var isReplacement = context.Voters.Length < context.Record.Voters;
         if (!isReplacement)
@@ -73,9 +73,9 @@ internal static class ScalingRules
 
     public static Decision<EtcdStep> DecideMemberAddition(EtcdPlanningContext context, Addition addition)
     {
-        if (CertificateRules.DecideCertificateWaitOrBlocker(context) is { } refusal)
+        if (CertificateRules.DecideCertificateWaitOrBlocker(context) is { } waitOrBlocker)
         {
-            return refusal;
+            return waitOrBlocker;
         }
 
         if (context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue)
@@ -126,11 +126,19 @@ internal static class ScalingRules
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
         var departingMember =
             context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseMemberToRemove(context, context.Voters.Reverse())!;
-        var mayRecover =
-            !MemberHealth.IsUp(departingMember) && MemberHealth.GetState(departingMember) is MemberState.Responding or MemberState.Starting;
-        return mayRecover
+        return IsExpectedToComeUp(departingMember)
             ? new Progress(WaitKind.Response, $"{context.GetName(departingMember.Index)} to respond or for the grace period to expire")
             : DecideMemberRemoval(context, departingMember, isRepair: false);
+    }
+
+    private static bool IsExpectedToComeUp(MemberLive member)
+    {
+        if (MemberHealth.IsUp(member))
+        {
+            return false;
+        }
+
+        return MemberHealth.GetState(member) is MemberState.Responding or MemberState.Starting;
     }
 
     public static Decision<EtcdStep> DecideMemberRemoval(EtcdPlanningContext context, MemberLive departingMember, bool isRepair)

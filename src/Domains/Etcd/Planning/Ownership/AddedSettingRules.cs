@@ -44,15 +44,18 @@ internal static class AddedSettingRules
     private static Blocked? DecideRestartBlocker(EtcdPlanningContext context, int memberIndex)
     {
         string[] memberObjects = [$"StatefulSet/{context.GetName(memberIndex)}", $"ConfigMap/{context.Names.GetBootName(memberIndex)}"];
-        var addition = context.Live.Drifts.FirstOrDefault(drift => memberObjects.Contains(drift.Target) && AddsDestructiveVariable(drift));
-        if (addition is null)
+        var destructiveDrift = context.Live.Drifts.FirstOrDefault(drift =>
+            memberObjects.Contains(drift.Target) && AddsDestructiveVariable(drift)
+        );
+        if (destructiveDrift is null)
         {
             return null;
         }
 
         return new(
             ReconcileBlockers.DestructiveSetting,
-            $"cannot restart {context.GetName(memberIndex)}: {addition.Location} was added outside Git, and the member could lose its data",
+            $"cannot restart {context.GetName(memberIndex)}: {destructiveDrift.Location} was added outside Git, "
+                + "and the member could lose its data",
             ReconcileBlockers.RemoveSettingRemediation
         );
     }

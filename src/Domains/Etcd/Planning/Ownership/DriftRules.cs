@@ -50,9 +50,13 @@ internal static class DriftRules
         var (decision, _, withheldStep) = SelectionMode
             .ForReportMode(isRestarting)
             .SelectDecision(context, PlannerRules.ListRulesAfter(ReconcileBlockers.ReportOnly.Id));
-        var concernsRestart = isRestarting && decision is not null;
-        var takesPrecedence = decision is Act || concernsRestart;
-        return takesPrecedence || withheldStep is null ? decision : CreateSkippedStepBlocker(context, withheldStep);
+        if (decision is Act || withheldStep is null)
+        {
+            return decision;
+        }
+
+        var isRestartWaitingOrBlocked = isRestarting && decision is not null;
+        return isRestartWaitingOrBlocked ? decision : CreateSkippedStepBlocker(context, withheldStep);
     }
 
     /// <summary>

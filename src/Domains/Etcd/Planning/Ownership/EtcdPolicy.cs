@@ -25,12 +25,12 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
     public EtcdLive MarkRefusedObjects(EtcdHashes hashes)
     {
         var violations = EvaluateSpec(_effectiveTarget.Spec);
-        var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
+        var serviceName = $"Service/{new EtcdNames(live.Cluster).ClientService}";
         var markedLive = live with
         {
             RequestedSnapshotError = violations.Pods is { } podViolation ? DescribeViolation(podViolation) : live.RequestedSnapshotError,
             Members = [.. live.Members.Select(MarkMemberIfRefused)],
-            Drifts = [.. live.Drifts.Select(drift => MarkDriftIfRefused(drift, service, violations, hashes))],
+            Drifts = [.. live.Drifts.Select(drift => MarkDriftIfRefused(drift, serviceName, violations, hashes))],
         };
         if (violations.OpenService is not { } serviceViolation)
         {
@@ -39,7 +39,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
 
         var serviceHash = hashes.Shared(_effectiveTarget, null).ClientServiceHash!;
         var isServiceIntact =
-            live.Shared.ClientServiceHash == serviceHash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == service);
+            live.Shared.ClientServiceHash == serviceHash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == serviceName);
         if (isServiceIntact)
         {
             return markedLive;
@@ -47,7 +47,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
 
         return markedLive with
         {
-            RefusedClientService = new(serviceHash, ReconcileBlockers.CreateNotAllowedBlocker(service, serviceViolation)),
+            RefusedClientService = new(serviceHash, ReconcileBlockers.CreateNotAllowedBlocker(serviceName, serviceViolation)),
         };
     }
 

@@ -41,11 +41,16 @@ internal static class ObjectRules
     public static Blocked? DecideRefusedServiceBlocker(EtcdPlanningContext context) =>
         FindServiceRefusal(context) is { } refusal ? new(refusal.Reason) : null;
 
-    private static RefusedService? FindServiceRefusal(EtcdPlanningContext context) =>
-        context.Live.RefusedClientService is { } refusal
-        && refusal.Hash == context.Hashes.Shared(context.Accepted, context.MinAvailable).ClientServiceHash
-            ? refusal
-            : null;
+    private static RefusedService? FindServiceRefusal(EtcdPlanningContext context)
+    {
+        if (context.Live.RefusedClientService is not { } refusal)
+        {
+            return null;
+        }
+
+        var desiredServiceHash = context.Hashes.Shared(context.Accepted, context.MinAvailable).ClientServiceHash;
+        return refusal.Hash == desiredServiceHash ? refusal : null;
+    }
 
     /// <summary>Applies the NetworkPolicy before any member runs, so that the ports are never exposed, even briefly.</summary>
     public static Decision<EtcdStep>? DecideNetworkPolicyUpdate(EtcdPlanningContext context)
@@ -57,10 +62,14 @@ internal static class ObjectRules
 
         // Keep the current NetworkPolicy if the cluster record shows an import that Git does not request. The members of both clusters may
         // still need to reach each other, but an entry in the record is not sufficient to grant more access.
-        var keepsPolicy = policy.Hash is not null && ImportRules.IsUnrequested(context.Desired, context.Record);
-        return keepsPolicy || policy.Hash == context.Hashes.NetworkPolicy(context.Accepted)
-            ? null
-            : new Act(new EtcdStep.ApplyNetworkPolicy());
+        var policyExists = policy.Hash is not null;
+        if (policyExists && ImportRules.IsUnrequested(context.Desired, context.Record))
+        {
+            return null;
+        }
+
+        var isUpToDate = policy.Hash == context.Hashes.NetworkPolicy(context.Accepted);
+        return isUpToDate ? null : new Act(new EtcdStep.ApplyNetworkPolicy());
     }
 
     public static Blocker CreateUnmanagedPolicyBlocker() =>

@@ -234,7 +234,7 @@ internal static class SafetyRules
     /// checks permissions after the linearizable read, so an authentication error proves that the cluster has quorum.
     /// </summary>
     public static Blocked? DecideLockoutBlocker(EtcdPlanningContext context) =>
-        context.Live.Members.Any(member => member.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
+        context.Live.Members.Any(RequiresEtcdUser)
             ? new(
                 EtcdBlockers.AuthenticationEnabled,
                 "cannot add, remove or restart members: etcd authentication is enabled, and the operator has no etcd user. "
@@ -243,4 +243,7 @@ internal static class SafetyRules
                     + "The operator then connects as root"
             )
             : null;
+
+    private static bool RequiresEtcdUser(MemberLive member) =>
+        member.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true };
 }

@@ -84,7 +84,8 @@ internal static class HistoryRules
     }
 
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $"{CreateApprovalToKeepSide(context, side)} to keep the history of {context.JoinNames(side.KeptMembers)}{FormatDataLossNote(context, side)}";
+        $"{CreateApprovalToKeepSide(context, side)} to keep the history of "
+        + $"{context.JoinNames(side.KeptMembers)}{FormatDataLossNote(context, side)}";
 
     public static BlockerFix CreateApprovalToKeepSide(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new BlockerFix.Approve(ComputeDigest(context, side))
@@ -142,9 +143,15 @@ internal static class HistoryRules
             return deletion;
         }
 
+        var lacksQuorum = context.Live.Membership is null;
+        if (lacksQuorum)
+        {
+            return null;
+        }
+
         // etcd allows one membership change at a time, so let the learner finish joining first.
-        var mustWait = context.Live.Membership is null || context.Learners.Any(candidate => !discardedMembers.Contains(candidate));
-        return mustWait ? null : DecideDiscardedMemberRemoval(context, discardedMembers);
+        var isOtherMemberJoining = context.Learners.Any(candidate => !discardedMembers.Contains(candidate));
+        return isOtherMemberJoining ? null : DecideDiscardedMemberRemoval(context, discardedMembers);
     }
 
     private static Decision<EtcdStep>? DecideDiscardedMemberRemoval(EtcdPlanningContext context, MemberLive[] discardedMembers)

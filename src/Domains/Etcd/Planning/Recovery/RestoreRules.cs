@@ -28,7 +28,7 @@ internal static class RestoreRules
         var restoreStep = new EtcdStep.RestoreSnapshot(seedIndex, incarnation, restore);
         if (pod.State == ToolPodState.Absent)
         {
-            if (FindBlocker(context, restore) is { } blocker)
+            if (FindVersionOrQuotaBlocker(context, restore) is { } blocker)
             {
                 return CreateBlockerWithAlternativeFix(
                     blocker with
@@ -48,10 +48,8 @@ internal static class RestoreRules
             return pod.DecideDeletionAndWait()!;
         }
 
-        if (
-            QuotaCheck.FindRestoreBlocker(context, restore, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes) is
-            { } quotaBlocker
-        )
+        var quotaBlocker = QuotaCheck.FindRestoreBlocker(context, restore, GetRestoringManifest(context).Spec, context.Live.Restore!.Bytes);
+        if (quotaBlocker is not null)
         {
             return CreateBlockerWithAlternativeFix(quotaBlocker, alternativeFix);
         }
@@ -84,17 +82,19 @@ internal static class RestoreRules
     {
         var pod = context.Live.Restore!;
         var restoringManifest = GetRestoringManifest(context);
-        var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.FindMember(seedIndex)?.Claim is null;
+        var hasFailed = pod.State == SnapshotState.Failed || pod.CannotStart;
+        var isStalled = hasFailed || context.FindMember(seedIndex)?.Claim is null;
 
         // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
         // able to read a snapshot that the old image could not.
         var hasOtherImage = pod.RestoreImage is { } image && image != restoringManifest.Spec.Image;
         // Retry with a newer manifest, which may specify a different node, volume or credential.
         var isRetryDue = pod.Commit is { } commit && commit != restoringManifest.Commit && isStalled;
-        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seedIndex, restore) || hasOtherImage || isRetryDue;
+        var restoresOtherSnapshot = pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seedIndex, restore);
+        return restoresOtherSnapshot || hasOtherImage || isRetryDue;
     }
 
-    private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore restore)
+    private static Blocker? FindVersionOrQuotaBlocker(EtcdPlanningContext context, EtcdRestore restore)
     {
         if (KeptSnapshots.FindRecordedSnapshot(context, restore) is not { } snapshot)
         {

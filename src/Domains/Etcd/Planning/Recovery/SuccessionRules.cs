@@ -26,7 +26,7 @@ internal static class SuccessionRules
         if (context.Record.Successor is not { } successor)
         {
             return RestoreRequest.GetRequestedRestore(context) is { } restore && RestoreRequest.DecideRestoreRefusal(context) is null
-                ? DecideRestoreStart(context, restore)
+                ? DecideRequestedRestoreStart(context, restore)
                 : null;
         }
 
@@ -72,16 +72,15 @@ internal static class SuccessionRules
         var newestManifest = context.Desired.Source;
         var isSameSource = restore.IsSameDataAs(newestManifest.Spec.Restore);
 
-        // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.FindBlocker does that,
+        // Without quorum, a new etcd version can be checked only against the snapshot's version. FindPreconditionBlocker does that,
         // but only for snapshots that the cluster record lists.
         var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
-        var spec = isVersionChecked ? newestManifest.Spec : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
+        var specWithSafeVersion = isVersionChecked
+            ? newestManifest.Spec
+            : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
-        if (!isSameSource)
-        {
-            spec = spec with { Restore = previousSpec.Restore };
-        }
+        var spec = isSameSource ? specWithSafeVersion : specWithSafeVersion with { Restore = previousSpec.Restore };
         if (spec == previousSpec || spec.Storage is not MemberStorage.Persistent)
         {
             return null;
@@ -155,7 +154,7 @@ internal static class SuccessionRules
         return DecideRecordWrite(context, record, reason, RecordPurpose.Restore);
     }
 
-    private static Decision<EtcdStep> DecideRestoreStart(EtcdPlanningContext context, EtcdRestore restore)
+    private static Decision<EtcdStep> DecideRequestedRestoreStart(EtcdPlanningContext context, EtcdRestore restore)
     {
         var digest = RestoreRequest.ComputeApprovalDigest(context, restore);
         var successor = new SuccessorCluster(context.Desired.NewIncarnation, context.Record.NextIndex, digest, context.Desired.Source);

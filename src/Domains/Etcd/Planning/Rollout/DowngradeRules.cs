@@ -55,10 +55,7 @@ internal static class DowngradeRules
             return null;
         }
 
-        // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
-        // cluster version.
-        var isDowngradeEnabled =
-            FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListDataVersions(context), toVersion);
+        var isDowngradeEnabled = IsDowngradeInEffect(context, toVersion);
         var unmigratedMembers = ListUnmigratedMembers(context);
         if (isDowngradeEnabled && unmigratedMembers.Length == 0)
         {
@@ -77,6 +74,18 @@ internal static class DowngradeRules
                 $"etcd to migrate the data on {context.JoinNames(unmigratedMembers)} to version {toVersion.MinorRelease}"
             )
             : new Act(new EtcdStep.EnableDowngrade(sourceRelease.Version, toVersion));
+    }
+
+    private static bool IsDowngradeInEffect(EtcdPlanningContext context, EtcdVersion toVersion)
+    {
+        if (FindDowngradeTarget(context) is not null)
+        {
+            return true;
+        }
+
+        // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
+        // cluster version.
+        return !AreAllNewerThan(VersionChangeRules.ListDataVersions(context), toVersion);
     }
 
     public static MemberLive[] ListUnmigratedMembers(EtcdPlanningContext context) =>

@@ -196,11 +196,11 @@ public static class EtcdVersionRules
             $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
         );
 
-    private static string JoinSkippedMinors(EtcdVersion lowestVersion, EtcdVersion desired) =>
+    private static string JoinSkippedMinors(EtcdVersion lowestVersion, EtcdVersion highestVersion) =>
         string.Join(
             " and ",
             Enumerable
-                .Range(lowestVersion.Minor + 1, desired.Minor - lowestVersion.Minor - 1)
+                .Range(lowestVersion.Minor + 1, highestVersion.Minor - lowestVersion.Minor - 1)
                 .Select(minor => $"{lowestVersion.Major}.{minor}")
         );
 }

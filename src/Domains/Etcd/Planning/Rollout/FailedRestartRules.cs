@@ -122,7 +122,8 @@ internal static class FailedRestartRules
     /// </summary>
     private static bool IsIsolated(EtcdPlanningContext context, MemberLive member)
     {
-        if (context.Live.Membership is null)
+        var lacksQuorum = context.Live.Membership is null;
+        if (lacksQuorum)
         {
             return true;
         }
@@ -254,11 +255,11 @@ internal static class FailedRestartRules
             return null;
         }
 
-        var record = context.Intent is EtcdIntent.Remove removal
+        var recordWithoutRemoval = context.Intent is EtcdIntent.Remove removal
             ? RetentionRules.WithoutRetainedVolume(context.Record, removal.Index)
             : context.Record;
         var reason = $"{context.GetName(stoppedVoter.Index)} is not running and will be restarted with the current manifest";
-        record = record with { Intent = new EtcdIntent.Update(stoppedVoter.Index, lastVersion), HasStarted = true };
+        var record = recordWithoutRemoval with { Intent = new EtcdIntent.Update(stoppedVoter.Index, lastVersion), HasStarted = true };
         return DecideRecordWrite(context, record, reason, RecordPurpose.PlannedDisruption);
     }
 

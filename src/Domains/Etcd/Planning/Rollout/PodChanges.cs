@@ -28,7 +28,8 @@ internal static class PodChanges
             }
         }
 
-        if (previous with { Spec = desired.Spec } != desired)
+        var differsOutsideSpec = previous with { Spec = desired.Spec } != desired;
+        if (differsOutsideSpec)
         {
             yield return "changes to the pod labels, annotations or template";
         }

@@ -44,7 +44,7 @@ internal static class RollingRestartRules
         // A larger quota must not wait for a rollout that cannot begin, because etcd rejects all writes in the meantime.
         var snapshotDecision = SnapshotRules.DecideRequiredSnapshot(context) ?? SnapshotRules.DecideRetakeBeforeVersionChange(context);
         var isRolloutHeld = context.DefersRollout || snapshotDecision is Blocked;
-        if (isRolloutHeld && DecideQuotaIncrease(context) is { } quotaIncrease)
+        if (isRolloutHeld && DecideLargerQuotaRollout(context) is { } quotaIncrease)
         {
             return quotaIncrease;
         }
@@ -62,7 +62,8 @@ internal static class RollingRestartRules
         }
 
         // In a two-member cluster, any restart loses quorum. Scale down to one member before restarting.
-        if (context.Voters.Length == 2 && context.Size == 1)
+        var mustScaleDownFirst = context.Voters.Length == 2 && context.Size == 1;
+        if (mustScaleDownFirst)
         {
             return null;
         }
@@ -71,30 +72,36 @@ internal static class RollingRestartRules
     }
 
     /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
-    private static Decision<EtcdStep>? DecideQuotaIncrease(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? DecideLargerQuotaRollout(EtcdPlanningContext context)
     {
-        var canClearAlarm = PendingRepairs.CanRaisedQuotaClearNoSpaceAlarm(context.Live, context.Accepted);
-        var repairableVoters = canClearAlarm ? context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() : [];
-        if (repairableVoters.Length == 0)
+        if (!PendingRepairs.CanRaisedQuotaClearNoSpaceAlarm(context.Live, context.Accepted))
         {
             return null;
         }
 
-        return repairableVoters.Any(voter => voter.StatefulSet!.Storage is MemberStorage.Ephemeral)
-            ? DecideOutdatedMemberReplacement(context, repairableVoters, isRepair: true)
-            : DecideNextRestart(context, repairableVoters, isRepair: true);
+        var votersAwaitingQuota = context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray();
+        if (votersAwaitingQuota.Length == 0)
+        {
+            return null;
+        }
+
+        return votersAwaitingQuota.Any(voter => voter.StatefulSet!.Storage is MemberStorage.Ephemeral)
+            ? DecideOutdatedMemberReplacement(context, votersAwaitingQuota, isRepair: true)
+            : DecideNextRestart(context, votersAwaitingQuota, isRepair: true);
     }
 
     private static Decision<EtcdStep> DecideNextRestart(EtcdPlanningContext context, MemberLive[] outdatedVoters, bool isRepair)
     {
         var nextVoter = outdatedVoters.FirstOrDefault(member => member.Index != context.Leader?.Index) ?? outdatedVoters[0];
+        var isLeader = nextVoter.Index == context.Leader?.Index;
+        if (isLeader && DecideLeadershipMove(context, nextVoter, context.Voters.Except(outdatedVoters)) is { } leaderMove)
+        {
+            return leaderMove;
+        }
+
         var intent = new EtcdIntent.Update(nextVoter.Index, MemberHealth.GetVersion(nextVoter)) { IsRepair = isRepair };
-        var leaderMove =
-            nextVoter.Index == context.Leader?.Index
-                ? DecideLeadershipMove(context, nextVoter, context.Voters.Except(outdatedVoters))
-                : null;
         var announcement = CreateIntentAnnouncement(context.Record, intent, $"{context.GetName(nextVoter.Index)} will be restarted");
-        return leaderMove ?? DecideGatedStep(context, CreateUpdateStep(context, nextVoter), announcement);
+        return DecideGatedStep(context, CreateUpdateStep(context, nextVoter), announcement);
     }
 
     /// <summary>
@@ -126,14 +133,14 @@ internal static class RollingRestartRules
         bool isRepair
     )
     {
-        var addition = isRepair ? Addition.Repair : Addition.Exchange;
-        return context.Voters.Length <= context.Size
-            ? ScalingRules.DecideMemberAddition(context, addition)
-            : ScalingRules.DecideMemberRemoval(
-                context,
-                MemberPlacement.ChooseMemberToReplace(context, outdatedVoters.Reverse())!,
-                isRepair
-            );
+        var hasSurplusVoter = context.Voters.Length > context.Size;
+        if (hasSurplusVoter)
+        {
+            var departingMember = MemberPlacement.ChooseMemberToReplace(context, outdatedVoters.Reverse())!;
+            return ScalingRules.DecideMemberRemoval(context, departingMember, isRepair);
+        }
+
+        return ScalingRules.DecideMemberAddition(context, isRepair ? Addition.Repair : Addition.Exchange);
     }
 
     public static Decision<EtcdStep>? DecideRestartProgress(EtcdPlanningContext context)
@@ -225,16 +232,16 @@ internal static class RollingRestartRules
             return CreateRepairStep(context, member);
         }
 
-        var from = MemberHealth.GetVersion(member);
-        var to = context.Accepted.Spec.Version;
+        var runningVersion = MemberHealth.GetVersion(member);
+        var newVersion = context.Accepted.Spec.Version;
         var otherVersions = context
             .Voters.Where(voter => voter.Index != member.Index)
             .Select(MemberHealth.GetVersion)
             .OfType<EtcdVersion>();
-        var isMinorUpgrade = from is { } oldVersion && EtcdVersionRules.RaisesClusterVersion(oldVersion, to);
-        var areOthersUpgraded = otherVersions.All(version => !EtcdVersionRules.RaisesClusterVersion(version, to));
-        var isIrreversible = isMinorUpgrade && areOthersUpgraded && EtcdReleases.Find(to) is { Downgrade: null };
-        return new(member.Index, from, to, isIrreversible) { Pod = (context.Intent as EtcdIntent.Update)?.Pod };
+        var isMinorUpgrade = runningVersion is { } oldVersion && EtcdVersionRules.RaisesClusterVersion(oldVersion, newVersion);
+        var areOthersUpgraded = otherVersions.All(version => !EtcdVersionRules.RaisesClusterVersion(version, newVersion));
+        var isIrreversible = isMinorUpgrade && areOthersUpgraded && EtcdReleases.Find(newVersion) is { Downgrade: null };
+        return new(member.Index, runningVersion, newVersion, isIrreversible) { Pod = (context.Intent as EtcdIntent.Update)?.Pod };
     }
 
     public static EtcdStep.UpdateMember CreateRepairStep(EtcdPlanningContext context, MemberLive member) =>
@@ -250,13 +257,13 @@ internal static class RollingRestartRules
         IEnumerable<MemberLive> candidates
     )
     {
-        if (context.ChooseNextLeader(candidates) is { Entry: { } memberEntry } successor)
+        if (context.ChooseNextLeader(candidates) is { Entry: { } memberEntry } nextLeader)
         {
-            return DecideGatedStep(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, memberEntry.Id));
+            return DecideGatedStep(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, nextLeader.Index, memberEntry.Id));
         }
 
-        return context.Voters.Length == 1 && context.ForeignVoters.FirstOrDefault(member => member.IsHealthy) is { } nextLeader
-            ? DecideGatedStep(context, new EtcdStep.HandBackLeadership(leader.Index, leader.Entry!.Id, nextLeader.Member))
+        return context.Voters.Length == 1 && context.ForeignVoters.FirstOrDefault(member => member.IsHealthy) is { } foreignVoter
+            ? DecideGatedStep(context, new EtcdStep.HandBackLeadership(leader.Index, leader.Entry!.Id, foreignVoter.Member))
             : null;
     }
 }

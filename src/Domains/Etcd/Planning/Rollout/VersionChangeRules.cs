@@ -16,16 +16,16 @@ internal static class VersionChangeRules
     public static Refused? DecideManifestRefusal(EtcdPlanningContext context)
     {
         var previousSpec = context.Accepted.Spec;
-        var desired = context.Desired.Spec;
+        var desiredSpec = context.Desired.Spec;
         return RestoreRequest.DecideRestoreRefusal(context)
             ?? ImportRules.DecideExistingClusterRefusal(context)
-            ?? VolumeRules.DecideStorageChangeRefusal(context, previousSpec.Storage, desired.Storage)
-            ?? DecideVersionRefusal(context, previousSpec.Version, desired.Version)
+            ?? VolumeRules.DecideStorageChangeRefusal(context, previousSpec.Storage, desiredSpec.Storage)
+            ?? DecideVersionRefusal(context, previousSpec.Version, desiredSpec.Version)
             ?? AlarmRules.DecideQuotaReductionRefusal(context)
-            ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previousSpec), GetClientTlsMode(desired))
-            ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desired)
-            ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desired))
-            ?? DecidePodRefusal(context, previousSpec, desired);
+            ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previousSpec), GetClientTlsMode(desiredSpec))
+            ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)
+            ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desiredSpec))
+            ?? DecidePodRefusal(context, previousSpec, desiredSpec);
     }
 
     private static Refused? DecideVersionRefusal(EtcdPlanningContext context, EtcdVersion previous, EtcdVersion desired) =>
@@ -41,15 +41,15 @@ internal static class VersionChangeRules
     /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
     /// keeps its current settings, and repairs continue.
     /// </summary>
-    private static Blocker? FindUnmanagedFeatureBlocker(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired)
+    private static Blocker? FindUnmanagedFeatureBlocker(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desiredSpec)
     {
-        var addsTls = previousSpec.Tls is null && desired.Tls is not null;
+        var addsTls = previousSpec.Tls is null && desiredSpec.Tls is not null;
         if (addsTls && context.Live.Certificates is null)
         {
             return CertificateRules.CreateUnmanagedSecretsBlocker();
         }
 
-        var addsNetworkPolicy = previousSpec.Clients is null && desired.Clients is not null;
+        var addsNetworkPolicy = previousSpec.Clients is null && desiredSpec.Clients is not null;
         return addsNetworkPolicy && context.Live.NetworkPolicy is null ? ObjectRules.CreateUnmanagedPolicyBlocker() : null;
     }
 
@@ -57,25 +57,25 @@ internal static class VersionChangeRules
     /// Rejects a direct switch between plain text and required TLS. The operator could migrate the members without downtime, but clients
     /// are outside its control and need time to migrate.
     /// </summary>
-    private static Refused? DecideDirectTlsSwitchRefusal(EtcdPlanningContext context, TlsMode acceptedMode, TlsMode desired)
+    private static Refused? DecideDirectTlsSwitchRefusal(EtcdPlanningContext context, TlsMode acceptedMode, TlsMode desiredMode)
     {
-        if (desired == acceptedMode || desired == TlsMode.Allowed)
+        if (desiredMode == acceptedMode || desiredMode == TlsMode.Allowed)
         {
             return null;
         }
 
         // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually use.
-        var oppositeMode = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
+        var oppositeMode = desiredMode == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
         var modesInUse = ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(acceptedMode);
         if (!modesInUse.Contains(oppositeMode))
         {
             return null;
         }
 
-        var finalSetting = desired == TlsMode.Required ? "Required" : "Disabled (or remove spec.tls)";
+        var finalSetting = desiredMode == TlsMode.Required ? "Required" : "Disabled (or remove spec.tls)";
         return new(
             ReconcileBlockers.ClientsCutOff,
-            $"changing spec.tls.client directly from {oppositeMode} to {desired} would disconnect all existing clients. "
+            $"changing spec.tls.client directly from {oppositeMode} to {desiredMode} would disconnect all existing clients. "
                 + "No changes from this commit are applied",
             "First set tls: {client: {mode: Allowed}}, which accepts both plain text and TLS. When all members use that mode and all "
                 + $"clients have switched, set the mode to {finalSetting}"

@@ -36,11 +36,7 @@ internal static class VolumeRules
     /// </summary>
     public static Decision<EtcdStep>? DecideForChangedClaimTemplate(EtcdPlanningContext context)
     {
-        if (
-            context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }
-            && context.FindMember(index) is { } restartingMember
-            && NeedsDifferentVolume(context, restartingMember)
-        )
+        if (context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index } && NeedsDifferentVolume(context, index))
         {
             return DecideIntentRemoval(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
@@ -108,6 +104,9 @@ internal static class VolumeRules
         && member.StatefulSet is { } statefulSet
         && !EtcdVolume.CanKeepVolume(member.Claim, statefulSet.Storage, desired);
 
+    private static bool NeedsDifferentVolume(EtcdPlanningContext context, int memberIndex) =>
+        context.FindMember(memberIndex) is { } member && NeedsDifferentVolume(context, member);
+
     private static bool IsRecreationRefused(EtcdPlanningContext context, MemberLive member) =>
         OutdatedMember.IsRecreationRefused(context.Accepted, member, context.Hashes);
 
@@ -123,10 +122,10 @@ internal static class VolumeRules
         return hasDifferentTemplate && !NeedsDifferentVolume(context, member) && !isExpansionRefused;
     }
 
-    private static Blocked CreateFailedExpansionBlocker(EtcdPlanningContext context, MemberLive member, Quantity desired) =>
+    private static Blocked CreateFailedExpansionBlocker(EtcdPlanningContext context, MemberLive member, Quantity desiredSize) =>
         new(
             EtcdBlockers.VolumeNotEnlarged,
-            $"cannot expand {context.GetName(member.Index)}'s volume to {desired}: {member.Claim!.ExpansionError!.Reason}",
+            $"cannot expand {context.GetName(member.Index)}'s volume to {desiredSize}: {member.Claim!.ExpansionError!.Reason}",
             "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );

@@ -33,9 +33,14 @@ internal static class AllowedClients
 
     private static bool CoversPeer(JsonObject widePeer, JsonObject narrowPeer)
     {
-        if (widePeer["ipBlock"] is JsonObject || narrowPeer["ipBlock"] is JsonObject)
+        if (widePeer["ipBlock"] is JsonObject wideBlock)
         {
-            return widePeer["ipBlock"] is JsonObject outer && narrowPeer["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
+            return narrowPeer["ipBlock"] is JsonObject narrowBlock && CoversBlock(wideBlock, narrowBlock);
+        }
+
+        if (narrowPeer["ipBlock"] is JsonObject)
+        {
+            return false;
         }
 
         // A peer without a pod selector matches all pods.
@@ -59,16 +64,17 @@ internal static class AllowedClients
     private static bool CoversBlock(JsonObject wideBlock, JsonObject narrowBlock)
     {
         if (
-            !IPNetwork.TryParse(GetText(wideBlock["cidr"]), out var outer)
-            || !IPNetwork.TryParse(GetText(narrowBlock["cidr"]), out var inner)
+            !IPNetwork.TryParse(GetText(wideBlock["cidr"]), out var wideNetwork)
+            || !IPNetwork.TryParse(GetText(narrowBlock["cidr"]), out var narrowNetwork)
         )
         {
             return JsonNode.DeepEquals(wideBlock, narrowBlock);
         }
 
-        var innerExceptions = ListExceptions(narrowBlock).ToList();
-        var overlappingOuterExceptions = ListExceptions(wideBlock).Where(exception => Overlaps(exception, inner));
-        return Encloses(outer, inner) && overlappingOuterExceptions.All(exception => IsEnclosedByAny(exception, innerExceptions));
+        var narrowExceptions = ListExceptions(narrowBlock).ToList();
+        var overlappingWideExceptions = ListExceptions(wideBlock).Where(exception => Overlaps(exception, narrowNetwork));
+        return Encloses(wideNetwork, narrowNetwork)
+            && overlappingWideExceptions.All(exception => IsEnclosedByAny(exception, narrowExceptions));
     }
 
     private static bool IsEnclosedByAny(IPNetwork network, List<IPNetwork> candidates) =>

@@ -58,7 +58,7 @@ internal static class AuthenticationRules
     /// </summary>
     public static Decision<EtcdStep>? DecideAuthenticationSync(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Auth is not { } desired)
+        if (context.Accepted.Spec.Auth is not { } desiredAuth)
         {
             return null;
         }
@@ -70,24 +70,29 @@ internal static class AuthenticationRules
             return canQuery ? new Progress(WaitKind.Response, AwaitedAuthState) : null;
         }
 
-        return FindNextChange(desired, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);
+        return FindNextChange(desiredAuth, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);
     }
 
     private static Decision<EtcdStep>? DecideAuthenticationEnabling(EtcdPlanningContext context, AuthLive liveAuth)
     {
+        if (liveAuth.IsEnabled)
+        {
+            return DecideAuthenticationRecording(context);
+        }
+
         // HasAuth is written immediately before the switch, because an unusable Secret no longer postpones the switch afterward.
-        if (!liveAuth.IsEnabled && IsEnablingPostponed(context))
+        if (IsEnablingPostponed(context))
         {
             return null;
         }
 
-        if (!context.Record.HasAuth)
-        {
-            return DecideRecordWrite(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
-        }
-
-        return liveAuth.IsEnabled ? null : new Act(new EtcdStep.SwitchAuthentication(IsEnabled: true));
+        return DecideAuthenticationRecording(context) ?? new Act(new EtcdStep.SwitchAuthentication(IsEnabled: true));
     }
+
+    private static Decision<EtcdStep>? DecideAuthenticationRecording(EtcdPlanningContext context) =>
+        context.Record.HasAuth
+            ? null
+            : DecideRecordWrite(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
 
     private static bool IsEnablingPostponed(EtcdPlanningContext context) =>
         context.Voters.Any(context.IsOutdated) || PasswordRules.MustPostponeAuthentication(context);
@@ -105,22 +110,22 @@ internal static class AuthenticationRules
         return FindNextChange(desiredAuth, liveAuth) is { } step ? new Act(step) : null;
     }
 
-    private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive liveAuth)
+    private static EtcdStep? FindNextChange(EtcdAuth desiredAuth, AuthLive liveAuth)
     {
         var grantedAuth = liveAuth.UsersAndRoles;
-        if (desired.Roles.Except(grantedAuth.Roles).FirstOrDefault() is { } role)
+        if (desiredAuth.Roles.Except(grantedAuth.Roles).FirstOrDefault() is { } role)
         {
             return new EtcdStep.ApplyRole(role);
         }
 
-        if (liveAuth.ListApplicableUsers(desired).Except(grantedAuth.Users).FirstOrDefault() is { } user)
+        if (liveAuth.ListApplicableUsers(desiredAuth).Except(grantedAuth.Users).FirstOrDefault() is { } user)
         {
             return new EtcdStep.ApplyUser(user);
         }
 
         var surplusUser = FindSurplusName(
             grantedAuth.Users.Select(etcdUser => etcdUser.Name),
-            desired.Users.Select(etcdUser => etcdUser.Name)
+            desiredAuth.Users.Select(etcdUser => etcdUser.Name)
         );
         if (surplusUser is not null)
         {
@@ -129,7 +134,7 @@ internal static class AuthenticationRules
 
         var surplusRole = FindSurplusName(
             grantedAuth.Roles.Select(etcdRole => etcdRole.Name),
-            desired.Roles.Select(etcdRole => etcdRole.Name)
+            desiredAuth.Roles.Select(etcdRole => etcdRole.Name)
         );
         return surplusRole is null ? null : new EtcdStep.RemoveRole(surplusRole);
     }

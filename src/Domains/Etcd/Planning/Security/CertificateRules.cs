@@ -46,23 +46,19 @@ internal static class CertificateRules
         CertificatesLive certificates
     )
     {
-        if (needs.FindNextStep() is { } step)
+        if (needs.FindNextStep() is not { } step)
         {
-            if (DecideNameCoverageBlocker(context, step) is not { } blocker)
-            {
-                return new Act(step);
-            }
-
-            // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
-            if (step.Holder.FindCertificate(certificates) is null)
-            {
-                return blocker;
-            }
+            return DecideForMissingCertificate(context, needs);
         }
 
-        return needs.FirstMemberWithoutCertificate is { } member
-            ? DecideForMissingCertificate(context, needs.Authority, member.Index)
-            : null;
+        if (DecideNameCoverageBlocker(context, step) is not { } blocker)
+        {
+            return new Act(step);
+        }
+
+        // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
+        var canKeepCurrentCertificate = step.Holder.FindCertificate(certificates) is not null;
+        return canKeepCurrentCertificate ? DecideForMissingCertificate(context, needs) : blocker;
     }
 
     /// <summary>
@@ -90,13 +86,22 @@ internal static class CertificateRules
     /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, the operator postpones
     /// adding the member, so that other changes can proceed.
     /// </summary>
-    private static Decision<EtcdStep> DecideForMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int memberIndex) =>
-        context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == memberIndex && context.CanCancelIntent
-            ? DecideIntentRemoval(
-                context,
-                $"{context.GetName(memberIndex)} will join once it has a certificate that the other members trust"
-            )
-            : AuthorityRules.CreateUnusableAuthorityBlocker(context, authority);
+    private static Decision<EtcdStep>? DecideForMissingCertificate(EtcdPlanningContext context, CertificateNeeds needs)
+    {
+        if (needs.FirstMemberWithoutCertificate is not { } member)
+        {
+            return null;
+        }
+
+        var isBeingAdded = context.Intent is EtcdIntent.Add addition && addition.Index == member.Index;
+        if (isBeingAdded && context.CanCancelIntent)
+        {
+            var reason = $"{context.GetName(member.Index)} will join once it has a certificate that the other members trust";
+            return DecideIntentRemoval(context, reason);
+        }
+
+        return AuthorityRules.CreateUnusableAuthorityBlocker(context, needs.Authority);
+    }
 
     /// <summary>
     /// Returns a decision to wait or block if a new member cannot get a certificate that the other members accept. Otherwise returns null.
