@@ -191,7 +191,8 @@ public static class EtcdVersionRules
     private static Blocker CreateSkippedMinorBlocker(EtcdVersion lowestVersion, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionJump,
-            $"cannot upgrade from {lowestVersion} to {desired}, because this skips {JoinSkippedMinors(lowestVersion, desired)}. "
+            $"cannot upgrade from {lowestVersion} to {desired}, "
+                + $"because this skips {JoinSkippedMinors(lowestVersion, desired)}. "
                 + "etcd can only be upgraded one minor version at a time",
             $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
         );
