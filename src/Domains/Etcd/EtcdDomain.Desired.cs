@@ -46,16 +46,10 @@ public sealed partial class EtcdDomain
     {
         var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, manifestRevision)
             .WithEarlierVersionsFrom(previousDesired);
-        var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults };
-        if (manifestRevision.IsProposal && previousDesired is not null)
-        {
-            // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
-            desired = desired with
-            {
-                Import = previousDesired.Import,
-            };
-        }
 
+        // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
+        var trustedImport = manifestRevision.IsProposal && previousDesired is not null ? previousDesired.Import : fromManifest.Import;
+        var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults, Import = trustedImport };
         return manifestRevision.IsDraft ? WithAcceptedSourceIfUnchanged(desired) : desired;
     }
 

@@ -28,12 +28,13 @@ public sealed partial class EtcdDomain
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
-        live = MarkDueRestarts(desired, live);
-        live = await AddDriftsAndRestoreSourceAsync(desired, live, cancellationToken);
-        live = MarkDueRestarts(desired, live);
-        live = await MarkMissingNamespaceAsync(desired, live, cancellationToken);
-        var proposedPod = new EtcdReplacements(desired, live).FindProposedPod();
-        return live with { PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken) };
+        var withRequestedRestarts = MarkDueRestarts(desired, live);
+        var withDrifts = await AddDriftsAndRestoreSourceAsync(desired, withRequestedRestarts, cancellationToken);
+        var withRestartsForDrifts = MarkDueRestarts(desired, withDrifts);
+
+        var withNamespaceState = await MarkMissingNamespaceAsync(desired, withRestartsForDrifts, cancellationToken);
+        var proposedPod = new EtcdReplacements(desired, withNamespaceState).FindProposedPod();
+        return withNamespaceState with { PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken) };
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>

@@ -16,14 +16,10 @@ public sealed partial class EtcdDomain
 
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
-        var plan = EtcdForecast.ComputePlan(desired, live, RenderCache.For(desired).Hashes);
-        if (live.Record is not { FitsQuota: false, Deleted: null })
-        {
-            return plan;
-        }
-
-        var quotaWarning = EtcdSizingAdvice.FindOversizedQuotaWarning(desired.Spec);
-        return quotaWarning is null ? plan : plan with { Warnings = plan.Warnings.Add(quotaWarning) };
+        var forecast = EtcdForecast.ComputePlan(desired, live, RenderCache.For(desired).Hashes);
+        var quotaMayExceedVolume = live.Record is { FitsQuota: false, Deleted: null };
+        var quotaWarning = quotaMayExceedVolume ? EtcdSizingAdvice.FindOversizedQuotaWarning(desired.Spec) : null;
+        return quotaWarning is null ? forecast : forecast with { Warnings = forecast.Warnings.Add(quotaWarning) };
     }
 
     protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
@@ -42,17 +38,12 @@ public sealed partial class EtcdDomain
         }
 
         var locationByIndex = new Dictionary<int, string>();
-        foreach (var member in live.Members.Where(member => member.Pod?.Node is not null))
+        foreach (var member in live.Members)
         {
-            var nodeName = member.Pod!.Node!;
-            if (loss == Loss.Node)
+            if (member.Pod?.Node is { } nodeName)
             {
-                locationByIndex[member.Index] = $"node {nodeName}";
-            }
-            else
-            {
-                var zoneName = await ReadZoneAsync(nodeName, cancellationToken);
-                locationByIndex[member.Index] = $"zone {zoneName}";
+                locationByIndex[member.Index] =
+                    loss == Loss.Node ? $"node {nodeName}" : $"zone {await ReadZoneAsync(nodeName, cancellationToken)}";
             }
         }
 

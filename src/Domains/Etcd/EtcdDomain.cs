@@ -149,8 +149,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
             var decision = Decide(desired, live).Decision;
-            var hasAttemptedRenewal = await AttemptRenewalAsync(desired, live, observedAt, decision, cancellationToken);
-            if (!hasAttemptedRenewal)
+            var hasMadeProgress = await TryRenewCertificateAsync(desired, live, observedAt, decision, cancellationToken);
+            if (!hasMadeProgress)
             {
                 ResetCluster(cluster);
                 return EtcdReport.Create(desired, live, decision, note: null).Certificates;
@@ -159,7 +159,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     }
 
     /// <returns>False if the decision renews no certificate, or if the renewal is not permitted or not possible yet.</returns>
-    private async Task<bool> AttemptRenewalAsync(
+    private async Task<bool> TryRenewCertificateAsync(
         EtcdDesired desired,
         EtcdLive live,
         long observedAt,

@@ -226,7 +226,7 @@ public sealed record EtcdLive
         var votersAtSameRevision = Voters
             .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .Where(voter => voter.Revision > 0 && voter.Revision == member.Revision);
+            .Where(voterStatus => voterStatus.Revision > 0 && voterStatus.Revision == member.Revision);
         return votersAtSameRevision.Append(member).Min(status => status.DbSizeInUseBytes);
     }
 }

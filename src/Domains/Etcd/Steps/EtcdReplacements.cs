@@ -10,20 +10,27 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// </summary>
 internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
 {
-    public PodReplacement? FindPodReplacement(EtcdStep step) =>
-        step switch
+    public PodReplacement? FindPodReplacement(EtcdStep step)
+    {
+        if (step is EtcdStep.UpdateMember update)
         {
-            EtcdStep.UpdateMember update => CreateRestartReplacement(update.Index, update.IsRepair),
-            EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update intent } when live.Record?.Intent is not EtcdIntent.Update =>
-                CreateRestartReplacement(intent.Index, intent.IsRepair),
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore }
-                when live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter => CreatePodReplacement(
-                desired.CreateTarget(desired.Source, live),
-                voter.Index,
-                isLastServing: true
-            ),
-            _ => null,
-        };
+            return CreateRestartReplacement(update.Index, update.IsRepair);
+        }
+
+        var isRestartAlreadyRecorded = live.Record?.Intent is EtcdIntent.Update;
+        if (step is EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update restart } && !isRestartAlreadyRecorded)
+        {
+            return CreateRestartReplacement(restart.Index, restart.IsRepair);
+        }
+
+        var startsRestore = step is EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore };
+        if (startsRestore && live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter)
+        {
+            return CreatePodReplacement(desired.CreateTarget(desired.Source, live), voter.Index, isLastServing: true);
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
     public ProposedPod? FindProposedPod()
@@ -36,13 +43,20 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
 
         var nextTarget = desired.CreateTarget(desired.Source, live);
         var hashes = RenderCache.For(desired).Hashes;
-        var currentTarget = live.Record is { ClusterId: not null } ? desired.GetEffectiveTarget(live) : null;
-        if (currentTarget is not null && hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0))
+        var isNewCluster = live.Record?.ClusterId is null;
+        if (isNewCluster)
+        {
+            return new(CreateNewPod(nextTarget, memberIndex: 0), Current: null);
+        }
+
+        var currentTarget = desired.GetEffectiveTarget(live);
+        var isPodUnchanged = hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0);
+        if (isPodUnchanged)
         {
             return null;
         }
 
-        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, memberIndex: 0, isVoter: true);
+        var currentSet = EtcdRendering.RenderStatefulSet(currentTarget, memberIndex: 0, isVoter: true);
         return new(CreateNewPod(nextTarget, memberIndex: 0), currentSet);
     }
 
@@ -65,7 +79,8 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
 
         // Two voters both belong to the quorum.
         var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
-        var replacement = CreatePodReplacement(restartTarget, memberIndex, isLastServing: voterCount <= 2);
+        var quorumNeedsEveryVoter = voterCount <= 2;
+        var replacement = CreatePodReplacement(restartTarget, memberIndex, isLastServing: quorumNeedsEveryVoter);
         return replacement with { IsRepair = !isWorking };
     }
 

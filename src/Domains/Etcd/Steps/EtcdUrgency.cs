@@ -49,13 +49,15 @@ internal static class EtcdUrgency
     /// <summary>A member with a ready pod is not counted, because it may serve clients although the operator cannot reach it.</summary>
     private static bool HasLostQuorum(EtcdLive live)
     {
-        if (live is not { Membership: null, Record.Successor: { } successor })
+        var servesQuorumReads = live.Membership is not null;
+        if (servesQuorumReads || live.Record?.Successor is not { } successor)
         {
             return false;
         }
 
         var members = live.Members.Where(member => member.Index != successor.Seed).ToArray();
         var downCount = members.Count(MemberHealth.IsDown);
-        return successor.OnlyWithoutQuorum || members.Length - downCount < Quorum.GetMajority(members.Length);
+        var possiblyServingCount = members.Length - downCount;
+        return successor.OnlyWithoutQuorum || possiblyServingCount < Quorum.GetMajority(members.Length);
     }
 }

@@ -60,12 +60,18 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
     {
         var totalKeyCount = prefixCounts.Sum(prefix => prefix.KeyCount);
         var shareDescriptions = prefixCounts
-            .Select(prefix => (prefix.Keys, Percent: 10 * (int)Math.Round(10.0 * prefix.KeyCount / totalKeyCount)))
+            .Select(prefix => (prefix.Keys, Percent: ComputePercentToNearestTen(prefix.KeyCount, totalKeyCount)))
             .Where(share => share.Percent > 0)
             .OrderByDescending(share => share.Percent)
             .Select(share => string.Create(CultureInfo.InvariantCulture, $"{share.Percent}% match {share.Keys.Display}"))
             .ToList();
         return shareDescriptions.Count == 0 ? null : string.Join(", ", shareDescriptions);
+    }
+
+    private static int ComputePercentToNearestTen(long keyCount, long totalKeyCount)
+    {
+        var tenths = (int)Math.Round(10.0 * keyCount / totalKeyCount);
+        return 10 * tenths;
     }
 
     /// <summary>

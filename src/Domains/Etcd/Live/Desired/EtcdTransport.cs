@@ -59,7 +59,8 @@ public sealed record EtcdTransport
     {
         var peerMode = spec.Tls?.Peers ?? TlsMode.Disabled;
         var clientMode = spec.Tls?.Clients ?? TlsMode.Disabled;
-        var currentMembers = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();
+        var hasQuorum = live.Membership is not null;
+        var currentMembers = hasQuorum ? live.Members.Where(member => member.Entry is not null).ToArray() : [.. live.Members];
         var isEncryptedByIndex = GetEncryptionByMember(live, currentMembers);
         var hasEncryptedPeerUrl = isEncryptedByIndex.ContainsValue(true);
         if (peerMode == TlsMode.Disabled && clientMode == TlsMode.Disabled && !hasEncryptedPeerUrl)
@@ -67,16 +68,15 @@ public sealed record EtcdTransport
             return Plain;
         }
 
-        // Changing a peer URL updates the etcd member list, which requires a quorum.
-        var canSwitchUrls = live.Membership is not null;
-
         // A member without certificates cannot connect to a peer that uses TLS.
         var canEncryptAll = peerMode == TlsMode.Required && currentMembers.All(RunsWithCertificates);
         var indexesToSwitch = ImmutableHashSet<int>.Empty;
         foreach (var (index, isEncrypted) in isEncryptedByIndex)
         {
             var mustSwitch = isEncrypted ? peerMode != TlsMode.Required : canEncryptAll;
-            if (canSwitchUrls && mustSwitch)
+
+            // Changing a peer URL updates the etcd member list, which requires a quorum.
+            if (hasQuorum && mustSwitch)
             {
                 indexesToSwitch = indexesToSwitch.Add(index);
             }
@@ -116,7 +116,7 @@ public sealed record EtcdTransport
 
     private static ImmutableDictionary<int, bool> GetEncryptionByMember(EtcdLive live, IEnumerable<MemberLive> members) =>
         members
-            .Select(member => (member.Index, IsEncrypted: IsAddressEncrypted(live, member)))
+            .Select(member => (member.Index, IsEncrypted: FindWhetherPeerUrlUsesTls(live, member)))
             .Where(address => address.IsEncrypted is not null)
             .ToImmutableDictionary(address => address.Index, address => address.IsEncrypted!.Value);
 
@@ -125,7 +125,7 @@ public sealed record EtcdTransport
     /// followed by one member's local copy of that list. If neither has the URL, the method checks the boot ConfigMap and finally the
     /// cluster record.
     /// </summary>
-    private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
+    private static bool? FindWhetherPeerUrlUsesTls(EtcdLive live, MemberLive member)
     {
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);

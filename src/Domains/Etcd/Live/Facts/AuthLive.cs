@@ -28,7 +28,8 @@ public sealed record AuthLive(ulong Revision, bool IsEnabled, EtcdAuth UsersAndR
     {
         foreach (var user in desired.Users)
         {
-            if (FindPasswordError(user) is null)
+            var isPasswordUsable = FindPasswordError(user) is null;
+            if (isPasswordUsable)
             {
                 yield return user;
             }

@@ -16,9 +16,9 @@ internal static class AuthStatusSupport
     /// permissions can be revoked while a member is down. The exception is a member that is leaving 3.4, because a rebuilt record can have
     /// that flag before the upgrade is complete.
     /// </summary>
-    public static bool IsSafe(EtcdLive live) => !HasOldMember(live) && AreVersionsProven(live);
+    public static bool IsSafe(EtcdLive live) => !HasOldMember(live) && HasProofOfAllMemberVersions(live);
 
-    private static bool AreVersionsProven(EtcdLive live)
+    private static bool HasProofOfAllMemberVersions(EtcdLive live)
     {
         var isUpgradingFrom34 = live.Record?.Intent is EtcdIntent.Update { From: { Major: 3, Minor: 4 } };
         var isProvenByRecord = live.Record is { HasAuth: true } && !isUpgradingFrom34;

@@ -125,10 +125,15 @@ public static class MemberHealth
     /// </summary>
     public static string? GetNotRunningReason(MemberLive member) => GetNodeNotReadyReason(member) ?? GetCannotStartReason(member);
 
-    private static string? GetCannotStartReason(MemberLive member) =>
+    private static string? GetCannotStartReason(MemberLive member)
+    {
+        var cannotStart = member.Endpoint is EndpointLive.Unreachable { CannotStart: true };
+        return cannotStart ? FindStartObstacle(member) : null;
+    }
+
+    private static string? FindStartObstacle(MemberLive member) =>
         member switch
         {
-            { Endpoint: not EndpointLive.Unreachable { CannotStart: true } } => null,
             { Pod: { } pod } => pod.WaitingReason,
             { StatefulSet: null } => "it has no StatefulSet",
             { StatefulSet.Terminating: true } => "its StatefulSet is being deleted",

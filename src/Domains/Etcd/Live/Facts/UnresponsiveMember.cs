@@ -12,8 +12,10 @@ internal static class UnresponsiveMember
 
     public static MemberLive MakeUnresponsiveForLong(MemberLive member)
     {
-        var cannotStart = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null };
-        var endpoint = new EndpointLive.Unreachable(IsBeyondGrace: !cannotStart) { CannotStart = cannotStart };
+        var isRunByKubernetes = member.Pod is { NodeNotReadyReason: null, WaitingReason: null };
+        var endpoint = isRunByKubernetes
+            ? new EndpointLive.Unreachable(IsBeyondGrace: true)
+            : new EndpointLive.Unreachable(IsBeyondGrace: false) { CannotStart = true };
         return MakeUnresponsive(member) with { Endpoint = endpoint };
     }
 }

@@ -46,9 +46,13 @@ internal sealed class EtcdAuthorities
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
     public AuthorityLive? ReadAuthority(TrustInUse trust)
     {
-        var authority = ReadCurrentAuthority(trust);
-        var (_, previousCaPem) = trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.PreviousSignerKeyId);
-        if (authority is null || previousCaPem is null)
+        if (ReadCurrentAuthority(trust) is not { } authority)
+        {
+            return null;
+        }
+
+        var (_, previousCaPem) = trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority.PreviousSignerKeyId);
+        if (previousCaPem is null)
         {
             return authority;
         }

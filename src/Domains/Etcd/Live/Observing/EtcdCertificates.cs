@@ -151,8 +151,9 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// </summary>
     private (string KeyId, string Pem)[] ListKnownCas(IReadOnlyCollection<string> trustBundles)
     {
+        var doMembersUseTls = trustBundles.Count > 0;
         var memberBundlesLongestFirst = trustBundles.OrderByDescending(bundle => bundle.Length);
-        var bundles = trustBundles.Count > 0 ? memberBundlesLongestFirst : ListBundlesInSecrets().Take(1);
+        var bundles = doMembersUseTls ? memberBundlesLongestFirst : ListBundlesInSecrets().Take(1);
         var cas = bundles.SelectMany(bundle => ParsedBundles.GetValue(bundle, TrustBundle.Read));
         return [.. cas.DistinctBy(ca => ca.KeyId)];
     }
@@ -210,9 +211,9 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// </summary>
     private DateTimeOffset GetWriteTime(V1Secret secret)
     {
-        if (TrustHistory.Read(secret) is { } history && history.WrittenAt <= now)
+        if (TrustHistory.Read(secret) is { WrittenAt: var operatorTime } && operatorTime <= now)
         {
-            return history.WrittenAt;
+            return operatorTime;
         }
 
         var apiServerTime = EtcdObjects.FindDataWriteTime(secret.Metadata) ?? secret.Metadata.CreationTimestamp;

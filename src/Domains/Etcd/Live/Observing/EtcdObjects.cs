@@ -242,7 +242,12 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     {
         const string DataFieldKey = "\"f:data\"";
         var isPatch = write.Operation == "Update";
-        return !isPatch || $"{write.FieldsV1}".Contains(DataFieldKey, StringComparison.Ordinal);
+        if (isPatch)
+        {
+            return $"{write.FieldsV1}".Contains(DataFieldKey, StringComparison.Ordinal);
+        }
+
+        return true;
     }
 
     internal static bool HasVoterRole(V1ObjectMeta? metadata) =>

@@ -55,7 +55,8 @@ public sealed partial class EtcdObserver
             return live with { MissingConnections = null };
         }
 
-        var restartDelay = options.Reconnect.GetDelay(live.Record!.Reconnects + 1);
+        var nextReconnectAttempt = live.Record!.Reconnects + 1;
+        var restartDelay = options.Reconnect.GetDelay(nextReconnectAttempt);
         return live with { MissingConnections = new(missingConnections, RestartIsDue: additionPendingFor >= restartDelay) };
     }
 

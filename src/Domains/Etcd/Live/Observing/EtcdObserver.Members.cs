@@ -70,28 +70,33 @@ public sealed partial class EtcdObserver
 
     private MemberLive EvaluateMember(MemberLive member, EndpointLive? response, NodeState? node, EtcdHistory history, WaitLimits limits)
     {
-        var hasStartedSealed = history.Pods.TrackWhetherStartedAfterSeal(member.Index, member.Boot, member.Pod);
-        var pod = member.Pod;
-        if (pod is not null)
-        {
-            var isUnscheduledForLong = history.Pods.IsUnscheduledForLong(member.Index, pod, time);
-            var isStarting = history.Pods.TrackWhetherStillStarting(member.Index, pod, responds: response is not null);
-            var isStuckTerminating = history.Pods.TrackWhetherStuckTerminating(member.Index, pod, time);
-            pod = pod with
-            {
-                IsDataLost = pod.IsDataLost && hasStartedSealed,
-                IsStarting = isStarting,
-                IsUnscheduledForLong = isUnscheduledForLong,
-                IsAwaitingNode = pod.IsAwaitingNode && !isUnscheduledForLong,
-                StuckOnNode = isStuckTerminating ? pod.Node : null,
-                NodeNotReadyReason = pod.NodeNotReadyReason ?? node?.NotReadyReason,
-                OutageId = node?.Outage,
-            };
-        }
-
+        var pod = EvaluatePod(member, responds: response is not null, node, history.Pods);
         history.ResetTimerIfStatefulSetChanged(member.Index, member.StatefulSet);
         var endpoint = history.ApplyGracePeriod(member.Index, response, EtcdRun.FromPod(pod, node?.Since), limits, time);
         return member with { Pod = pod, Endpoint = endpoint };
+    }
+
+    private PodLive? EvaluatePod(MemberLive member, bool responds, NodeState? node, PodHistory podHistory)
+    {
+        var hasStartedSealed = podHistory.TrackWhetherStartedAfterSeal(member.Index, member.Boot, member.Pod);
+        if (member.Pod is not { } pod)
+        {
+            return null;
+        }
+
+        var isUnscheduledForLong = podHistory.IsUnscheduledForLong(member.Index, pod, time);
+        var isStarting = podHistory.TrackWhetherStillStarting(member.Index, pod, responds);
+        var isStuckTerminating = podHistory.TrackWhetherStuckTerminating(member.Index, pod, time);
+        return pod with
+        {
+            IsDataLost = pod.IsDataLost && hasStartedSealed,
+            IsStarting = isStarting,
+            IsUnscheduledForLong = isUnscheduledForLong,
+            IsAwaitingNode = pod.IsAwaitingNode && !isUnscheduledForLong,
+            StuckOnNode = isStuckTerminating ? pod.Node : null,
+            NodeNotReadyReason = pod.NodeNotReadyReason ?? node?.NotReadyReason,
+            OutageId = node?.Outage,
+        };
     }
 
     private sealed record MemberReading(MemberLive Member, EndpointLive? Response, NodeState? Node);

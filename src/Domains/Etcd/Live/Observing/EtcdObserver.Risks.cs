@@ -50,7 +50,8 @@ public sealed partial class EtcdObserver
 
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
         var isAwaitedFile = live.Snapshot?.File == rescueFileName || live.Snapshot?.File == live.RequestedSnapshot;
-        if (live.Snapshot is not { State: SnapshotState.InProgress } || !isAwaitedFile)
+        var isAwaitedSnapshotRunning = isAwaitedFile && live.Snapshot is { State: SnapshotState.InProgress };
+        if (!isAwaitedSnapshotRunning)
         {
             return history.Refusals.FindSnapshotError(rescueFileName);
         }

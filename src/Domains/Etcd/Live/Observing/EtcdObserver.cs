@@ -89,7 +89,7 @@ public sealed partial class EtcdObserver(
                 successorSecrets
             ),
         };
-        live = await ObserveSnapshotsAsync(live, observation, cancellationToken);
+        live = await AddSnapshotStateAndServiceRefusalAsync(live, observation, cancellationToken);
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
         live = TrackDueWork(live, history);
         live = await AddZonesAsync(live, cancellationToken);
@@ -141,30 +141,30 @@ public sealed partial class EtcdObserver(
     )
     {
         var (names, objects, history, responses, grace) = observation;
-        var (membership, otherLists) = await queries.ListMembersAsync(responses, cancellationToken);
+        var (ownMembership, divergentLists) = await queries.ListMembersAsync(responses, cancellationToken);
         var (record, recordError) = objects.Record is { } configMap ? history.ReadRecord(configMap) : (null, null);
         var endpoints = allEndpoints.ForCluster(names.Cluster);
         var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, names.Cluster.Namespace);
         var canStartImport = objects.Indexes.IsEmpty && mayStartImport;
-        var (import, foreignLists) = await foreignQueries.ObserveImportAsync(
+        var (observedImport, foreignLists) = await foreignQueries.ObserveImportAsync(
             record,
             requestedImport,
             canStartImport,
-            membership,
+            ownMembership,
             cancellationToken
         );
-        import = import is null ? null : history.ApplyGracePeriod(import, grace, time);
-        membership = ForeignMemberQueries.FindAgreedMembership(membership, foreignLists);
-        var needsLocalList = membership is null && record is { Encrypted: not null };
+        var importWithGrace = observedImport is null ? null : history.ApplyGracePeriod(observedImport, grace, time);
+        var agreedMembership = ForeignMemberQueries.FindAgreedMembership(ownMembership, foreignLists);
+        var needsLocalList = agreedMembership is null && record is { Encrypted: not null };
         var localMembership = needsLocalList ? await queries.GetNewestMembershipAsync(responses, cancellationToken) : null;
         return new EtcdLive
         {
             Cluster = names.Cluster,
             Record = record,
             RecordError = recordError,
-            Import = import,
-            Membership = membership,
-            DivergentMemberLists = otherLists,
+            Import = importWithGrace,
+            Membership = agreedMembership,
+            DivergentMemberLists = divergentLists,
             LocalMembership = localMembership,
             IsSettled = false,
         };
@@ -214,7 +214,11 @@ public sealed partial class EtcdObserver(
         return live with { RecordVersion = version, DeletedRecord = deletedRecord, OtherWriter = otherWriter };
     }
 
-    private async Task<EtcdLive> ObserveSnapshotsAsync(EtcdLive live, Observation observation, CancellationToken cancellationToken)
+    private async Task<EtcdLive> AddSnapshotStateAndServiceRefusalAsync(
+        EtcdLive live,
+        Observation observation,
+        CancellationToken cancellationToken
+    )
     {
         var (names, objects, history, _, grace) = observation;
         var snapshotLimits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate([], live.Record));
@@ -244,7 +248,8 @@ public sealed partial class EtcdObserver(
     private string? FindRequestedOrDueSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history)
     {
         var requestedFile = objects.RequestedSnapshot;
-        if (requestedFile is not null && requestedFile != record?.LastRequestResult?.File)
+        var isRequestPending = requestedFile is not null && requestedFile != record?.LastRequestResult?.File;
+        if (isRequestPending)
         {
             return requestedFile;
         }

@@ -216,7 +216,7 @@ internal static class EtcdPod
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
         if (statuses.FirstOrDefault(CannotStart) is { } failedContainer)
         {
-            return FindStartDelayReason(pod, failedContainer);
+            return DescribeWaitingContainer(pod, failedContainer);
         }
 
         var hasPodStarted = ParsePhase(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0;
@@ -231,10 +231,10 @@ internal static class EtcdPod
             return "the kubelet has not started the pod yet";
         }
 
-        return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? FindStartDelayReason(pod, nextContainer) : null;
+        return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? DescribeWaitingContainer(pod, nextContainer) : null;
     }
 
-    private static string FindStartDelayReason(V1Pod pod, V1ContainerStatus container)
+    private static string DescribeWaitingContainer(V1Pod pod, V1ContainerStatus container)
     {
         var image = string.IsNullOrEmpty(container.Image) ? GetImage(pod, container.Name) : container.Image;
         return $"its container has not started: {DescribeWaiting(container.State.Waiting, image)}";

@@ -37,8 +37,7 @@ internal sealed class ForeignMemberQueries(
     {
         if (record?.Import is { } recordedImport)
         {
-            var isStillRequested = request?.From.Endpoint == recordedImport.From.Endpoint;
-            if (!isStillRequested)
+            if (request is null || request.From.Endpoint != recordedImport.From.Endpoint)
             {
                 return CreateFailedObservation(
                     recordedImport.Members,
@@ -46,7 +45,7 @@ internal sealed class ForeignMemberQueries(
                 );
             }
 
-            return await QueryActiveImportAsync(request!, recordedImport.Members, ownMembership, cancellationToken);
+            return await QueryActiveImportAsync(request, recordedImport.Members, ownMembership, cancellationToken);
         }
 
         clientUrlsByMemberId.Clear();
@@ -78,8 +77,13 @@ internal sealed class ForeignMemberQueries(
             return CreateFailedObservation(members: [], listError);
         }
 
-        StoreAddresses(membership);
-        return await QueryMembersAsync(request, [.. membership.Entries.Select(ToForeignMember)], identity, cancellationToken);
+        StoreClientUrls(membership);
+        return await QueryEndpointsAndMemberListsAsync(
+            request,
+            [.. membership.Entries.Select(ToForeignMember)],
+            identity,
+            cancellationToken
+        );
     }
 
     private async Task<ImportObservation> QueryActiveImportAsync(
@@ -95,16 +99,20 @@ internal sealed class ForeignMemberQueries(
             return CreateFailedObservation(members, identityError);
         }
 
-        StoreAddresses(ownMembership);
+        StoreClientUrls(ownMembership);
         var areAllAddressesKnown = members.All(member => clientUrlsByMemberId.ContainsKey(member.Id));
-        var discoveryError = areAllAddressesKnown ? null : await DiscoverAddressesAsync(request, identity, cancellationToken);
-        var observation = await QueryMembersAsync(request, members, identity, cancellationToken);
+        var discoveryError = areAllAddressesKnown ? null : await DiscoverClientUrlsOrGetErrorAsync(request, identity, cancellationToken);
+        var observation = await QueryEndpointsAndMemberListsAsync(request, members, identity, cancellationToken);
         var import = observation.Import!;
         return observation with { Import = import with { Error = import.Error ?? discoveryError } };
     }
 
     /// <returns>The reason why the import endpoint did not provide the addresses, or null if it did.</returns>
-    private async Task<string?> DiscoverAddressesAsync(RequestedImport request, EtcdIdentity? identity, CancellationToken cancellationToken)
+    private async Task<string?> DiscoverClientUrlsOrGetErrorAsync(
+        RequestedImport request,
+        EtcdIdentity? identity,
+        CancellationToken cancellationToken
+    )
     {
         if (!request.MayCall(request.From.Endpoint))
         {
@@ -112,13 +120,13 @@ internal sealed class ForeignMemberQueries(
         }
 
         var (membership, listError) = await ListMembersAsync(request.From.Endpoint, identity, cancellationToken);
-        StoreAddresses(membership);
+        StoreClientUrls(membership);
         return listError;
     }
 
-    private void StoreAddresses(MembershipLive? list)
+    private void StoreClientUrls(MembershipLive? membership)
     {
-        foreach (var memberEntry in list?.Entries ?? [])
+        foreach (var memberEntry in membership?.Entries ?? [])
         {
             clientUrlsByMemberId[memberEntry.Id] = memberEntry.ClientUrls;
         }
@@ -146,7 +154,7 @@ internal sealed class ForeignMemberQueries(
         }
     }
 
-    private async Task<ImportObservation> QueryMembersAsync(
+    private async Task<ImportObservation> QueryEndpointsAndMemberListsAsync(
         RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
@@ -195,7 +203,7 @@ internal sealed class ForeignMemberQueries(
             .Select(sameUrls => sameUrls.Key)
             .ToArray();
         var responses = await Task.WhenAll(urlsLeastSharedFirst.Select(url => QueryUrlAsync(url, identity, cancellationToken)));
-        return [.. members.Select(member => MatchResponse(member, responses))];
+        return [.. members.Select(member => AssignResponseToMember(member, responses))];
     }
 
     private async Task<UrlResponse> QueryUrlAsync(string url, EtcdIdentity? identity, CancellationToken cancellationToken)
@@ -204,24 +212,26 @@ internal sealed class ForeignMemberQueries(
         return new(url, await queries.QueryEndpointAsync(url, cancellationToken));
     }
 
-    private ForeignMemberLive MatchResponse(ForeignMember member, UrlResponse[] responses)
+    private ForeignMemberLive AssignResponseToMember(ForeignMember member, UrlResponse[] responses)
     {
         foreach (var (url, endpoint) in responses)
         {
-            var mayComeFromMember = endpoint switch
+            if (endpoint is not null && MayComeFromMember(endpoint, member) && ListClientUrls(member).Contains(url))
             {
-                EndpointLive.Reachable reachable => reachable.Status.MemberId == member.Id,
-                EndpointLive.Closed => true,
-                _ => false,
-            };
-            if (mayComeFromMember && ListClientUrls(member).Contains(url))
-            {
-                return new(member, url, endpoint!);
+                return new(member, url, endpoint);
             }
         }
 
         return CreateUnreachableMember(member);
     }
+
+    private static bool MayComeFromMember(EndpointLive response, ForeignMember member) =>
+        response switch
+        {
+            EndpointLive.Reachable reachable => reachable.Status.MemberId == member.Id,
+            EndpointLive.Closed => true,
+            _ => false,
+        };
 
     private static string DescribeForbiddenUrl(string url) =>
         $"this repository is not allowed to import from {url}. To allow the URL, add it to repositories.allow.importFrom in "

@@ -11,7 +11,7 @@ internal static class MemberListComparison
     /// member did not return one.
     /// </param>
     /// <returns>The first list that is not null, and the members that returned a different list or no list.</returns>
-    public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) ChooseAuthoritativeList(
+    public static (MembershipLive? List, ImmutableArray<OtherListLive> DivergentLists) ChooseAuthoritativeList(
         IReadOnlyList<(int Index, MembershipLive? List)> responses
     )
     {

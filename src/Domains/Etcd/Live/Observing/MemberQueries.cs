@@ -37,9 +37,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
 
         // Rebuilding a lost record cannot wait until all members are upgraded and responsive, because both can depend on the record.
-        return live.Record is null && AuthStatusSupport.HasNewMember(live)
-            ? await QueryAuthOnVoterAsync(live, users => users.ReadWithoutStatusAsync(cancellationToken))
-            : null;
+        var isNeededToRebuildRecord = live.Record is null && AuthStatusSupport.HasNewMember(live);
+        return isNeededToRebuildRecord ? await QueryAuthOnVoterAsync(live, users => users.ReadWithoutStatusAsync(cancellationToken)) : null;
     }
 
     /// <summary>Runs an authentication query on a healthy voter. Returns null if the query fails.</summary>
@@ -148,7 +147,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// list. This query runs after the status queries, so that the list is recent enough to include every member that responded to a status
     /// query.
     /// </summary>
-    public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
+    public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> DivergentLists)> ListMembersAsync(
         ImmutableDictionary<int, EndpointLive> responseByIndex,
         CancellationToken cancellationToken
     )

@@ -18,7 +18,7 @@ internal sealed class NodeZones(NodeStates nodes, TimeProvider time)
             return cached.Zone;
         }
 
-        ForgetUnusedNodes();
+        RemoveStaleEntries();
         var lastKnownZone = cached.Zone;
         var zone = await nodes.ReadZoneAsync(nodeName, cancellationToken) ?? lastKnownZone;
         _zoneByNodeName[nodeName] = (zone, time.GetTimestamp());
@@ -26,7 +26,7 @@ internal sealed class NodeZones(NodeStates nodes, TimeProvider time)
     }
 
     /// <summary>Keeps the cache small, because an autoscaler keeps creating new names.</summary>
-    private void ForgetUnusedNodes()
+    private void RemoveStaleEntries()
     {
         foreach (var staleEntry in _zoneByNodeName.Where(entry => time.GetElapsedTime(entry.Value.ReadAt) > 2 * MaxAge))
         {

@@ -74,32 +74,28 @@ internal sealed class PasswordVerifier
     {
         var (secret, readError) = _secretByName[passwordSource.Secret];
         var (password, secretError) = PasswordSecret.ReadPassword(secret, passwordSource);
-        if (secretError is not null)
+        var afterSecretCheck = secretError is null ? liveAuth : WithPasswordError(liveAuth, new(passwordSource, readError ?? secretError));
+        if (afterSecretCheck.FindUser(userName) is not { Password: not null } user)
         {
-            liveAuth = WithPasswordError(liveAuth, new(passwordSource, readError ?? secretError));
-        }
-
-        if (liveAuth.FindUser(userName) is not { Password: not null } user)
-        {
-            return liveAuth;
+            return afterSecretCheck;
         }
 
         // etcd rejects every login while authentication is disabled.
-        if (liveAuth.IsEnabled && password is not null)
+        if (!afterSecretCheck.IsEnabled || password is null)
         {
-            var (isRejected, loginError) = await LogInAsync(userName, password, usersApi, now, cancellationToken);
-            if (isRejected)
-            {
-                return liveAuth;
-            }
-
-            if (loginError is not null)
-            {
-                liveAuth = WithPasswordError(liveAuth, new(passwordSource, loginError, IsLoginError: true));
-            }
+            return WithPasswordSource(afterSecretCheck, user, passwordSource);
         }
 
-        return WithPasswordSource(liveAuth, user, passwordSource);
+        var (isRejected, loginError) = await LogInAsync(userName, password, usersApi, now, cancellationToken);
+        if (isRejected)
+        {
+            return afterSecretCheck;
+        }
+
+        var afterLogin = loginError is null
+            ? afterSecretCheck
+            : WithPasswordError(afterSecretCheck, new(passwordSource, loginError, IsLoginError: true));
+        return WithPasswordSource(afterLogin, user, passwordSource);
     }
 
     private static AuthLive WithPasswordError(AuthLive liveAuth, PasswordError error) =>

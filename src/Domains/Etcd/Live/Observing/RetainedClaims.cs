@@ -29,9 +29,7 @@ internal static class RetainedClaims
     {
         if (recordedVolumes is null)
         {
-            // The caller compares arrays by reference, so an array that is already empty is reused.
-            var noVolumes = knownVolumes.IsEmpty ? knownVolumes : [];
-            return (noVolumes, members);
+            return (ClearUnlessEmpty(knownVolumes), members);
         }
 
         bool HasRecordedVolume(MemberLive member) => recordedVolumes.Members.Any(volume => volume.BelongsTo(member));
@@ -43,6 +41,10 @@ internal static class RetainedClaims
         var volumes = stillRecordedVolumes.Concat(newVolumes).DistinctBy(volume => volume.Index).OrderBy(volume => volume.Index);
         return ([.. volumes], members.RemoveAll(removedMembers.Contains));
     }
+
+    /// <summary>Reuses an array that is already empty, because changes are detected by comparing arrays by reference.</summary>
+    private static ImmutableArray<RetainedVolumeLive> ClearUnlessEmpty(ImmutableArray<RetainedVolumeLive> volumes) =>
+        volumes.IsEmpty ? volumes : [];
 
     private static bool HasOnlyVolume(MemberLive member) =>
         member is { Entry: null, StatefulSet: null, Boot: null, Pod: null, Claim: not null };

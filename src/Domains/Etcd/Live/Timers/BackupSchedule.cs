@@ -35,7 +35,8 @@ internal static class BackupSchedule
 
         // The last attempt has a timestamp in the future if the clock was ahead at that time. Take a snapshot now, because no backups
         // would run while the operator waited for that timestamp.
-        if (lastAttempt is null || lastAttempt.AttemptedAt > now || isClaimDeleted)
+        var isLastAttemptInFuture = lastAttempt?.AttemptedAt > now;
+        if (lastAttempt is null || isLastAttemptInFuture || isClaimDeleted)
         {
             return FormatFileName(now);
         }

@@ -13,7 +13,7 @@ internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
     private readonly Dictionary<int, UnresponsiveMemberTimer> _unresponsiveTimers = [];
-    private readonly Dictionary<int, (string? SpecHash, bool? IsScaledToZero)> _templateByIndex = [];
+    private readonly Dictionary<int, (string? SpecHash, bool? IsScaledToZero)> _statefulSetStateByIndex = [];
     private readonly ConditionTimer<ulong> _foreignTimers = new();
     private readonly ConditionTimer _failedJoinTimer = new();
     private readonly ConditionTimer _additionTimer = new();
@@ -150,13 +150,13 @@ internal sealed class EtcdHistory
     /// </summary>
     public void ResetTimerIfStatefulSetChanged(int memberIndex, StatefulSetLive? set)
     {
-        var currentTemplate = (set?.SpecHash, set?.IsScaledToZero);
-        if (_templateByIndex.TryGetValue(memberIndex, out var previousTemplate) && previousTemplate != currentTemplate)
+        var currentState = (set?.SpecHash, set?.IsScaledToZero);
+        if (_statefulSetStateByIndex.TryGetValue(memberIndex, out var previousState) && previousState != currentState)
         {
             _unresponsiveTimers.Remove(memberIndex);
         }
 
-        _templateByIndex[memberIndex] = currentTemplate;
+        _statefulSetStateByIndex[memberIndex] = currentState;
     }
 
     /// <summary>
@@ -171,8 +171,8 @@ internal sealed class EtcdHistory
 
     private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time)
     {
-        bool? unresponsiveCondition = member.Endpoint is EndpointLive.Unreachable ? true : null;
-        var unresponsiveFor = _foreignTimers.Measure(member.Id, unresponsiveCondition, time);
+        ulong? unresponsiveMemberId = member.Endpoint is EndpointLive.Unreachable ? member.Id : null;
+        var unresponsiveFor = _foreignTimers.Measure(member.Id, unresponsiveMemberId, time);
         if (unresponsiveFor is null)
         {
             return member;
@@ -189,14 +189,14 @@ internal sealed class EtcdHistory
         Refusals.ForgetAllBut(indexes);
         Pods.ForgetAllBut(indexes);
         _unresponsiveTimers.KeepOnly(indexes);
-        _templateByIndex.KeepOnly(indexes);
+        _statefulSetStateByIndex.KeepOnly(indexes);
     }
 
-    public bool TrackWhetherJoinIsDue(int failedJoinCount, Backoff retry, TimeProvider time)
+    public bool TrackWhetherJoinIsDue(int failedJoinCount, Backoff retryBackoff, TimeProvider time)
     {
         var sinceFailure = _failedJoinTimer.Measure(failedJoinCount, time);
         var backoffAttempt = failedJoinCount - EtcdRecord.JoinsBeforePause + 1;
-        return backoffAttempt > 0 && sinceFailure >= retry.GetDelay(backoffAttempt);
+        return backoffAttempt > 0 && sinceFailure >= retryBackoff.GetDelay(backoffAttempt);
     }
 
     /// <returns>

@@ -22,8 +22,9 @@ internal static class MaintenanceSchedule
         }
 
         var windowStart = now - Window;
-        var hasRunInWindow = record.LastMaintenance > windowStart && record.LastMaintenance <= now;
-        var searchStart = hasRunInWindow ? record.LastMaintenance!.Value : windowStart;
+        var lastRun = record.LastMaintenance ?? DateTimeOffset.MinValue;
+        var hasRunInWindow = lastRun > windowStart && lastRun <= now;
+        var searchStart = hasRunInWindow ? lastRun : windowStart;
 
         DateTimeOffset? latestDueTime = null;
         var occurrence = schedule.GetNextOccurrence(searchStart);

@@ -72,26 +72,26 @@ internal sealed class PodHistory
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
-        var runningPodUid = isRunning ? pod!.Uid : null;
-        var runningFor = _runningTimer.Measure(podName, runningPodUid, time);
-        if (runningFor > limits.ToolPod)
+        var runningPod = isRunning ? pod : null;
+        var runningFor = _runningTimer.Measure(podName, runningPod?.Uid, time);
+        if (runningPod is not null && runningFor > limits.ToolPod)
         {
-            return pod! with
+            return runningPod with
             {
                 State = SnapshotState.Failed,
                 Error = $"pod {podName} exceeded its time limit. For slow storage, raise spec.grace",
             };
         }
 
-        var waitingPodUid = isWaiting ? pod!.Uid : null;
-        var waitingFor = _waitingTimer.Measure(podName, waitingPodUid, time);
-        if (pod is null || waitingFor is null)
+        var waitingPod = isWaiting ? pod : null;
+        var waitingFor = _waitingTimer.Measure(podName, waitingPod?.Uid, time);
+        if (waitingPod is null || waitingFor is null)
         {
             return pod;
         }
 
-        var isProvisioning = pod.IsProvisioning && waitingFor < WaitLimits.Provisioning;
-        return pod with { CannotStart = waitingFor >= limits.Grace, IsProvisioning = isProvisioning };
+        var isProvisioning = waitingPod.IsProvisioning && waitingFor < WaitLimits.Provisioning;
+        return waitingPod with { CannotStart = waitingFor >= limits.Grace, IsProvisioning = isProvisioning };
     }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)

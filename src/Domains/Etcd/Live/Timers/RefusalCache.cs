@@ -52,7 +52,7 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
 
         var currentCapacity = claim?.Capacity ?? claim?.Size;
-        return Equals(failure.Capacity, currentCapacity) ? failure.Reason : null;
+        return Equals(failure.Capacity, currentCapacity) ? failure.Message : null;
     }
 
     public void RecordSnapshotError(string file, string reason)
@@ -132,5 +132,5 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     }
 
     /// <param name="Capacity">The volume's capacity at the time of the failure, or null if it is unknown.</param>
-    private sealed record DefragmentationFailure(Quantity? Capacity, string Reason);
+    private sealed record DefragmentationFailure(Quantity? Capacity, string Message);
 }

@@ -37,13 +37,13 @@ internal sealed class SettleTimer
     private static string FormatIdAndRole(MemberEntry memberEntry) =>
         memberEntry.IsLearner ? $"{memberEntry.Id:x}L" : $"{memberEntry.Id:x}V";
 
-    private static string FormatHealth(string memberId, EndpointLive endpoint) =>
+    private static string FormatHealth(string memberLabel, EndpointLive endpoint) =>
         endpoint switch
         {
             EndpointLive.Reachable { Status: var status } =>
-                $"{memberId}:{status.ClusterId:x}/{status.MemberId:x} {FormatLeadership(status)} {status.ServesLinearizableReads}",
-            EndpointLive.Closed => $"{memberId}:{endpoint}",
-            _ => $"{memberId}:silent",
+                $"{memberLabel}:{status.ClusterId:x}/{status.MemberId:x} {FormatLeadership(status)} {status.ServesLinearizableReads}",
+            EndpointLive.Closed => $"{memberLabel}:{endpoint}",
+            _ => $"{memberLabel}:silent",
         };
 
     // etcd 3.4 disables pre-vote by default, so a partitioned member raises its term at every failed election.

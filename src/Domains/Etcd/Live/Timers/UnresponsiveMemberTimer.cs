@@ -34,8 +34,13 @@ internal sealed class UnresponsiveMemberTimer
         var mayStillBeLoading = run is { IsStarting: true } && _graceResetCount < MaxGraceResets;
         var timeLimit = mayStillBeLoading ? limits.Startup : limits.Grace;
         var isBeyondGrace = _graceStart is { } graceStart && time.GetElapsedTime(graceStart, now) >= timeLimit;
-        var cannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= timeLimit;
-        return new EndpointLive.Unreachable(isBeyondGrace) { CannotStart = cannotStart };
+        if (isBeyondGrace)
+        {
+            return new EndpointLive.Unreachable(IsBeyondGrace: true);
+        }
+
+        var totalDowntime = time.GetElapsedTime(_unresponsiveSince, now);
+        return new EndpointLive.Unreachable(IsBeyondGrace: false) { CannotStart = totalDowntime >= timeLimit };
     }
 
     private void UpdateGraceStart(EtcdRun? run, long now)

@@ -57,9 +57,8 @@ public abstract partial record EtcdStep
 
             var servesTls = liveBefore.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Disabled });
             var newIssuer = certificates.ProvidedForMembers?.Issuer ?? authority.KeyId;
-            return servesTls
-                && authority is { ReplacedAtByKeyId.IsEmpty: false }
-                && certificates.Members.Values.Any(leaf => leaf.Issuer != newIssuer);
+            var trustsPreviousCa = authority is { ReplacedAtByKeyId.IsEmpty: false };
+            return servesTls && trustsPreviousCa && certificates.Members.Values.Any(certificate => certificate.Issuer != newIssuer);
         }
 
         private string DescribeAction(EtcdNames names)
@@ -90,16 +89,17 @@ public abstract partial record EtcdStep
 
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
             var isMember = Holder is CertificateHolder.Member;
-            if (
-                From is not null
-                && ExternalCertificateValidator.ValidateAndFindSigningCa(secret, isMember, execution.Now).Error is { } error
-            )
+            var copiesCertificate = From is not null;
+            var validationError = copiesCertificate
+                ? ExternalCertificateValidator.ValidateAndFindSigningCa(secret, isMember, execution.Now).Error
+                : null;
+            if (validationError is not null)
             {
-                return new StepOutcome.NotYet(error);
+                return new StepOutcome.NotYet(validationError);
             }
 
             var lifetime = (desired.Spec.Tls ?? new()).Duration;
-            var reusesCertificate = UpdatesOnlyTrustBundle || From is not null;
+            var reusesCertificate = UpdatesOnlyTrustBundle || copiesCertificate;
             var certificate = reusesCertificate
                 ? sourceKeyPair
                 : CertificateAuthority.Issue(sourceKeyPair, Holder.CreateRequest(desired), lifetime, execution.Now);
@@ -167,9 +167,9 @@ public abstract partial record EtcdStep
                 return null;
             }
 
-            if (names.ParseSecretIndex(From) is { } member)
+            if (names.ParseSecretIndex(From) is { } sourceMemberIndex)
             {
-                return certificates.Members.GetValueOrDefault(member);
+                return certificates.Members.GetValueOrDefault(sourceMemberIndex);
             }
 
             return Holder is CertificateHolder.Member ? certificates.ProvidedForMembers : certificates.ProvidedForOperator;

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -34,8 +35,7 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             var desired = execution.Accepted;
             var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(names.Authority), cancellationToken);
-            var hasPlannedCa = secret is not null && LoadedAuthority.Load(secret, execution.Now).KeyId == KeyId;
-            var previousCa = hasPlannedCa ? CertificateSecret.ReadKeyPair(secret!) : null;
+            var previousCa = secret is null ? null : ReadCaIfUnchanged(secret, execution.Now);
             if (previousCa is null)
             {
                 return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
@@ -47,6 +47,9 @@ public abstract partial record EtcdStep
             await objects.ApplyAsync(objects.Kinds.Secrets, updatedCaSecret, cancellationToken);
             return Done;
         }
+
+        private KeyPair? ReadCaIfUnchanged(V1Secret caSecret, DateTimeOffset now) =>
+            LoadedAuthority.Load(caSecret, now).KeyId == KeyId ? CertificateSecret.ReadKeyPair(caSecret) : null;
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.WithNewAuthority(live, model.GetAccepted(live).Spec.Tls, KeyId);

@@ -143,13 +143,12 @@ internal sealed record EtcdExecution(
     /// </summary>
     public Task ApplyFirstStatefulSetAsync(int memberIndex, int? replacedIndex, CancellationToken cancellationToken)
     {
-        var remainingVoters = Live
-            .Voters.Where(voter => replacedIndex is not null && voter.Index != replacedIndex)
-            .Select(voter => Names.GetMemberName(voter.Index));
+        var votersToAvoid = replacedIndex is null ? [] : Live.Voters.Where(voter => voter.Index != replacedIndex);
+        var memberNamesToAvoid = votersToAvoid.Select(voter => Names.GetMemberName(voter.Index));
         var statefulSet = EtcdRendering.RenderStatefulSet(GetTarget(memberIndex).OnCreation, memberIndex, isVoter: false);
         return Objects.ApplyAsync(
             Objects.Kinds.StatefulSets,
-            PlacementHint.AddPreferredAntiAffinity(statefulSet, [.. remainingVoters]),
+            PlacementHint.AddPreferredAntiAffinity(statefulSet, [.. memberNamesToAvoid]),
             cancellationToken
         );
     }
@@ -178,8 +177,8 @@ internal sealed record EtcdExecution(
     /// <param name="role">The label's value, or null to remove the label.</param>
     public async Task SetVoterRoleAsync(int memberIndex, string? role, CancellationToken cancellationToken)
     {
-        var label = new Dictionary<string, string?> { [ObjectLabels.Role] = role };
-        var statefulSetPatch = new { spec = new { template = new { metadata = new { labels = label } } } };
+        var roleLabels = new Dictionary<string, string?> { [ObjectLabels.Role] = role };
+        var statefulSetPatch = new { spec = new { template = new { metadata = new { labels = roleLabels } } } };
         await Objects.PatchAsync(
             Objects.Kinds.StatefulSets,
             GetKey(Names.GetMemberName(memberIndex)),
@@ -187,7 +186,7 @@ internal sealed record EtcdExecution(
             statefulSetPatch,
             cancellationToken
         );
-        var podPatch = new { metadata = new { labels = label } };
+        var podPatch = new { metadata = new { labels = roleLabels } };
         await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(memberIndex)), Owner, podPatch, cancellationToken);
     }
 }

@@ -19,7 +19,7 @@ public sealed class EtcdExecutor(
 {
     private readonly OwnedObjects _objects = new(client, view, options.Leadership, time);
     private readonly EtcdRecordStore _records = new(client, options.Writer);
-    private readonly OperatorImageResolver _image = new(client, options.Image);
+    private readonly OperatorImageResolver _imageResolver = new(client, options.Image);
     private readonly PodDnsDelay _dnsDelay = new(time);
 
     /// <param name="observedAt">
@@ -33,11 +33,21 @@ public sealed class EtcdExecutor(
         CancellationToken cancellationToken
     )
     {
-        var target = desired.GetEffectiveTarget(live);
-        var memberApis = endpoints.ForCluster(live.Cluster);
+        var effectiveTarget = desired.GetEffectiveTarget(live);
+        var clusterEndpoints = endpoints.ForCluster(live.Cluster);
         void EnsureFresh() => EnsureLeaderAndFreshObservation(live.Cluster, observedAt);
 
-        var execution = new EtcdExecution(target, live, _objects, _records, memberApis, _image, _dnsDelay, EnsureFresh, time.GetUtcNow());
+        var execution = new EtcdExecution(
+            effectiveTarget,
+            live,
+            _objects,
+            _records,
+            clusterEndpoints,
+            _imageResolver,
+            _dnsDelay,
+            EnsureFresh,
+            time.GetUtcNow()
+        );
         try
         {
             options.Leadership.EnsureLeader();

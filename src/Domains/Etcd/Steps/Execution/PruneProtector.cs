@@ -30,7 +30,7 @@ internal sealed partial class PruneProtector(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
 
     /// <summary>The last snapshot of each cache in which all objects were protected. An unchanged cache is not searched again.</summary>
-    private readonly Dictionary<string, object> _protectedSnapshots = [];
+    private readonly Dictionary<string, object> _fullyProtectedCacheByKind = [];
 
     /// <summary>The time of each recent patch, keyed by the object's UID.</summary>
     private readonly Dictionary<string, long> _patchTimesByUid = [];
@@ -76,16 +76,16 @@ internal sealed partial class PruneProtector(
     private async Task ProtectObjectsOfKindAsync<T>(WritableKind<T> kind, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var snapshot = kind.Cache.Objects;
-        if (ReferenceEquals(_protectedSnapshots.GetValueOrDefault(kind.Kind), snapshot))
+        var cachedObjects = kind.Cache.Objects;
+        if (ReferenceEquals(_fullyProtectedCacheByKind.GetValueOrDefault(kind.Kind), cachedObjects))
         {
             return;
         }
 
-        var unprotectedResources = snapshot.Values.Where(resource => IsUnprotected(resource)).ToList();
+        var unprotectedResources = cachedObjects.Values.Where(resource => IsUnprotected(resource)).ToList();
         if (unprotectedResources.Count == 0)
         {
-            _protectedSnapshots[kind.Kind] = snapshot;
+            _fullyProtectedCacheByKind[kind.Kind] = cachedObjects;
         }
 
         foreach (var resource in unprotectedResources)
@@ -93,13 +93,15 @@ internal sealed partial class PruneProtector(
             var clusterName = resource.GetLabel(ObjectLabels.Cluster) ?? resource.GetLabel(ObjectLabels.Instance) ?? "";
             var request = new StepRequest(new("etcd", resource.Metadata.NamespaceProperty, clusterName), Disruptive: false, Urgent: false);
             var isPermitted = changeControl.ReserveSlotOrDeny(request) is null;
-            if (isPermitted && !_patchTimesByUid.ContainsKey(resource.Metadata.Uid))
+            if (isPermitted && !WasPatchedRecently(resource))
             {
                 _patchTimesByUid[resource.Metadata.Uid] = time.GetTimestamp();
                 await AddMissingAnnotationsAsync(kind, resource, cancellationToken);
             }
         }
     }
+
+    private bool WasPatchedRecently(IKubernetesObject<V1ObjectMeta> resource) => _patchTimesByUid.ContainsKey(resource.Metadata.Uid);
 
     /// <summary>
     /// The record ConfigMap is never exposed, because it has no label by which Argo CD could track it. It must not be patched either,

@@ -21,10 +21,12 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
         }
         catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, desired.Cluster.Namespace) is { } blocker)
         {
-            if (RecordRefusalAndChooseOutcome(step, exception.Message, blocker) is { } outcome)
+            if (TryRecordNonBlockingRefusal(step, exception.Message, blocker))
             {
-                return outcome;
+                return new StepOutcome.NotYet(exception.Message);
             }
+
+            RecordBlockingRefusal(step, blocker);
 
             throw;
         }
@@ -49,37 +51,42 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
         }
     }
 
-    /// <summary>
-    /// Records the rejection and returns the step's outcome. Returns null if the rejection blocks further changes to the cluster.
-    /// </summary>
-    private StepOutcome.NotYet? RecordRefusalAndChooseOutcome(EtcdStep step, string message, Blocker blocker)
+    /// <summary>Records a rejection after which other steps can proceed. Returns false if the rejection blocks further changes.</summary>
+    private bool TryRecordNonBlockingRefusal(EtcdStep step, string message, Blocker blocker)
     {
         switch (step)
         {
             case EtcdStep.GrowClaim grow:
                 // The planner proceeds with other steps until the expansion is retried.
                 refusals?.RecordExpansionError(grow.ClaimUid, new(message, grow.To));
-                return new(message);
+                return true;
             case EtcdStep.OrphanStatefulSet orphan:
                 // The member keeps its StatefulSet, and the planner proceeds with other steps until the recreation is retried.
                 var desiredHash = EtcdHashes.Rendered.Desired(desired.GetEffectiveTarget(live), orphan.Index);
                 refusals?.RecordRefusedRecreation(orphan.Uid, new(desiredHash, blocker));
-                return new(message);
+                return true;
             case EtcdStep.TakeSnapshot snapshot
                 when snapshot.File == live.RequestedSnapshot || snapshot.File == live.Record?.Rescue?.Snapshot:
                 // The snapshot counts as failed. The operator tries again when the next snapshot is due.
                 refusals?.RecordSnapshotError(snapshot.File, message);
-                return new(message);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void RecordBlockingRefusal(EtcdStep step, Blocker blocker)
+    {
+        switch (step)
+        {
             case EtcdStep.ApplyShared shared:
                 var hashes = EtcdRendering.HashSharedObjects(desired.GetEffectiveTarget(live), shared.MinAvailable);
                 refusals?.ReplaceServiceRefusal(hashes.ClientServiceHash!, blocker);
-                return null;
+                break;
             case EtcdStep.RestoreMember restore:
                 // The operator's next attempt to recreate the StatefulSet uses the latest manifest in Git.
                 refusals?.RecordStatefulSetRefusal(restore.Index);
-                return null;
-            default:
-                return null;
+                break;
         }
     }
 }

@@ -53,13 +53,10 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet(ConcurrentWrite);
             }
 
-            var record = originalRecord;
-            if (execution.Live.MaintenanceDueAt is not null)
-            {
-                record = record with { Defragmented = (record.Defragmented ?? new([])).With(Index) };
-            }
-
-            var markedConfigMap = await TryWriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion);
+            var isScheduledMaintenance = execution.Live.MaintenanceDueAt is not null;
+            var recordWithProgress = isScheduledMaintenance ? MarkMemberDefragmented(originalRecord) : originalRecord;
+            var markedRecord = recordWithProgress with { Defragmenting = Index };
+            var markedConfigMap = await TryWriteRecordAsync(markedRecord, execution.Live.RecordVersion);
             if (markedConfigMap is null)
             {
                 return new StepOutcome.NotYet(ConcurrentWrite);
@@ -74,7 +71,7 @@ public abstract partial record EtcdStep
             }
 
             await execution.GetEndpoint(Index).DefragmentAsync(cancellationToken);
-            var clearedConfigMap = await TryWriteRecordAsync(record with { Defragmenting = null }, markedVersion);
+            var clearedConfigMap = await TryWriteRecordAsync(recordWithProgress with { Defragmenting = null }, markedVersion);
             if (clearedConfigMap is not null)
             {
                 await execution.Objects.WaitForCacheAsync(clearedConfigMap, cancellationToken);
@@ -82,6 +79,12 @@ public abstract partial record EtcdStep
 
             return Done;
         }
+
+        private EtcdRecord MarkMemberDefragmented(EtcdRecord record) =>
+            record with
+            {
+                Defragmented = (record.Defragmented ?? new([])).With(Index),
+            };
 
         /// <summary>
         /// Describes a voter failure or an election since the observation, or returns null. Writing the record can take long enough for

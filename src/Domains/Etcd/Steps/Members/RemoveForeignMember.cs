@@ -39,29 +39,27 @@ public abstract partial record EtcdStep
             }
 
             var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.All(memberEntry => memberEntry.Id != Member.Id))
+            var isStillListed = membership.Entries.Any(memberEntry => memberEntry.Id == Member.Id);
+            if (isStillListed)
             {
-                return Done;
+                await execution.RemoveMemberAsync(voter, Member.Id, cancellationToken);
             }
 
-            await execution.RemoveMemberAsync(voter, Member.Id, cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var import = live.Import;
-            if (import is not null)
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
+            live with
             {
-                import = import with { Members = import.Members.RemoveAll(member => member.Id == Member.Id) };
-            }
-
-            return live with
-            {
-                Import = import,
+                Import = live.Import is { } import ? WithoutRemovedMember(import) : null,
                 Membership = live.Membership?.WithoutMember(Member.Id),
                 IsSettled = false,
             };
-        }
+
+        private ImportLive WithoutRemovedMember(ImportLive import) =>
+            import with
+            {
+                Members = import.Members.RemoveAll(member => member.Id == Member.Id),
+            };
     }
 }

@@ -25,8 +25,11 @@ public abstract partial record EtcdStep
                 Undo = "add a new member. The removed member's data is not reused",
                 IsMinor = false,
                 // A learner serves no clients, so its removal is not disruptive.
-                IsDisruptive = !liveBefore.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),
+                IsDisruptive = !RemovesLearner(liveBefore),
             };
+
+        private bool RemovesLearner(EtcdLive liveBefore) =>
+            liveBefore.Members.Any(member => member.Entry is { IsLearner: true } learner && learner.Id == MemberId);
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

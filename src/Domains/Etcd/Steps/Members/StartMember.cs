@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -40,13 +41,22 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var boot = EtcdRendering.RenderJoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
-            var member = execution.FindMember(Index);
-            if (!NeedsDnsName || member is null || member.Boot is not null)
+            if (NeedsDnsName && execution.FindMember(Index) is { Boot: null } unbootedMember)
             {
-                await execution.StartMemberAsync(Index, boot, Replaces, cancellationToken);
-                return Done;
+                return await StartOnceDnsIsReadyAsync(unbootedMember, boot, execution, cancellationToken);
             }
 
+            await execution.StartMemberAsync(Index, boot, Replaces, cancellationToken);
+            return Done;
+        }
+
+        private async Task<StepOutcome> StartOnceDnsIsReadyAsync(
+            MemberLive member,
+            V1ConfigMap boot,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
             if (member.StatefulSet is null)
             {
                 execution.EnsureFresh();
@@ -55,7 +65,7 @@ public abstract partial record EtcdStep
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
             var isWithinGrace = !MemberHealth.IsUnresponsiveForLong(member);
-            if (isWithinGrace && await PollDnsReadinessAsync(member, execution, cancellationToken) is { } reason)
+            if (isWithinGrace && await TrackDnsDelayAndFindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
             }
@@ -67,7 +77,11 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
-        private async Task<string?> PollDnsReadinessAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        private async Task<string?> TrackDnsDelayAndFindWaitReasonAsync(
+            MemberLive member,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
         {
             const string WaitingForDns = "waiting for the pod's DNS record, which peers need to verify the new member";
             var startError = member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal;

@@ -63,14 +63,15 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} has no StatefulSet");
             }
 
-            if (await PostponeIfRestartIsUnsafeAsync(member, execution, cancellationToken) is { } postponement)
+            if (await FindReasonToPostponeAsync(member, execution, cancellationToken) is { } reasonToPostpone)
             {
-                return postponement;
+                return new StepOutcome.NotYet(reasonToPostpone);
             }
 
             execution.EnsureFresh();
             var desiredTarget = SelectTarget(execution.GetTarget(Index));
-            var switchesPeerUrl = !IsRepair && desiredTarget != execution.Accepted;
+            var differsFromClusterTarget = desiredTarget != execution.Accepted;
+            var switchesPeerUrl = !IsRepair && differsFromClusterTarget;
             if (switchesPeerUrl && member.Entry is { } memberEntry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
@@ -110,24 +111,26 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            var isRestartRequested = pod.IsRestartDue || pod.Uid == Pod;
-            if (!isRestartRequested && pod.SpecHash == renderedSet.GetAnnotation(ObjectLabels.SpecHashAnnotation))
+            var mustReconnectToPeers = pod.Uid == Pod;
+            var isPodOutdated = pod.SpecHash != renderedSet.GetAnnotation(ObjectLabels.SpecHashAnnotation);
+            if (pod.IsRestartDue || mustReconnectToPeers || isPodOutdated)
             {
-                return applicableTarget == desiredTarget
-                    ? Done
-                    : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
+                return await TerminatePodAsync(member, pod, execution, cancellationToken);
             }
 
-            return await TerminatePodAsync(member, pod, execution, cancellationToken);
+            var hasDesiredStorage = applicableTarget == desiredTarget;
+            return hasDesiredStorage
+                ? Done
+                : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
         }
 
-        private async Task<StepOutcome?> PostponeIfRestartIsUnsafeAsync(
+        private async Task<string?> FindReasonToPostponeAsync(
             MemberLive member,
             EtcdExecution execution,
             CancellationToken cancellationToken
         )
         {
-            var names = execution.Names;
+            var memberName = execution.Names.GetMemberName(Index);
 
             // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
             // last observation, and even a member that was down may be the leader now.
@@ -139,21 +142,21 @@ public abstract partial record EtcdStep
                 return null;
             }
 
-            if (CountVoters(execution.Live) != 1 && status.LeaderId == status.MemberId)
+            var isLeader = status.LeaderId == status.MemberId;
+            var isOnlyVoter = CountVoters(execution.Live) == 1;
+            if (isLeader && !isOnlyVoter)
             {
-                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is now the leader");
+                return $"{memberName} is now the leader";
             }
 
             if (MemberHealth.HasNoProcess(member))
             {
-                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is running again");
+                return $"{memberName} is running again";
             }
 
             if (IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
             {
-                return new StepOutcome.NotYet(
-                    $"{names.GetMemberName(Index)} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}"
-                );
+                return $"{memberName} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}";
             }
 
             return null;
@@ -190,8 +193,8 @@ public abstract partial record EtcdStep
             // Earlier writes wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
             execution.EnsureFresh();
             var key = execution.GetKey(names.GetPodName(Index));
-            var shouldEvict =
-                MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && CountVoters(execution.Live) > 2;
+            var quorumSurvivesRestart = CountVoters(execution.Live) > 2;
+            var shouldEvict = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && quorumSurvivesRestart;
             if (shouldEvict)
             {
                 await objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken);
@@ -222,9 +225,14 @@ public abstract partial record EtcdStep
 
             var key = execution.GetKey(execution.Names.GetClaimName(Index));
             var claim = await OwnedObjects.FindAsync(execution.Objects.Kinds.Claims, key, cancellationToken);
-            var isDeleted = claim is not { Metadata.DeletionTimestamp: null };
+            var isClaimIntact = claim is { Metadata.DeletionTimestamp: null };
+            if (isClaimIntact)
+            {
+                return false;
+            }
+
             var remainingClaim = claim is null ? null : observedClaim with { Terminating = true };
-            return isDeleted && VolumeHealth.HoldsData(member with { Claim = remainingClaim });
+            return VolumeHealth.HoldsData(member with { Claim = remainingClaim });
         }
 
         /// <summary>
@@ -260,12 +268,13 @@ public abstract partial record EtcdStep
         {
             var desiredTarget = SelectTarget(model.GetTarget(live, Index));
             var applicableTarget = member.StatefulSet is { } statefulSet ? desiredTarget.WithStorageFrom(statefulSet) : desiredTarget;
+            var locationBeforeRestart = member.Location;
             return member with
             {
                 StatefulSet = model.CreateStatefulSet(applicableTarget, Index, member.StatefulSet is { HasVoterRole: true }),
                 Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
                 Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
-                Location = member.Location,
+                Location = locationBeforeRestart,
             };
         }
 
@@ -309,16 +318,20 @@ public abstract partial record EtcdStep
             }
 
             var isMinorUpgrade = From is { } from && To.HasNewerMinorThan(from);
-            return !IsIrreversible && isMinorUpgrade && IsLastOfItsMinor(liveBefore)
+            var isReversibleMinorUpgrade = isMinorUpgrade && !IsIrreversible;
+            return isReversibleMinorUpgrade && IsLastOfItsMinor(liveBefore)
                 ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }
 
-        private bool EndsDowngrade(EtcdLive liveBefore) =>
-            From is { } runningVersion
-            && runningVersion.HasNewerMinorThan(To)
-            && IsLastOfItsMinor(liveBefore)
-            && liveBefore.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
+        private bool EndsDowngrade(EtcdLive liveBefore)
+        {
+            var isMinorDowngrade = From is { } runningVersion && runningVersion.HasNewerMinorThan(To);
+            return isMinorDowngrade && IsLastOfItsMinor(liveBefore) && IsDowngradeEnabledOnMember(liveBefore);
+        }
+
+        private bool IsDowngradeEnabledOnMember(EtcdLive liveBefore) =>
+            liveBefore.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
 
         /// <summary>Returns whether all other voters already run the target minor version.</summary>
         private bool IsLastOfItsMinor(EtcdLive liveBefore) =>

@@ -24,13 +24,15 @@ public sealed partial record EtcdModel
         }
 
         bool UsesAuth() => GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true };
-        if (live is { Auth: null, Membership: not null } && UsesAuth() && AuthStatusSupport.IsSafe(live))
+        var isAuthUnreadDespiteQuorum = live is { Auth: null, Membership: not null };
+        if (isAuthUnreadDespiteQuorum && UsesAuth() && AuthStatusSupport.IsSafe(live))
         {
             // The operator queries etcd's users only if the manifest or the cluster record refers to authentication.
             return live with { Auth = AuthLive.Untouched };
         }
 
-        if (live.Certificates is { Authority: null } certificates && GetAccepted(live).Spec.Tls?.ExternalSecret is not null)
+        bool UsesExternalCa() => GetAccepted(live).Spec.Tls?.ExternalSecret is not null;
+        if (live.Certificates is { Authority: null } certificates && UsesExternalCa())
         {
             // Assume that the user has created the external Secret.
             return live with { Certificates = certificates with { Authority = CreateFirstCa() } };
@@ -41,30 +43,33 @@ public sealed partial record EtcdModel
 
     private EtcdLive AdvanceMembersAndTools(EtcdLive live)
     {
-        var advancedState = live;
-        foreach (var member in live.Members)
+        var afterMembers = AdvanceMembersAndCertificates(live);
+        var afterTools = AdvanceSnapshotOrRestore(afterMembers);
+        if (!HaveSameMembersAndCertificates(afterMembers, live))
         {
-            advancedState = AdvanceMember(advancedState, member.Index);
+            return afterTools with { IsSettled = false };
         }
 
-        advancedState = ElectLeader(advancedState);
-        advancedState = advancedState with { Certificates = MarkCertificatesLoaded(advancedState.Certificates) };
-        var hasChanged =
-            !advancedState.Members.SequenceEqual(live.Members)
-            || !advancedState.ForeignVoters.SequenceEqual(live.ForeignVoters)
-            || !ReferenceEquals(advancedState.Certificates, live.Certificates);
-        advancedState = AdvanceSnapshotOrRestore(advancedState);
-        if (hasChanged)
-        {
-            return advancedState with { IsSettled = false };
-        }
-
-        var areToolsIdle =
-            ReferenceEquals(advancedState.Snapshot, live.Snapshot)
-            && ReferenceEquals(advancedState.SnapshotClaim, live.SnapshotClaim)
-            && ReferenceEquals(advancedState.Restore, live.Restore);
-        return advancedState.IsSettled && areToolsIdle ? live : advancedState with { IsSettled = true };
+        var isIdle = afterTools.IsSettled && HaveSameTools(afterTools, live);
+        return isIdle ? live : afterTools with { IsSettled = true };
     }
+
+    private EtcdLive AdvanceMembersAndCertificates(EtcdLive live)
+    {
+        var afterMembers = live.Members.Aggregate(live, (liveBefore, member) => AdvanceMember(liveBefore, member.Index));
+        var afterElection = ElectLeader(afterMembers);
+        return afterElection with { Certificates = MarkCertificatesLoaded(afterElection.Certificates) };
+    }
+
+    private static bool HaveSameMembersAndCertificates(EtcdLive first, EtcdLive second) =>
+        first.Members.SequenceEqual(second.Members)
+        && first.ForeignVoters.SequenceEqual(second.ForeignVoters)
+        && ReferenceEquals(first.Certificates, second.Certificates);
+
+    private static bool HaveSameTools(EtcdLive first, EtcdLive second) =>
+        ReferenceEquals(first.Snapshot, second.Snapshot)
+        && ReferenceEquals(first.SnapshotClaim, second.SnapshotClaim)
+        && ReferenceEquals(first.Restore, second.Restore);
 
     /// <summary>
     /// Advances the snapshot or restore pod by one step. Returns the input state if no snapshot or restore is in progress.
@@ -83,7 +88,7 @@ public sealed partial record EtcdModel
     internal EtcdLive AdvanceMember(EtcdLive live, int memberIndex)
     {
         var member = live.Members.First(candidate => candidate.Index == memberIndex);
-        if (AdvanceKubernetesObjects(live, member) is { } changedMember)
+        if (TryAdvanceKubernetesObjects(live, member) is { } changedMember)
         {
             return ChangeMember(live, memberIndex, _ => changedMember);
         }
@@ -99,7 +104,7 @@ public sealed partial record EtcdModel
             return WithMemberEntry(live, memberEntry with { Name = GetNames(live).GetMemberName(memberIndex) });
         }
 
-        if (AdvanceEtcdStatus(live, member) is { } newStatus)
+        if (TryAdvanceEtcdStatus(live, member) is { } newStatus)
         {
             return ChangeMember(live, memberIndex, current => current with { Endpoint = new EndpointLive.Reachable(newStatus) });
         }
@@ -113,7 +118,7 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>Returns the member after Kubernetes has deleted or created one of its objects, or null if Kubernetes is idle.</summary>
-    private MemberLive? AdvanceKubernetesObjects(EtcdLive live, MemberLive member)
+    private MemberLive? TryAdvanceKubernetesObjects(EtcdLive live, MemberLive member)
     {
         var isPodStopping = member is { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true };
         return member switch
@@ -127,7 +132,7 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>Returns the next status of a responsive member, or null if the status does not change.</summary>
-    private static EndpointStatus? AdvanceEtcdStatus(EtcdLive live, MemberLive member)
+    private static EndpointStatus? TryAdvanceEtcdStatus(EtcdLive live, MemberLive member)
     {
         if (member.Endpoint is not EndpointLive.Reachable { Status: { } status })
         {
@@ -146,16 +151,13 @@ public sealed partial record EtcdModel
             return WithLog(status, AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)));
         }
 
-        if (
-            status.StorageVersion is { } storageVersion
-            && FindClusterVersion(live) is { } clusterVersion
-            && clusterVersion != storageVersion
-        )
+        if (status.StorageVersion is not { } storageVersion || FindClusterVersion(live) is not { } clusterVersion)
         {
-            return status with { StorageVersion = clusterVersion };
+            return null;
         }
 
-        return null;
+        var needsDataMigration = storageVersion != clusterVersion;
+        return needsDataMigration ? status with { StorageVersion = clusterVersion } : null;
     }
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
@@ -192,7 +194,8 @@ public sealed partial record EtcdModel
     private static string CreatePodUid(EtcdLive live, int memberIndex)
     {
         var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{memberIndex}");
-        return live.Record?.Intent is EtcdIntent.Update { Pod: { } oldUid } && oldUid == uid ? $"{uid}-again" : uid;
+        var replacedPodUid = (live.Record?.Intent as EtcdIntent.Update)?.Pod;
+        return uid == replacedPodUid ? $"{uid}-again" : uid;
     }
 
     private EtcdVersion GetImageVersion(EtcdLive live, string? image)

@@ -7,9 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <summary>Models which CAs are trusted, and which members and clients have loaded their certificates.</summary>
 public sealed partial record EtcdModel
 {
-    private const string FirstKey = "A0";
+    private const string FirstKeyId = "A0";
 
-    internal static AuthorityLive CreateFirstCa() => new(FirstKey, new([FirstKey]), CreatePlaceholderPem(FirstKey));
+    internal static AuthorityLive CreateFirstCa() => new(FirstKeyId, new([FirstKeyId]), CreatePlaceholderPem(FirstKeyId));
 
     /// <param name="previousSignerKeyId">The key ID of the previous CA, or null if no previous CA can sign.</param>
     internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? previousSignerKeyId)
@@ -54,7 +54,7 @@ public sealed partial record EtcdModel
 
         if (previousTls is not null && previousTls.ExternalSecret == newTls.ExternalSecret)
         {
-            return certificates with { Authority = authority with { KeysPastOverlap = FindRetiringCas(authority, newTls) } };
+            return certificates with { Authority = authority with { KeysPastOverlap = FindKeysPastOverlap(authority, newTls) } };
         }
 
         return certificates with
@@ -94,47 +94,48 @@ public sealed partial record EtcdModel
         string? previousSignerKeyId
     )
     {
-        var otherCas = previousAuthority?.WithoutTrustedKeys([signer.KeyId]);
-        var otherKeyIds = otherCas?.TrustedKeys.Keys ?? [];
-        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. otherKeyIds]), signer.Certificate + otherCas?.Bundle)
+        var authorityWithoutSigner = previousAuthority?.WithoutTrustedKeys([signer.KeyId]);
+        var otherKeyIds = authorityWithoutSigner?.TrustedKeys.Keys ?? [];
+        var trustBundle = signer.Certificate + authorityWithoutSigner?.Bundle;
+        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. otherKeyIds]), trustBundle)
         {
             Rotation = signer.Rotation,
             ReplacedAtByKeyId = otherKeyIds.ToImmutableSortedDictionary(
-                key => key,
-                key => previousAuthority!.ReplacedAtByKeyId.GetValueOrDefault(key)
+                keyId => keyId,
+                keyId => previousAuthority!.ReplacedAtByKeyId.GetValueOrDefault(keyId)
             ),
             PreviousSignerKeyId = previousSignerKeyId == signer.KeyId ? null : previousSignerKeyId,
             MustLeavePreviousSigner = tls?.Certificates is not null,
             KeysPastOverlap = previousAuthority?.KeysPastOverlap ?? TrustSet.Empty,
         };
-        return authority with { KeysPastOverlap = FindRetiringCas(authority, tls) };
+        return authority with { KeysPastOverlap = FindKeysPastOverlap(authority, tls) };
     }
 
     /// <summary>
     /// Returns the previous CAs that no longer have to be trusted alongside the current CA. Old and new CAs are both trusted for an overlap
     /// period. The model has no clock, so that period ends during a simulation only if it is zero or has already elapsed.
     /// </summary>
-    private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls)
+    private static TrustSet FindKeysPastOverlap(AuthorityLive authority, EtcdTls? tls)
     {
         var hasNoOverlap = tls is { EffectiveOverlap.Ticks: 0 };
         bool HasOverlapEnded(string keyId) =>
             hasNoOverlap || authority.ReplacedAtByKeyId[keyId] + tls?.EffectiveOverlap <= authority.ObservedAt;
 
-        var expiredKeyIds = authority.ReplacedAtByKeyId.Keys.Where(HasOverlapEnded);
-        return new([.. expiredKeyIds.Union(authority.KeysPastOverlap.Keys)]);
+        var keyIdsPastOverlap = authority.ReplacedAtByKeyId.Keys.Where(HasOverlapEnded);
+        return new([.. keyIdsPastOverlap.Union(authority.KeysPastOverlap.Keys)]);
     }
 
     private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {
         bool IsTrusted(string keyId) => certificates.Authority is { } authority && authority.TrustedKeys.Contains(keyId);
 
-        var key = FirstKey;
-        while (IsTrusted(key) || certificates.GeneratedAuthority?.KeyId == key)
+        var newKeyId = FirstKeyId;
+        while (IsTrusted(newKeyId) || certificates.GeneratedAuthority?.KeyId == newKeyId)
         {
-            key += "+";
+            newKeyId += "+";
         }
 
-        return new(key, CreatePlaceholderPem(key), Rotation: null);
+        return new(newKeyId, CreatePlaceholderPem(newKeyId), Rotation: null);
     }
 
     private static string CreatePlaceholderPem(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";

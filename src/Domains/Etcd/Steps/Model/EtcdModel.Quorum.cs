@@ -21,23 +21,19 @@ public sealed partial record EtcdModel
     internal static EtcdLive SimulateObservation(EtcdLive actual) =>
         HasQuorum(actual) || actual.Membership is null ? actual : WithoutMembership(actual);
 
-    internal static EtcdLive WithoutMembership(EtcdLive actual)
+    internal static EtcdLive WithoutMembership(EtcdLive live)
     {
-        var import = actual.Import;
-        if (import is not null)
-        {
-            var foreignMembers = import.Members.Select(member => member with { Endpoint = WithoutQuorumReads(member.Endpoint) });
-            import = import with { Members = [.. foreignMembers] };
-        }
-
-        var unlistedMembers = actual.Members.Select(member => member with { Entry = null, Endpoint = WithoutQuorumReads(member.Endpoint) });
-        return actual with
+        var unlistedMembers = live.Members.Select(member => member with { Entry = null, Endpoint = WithoutQuorumReads(member.Endpoint) });
+        return live with
         {
             Membership = null,
-            Import = import,
+            Import = ChangeForeignMembers(live.Import, member => member with { Endpoint = WithoutQuorumReads(member.Endpoint) }),
             Members = [.. unlistedMembers.Where(member => MemberHealth.HasObjects(member))],
         };
     }
+
+    private static ImportLive? ChangeForeignMembers(ImportLive? import, Func<ForeignMemberLive, ForeignMemberLive> change) =>
+        import is null ? null : import with { Members = [.. import.Members.Select(change)] };
 
     private static EndpointLive WithoutQuorumReads(EndpointLive endpoint) =>
         endpoint is EndpointLive.Reachable { Status: var status }
@@ -50,12 +46,17 @@ public sealed partial record EtcdModel
     /// </summary>
     internal static bool MayBeElecting(EtcdLive live)
     {
+        var hasRecentlyLostQuorum = live is { Membership: null, IsSettled: false };
+        if (!hasRecentlyLostQuorum || live.Record is not { } record)
+        {
+            return false;
+        }
+
         var statuses = live.Members.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
-        var isRestarting = live.Record?.Intent is EtcdIntent.Update;
+        var doesMajorityRespond = statuses.Length >= Quorum.GetMajority(Math.Max(record.Voters, 2));
+        var isRestarting = record.Intent is EtcdIntent.Update;
         var hasSignOfElection = isRestarting || !statuses.Any(status => status.ServesLinearizableReads);
-        return live is { Membership: null, IsSettled: false, Record: { } record }
-            && statuses.Length >= Quorum.GetMajority(Math.Max(record.Voters, 2))
-            && hasSignOfElection;
+        return doesMajorityRespond && hasSignOfElection;
     }
 
     /// <summary>
@@ -66,7 +67,14 @@ public sealed partial record EtcdModel
     /// <param name="appliedAuth">The users and roles that the operator had applied before the members stopped.</param>
     internal EtcdLive? RegainQuorum(EtcdLive live, EtcdAuth? appliedAuth)
     {
-        if (live is not { Membership: null, Import: null, Record: { Intent: null or EtcdIntent.Update or EtcdIntent.Bootstrap } record })
+        var hasQuorum = live.Membership is not null;
+        if (hasQuorum || live.Record is not { } record)
+        {
+            return null;
+        }
+
+        var areVotersCertain = live.Import is null && record.Intent is null or EtcdIntent.Update or EtcdIntent.Bootstrap;
+        if (!areVotersCertain)
         {
             return null;
         }
@@ -91,18 +99,8 @@ public sealed partial record EtcdModel
             return null;
         }
 
-        var withMembership = live with
-        {
-            Membership = new(clusterId.Value, []),
-            Auth =
-                record.HasAuth && appliedAuth is not null
-                    ? AuthLive.Untouched with
-                    {
-                        IsEnabled = true,
-                        UsersAndRoles = appliedAuth,
-                    }
-                    : live.Auth,
-        };
+        var auth = record.HasAuth && appliedAuth is not null ? CreateEnabledAuth(appliedAuth) : live.Auth;
+        var withMembership = live with { Membership = new(clusterId.Value, []), Auth = auth };
         foreach (var voter in voters)
         {
             withMembership = WithMemberEntry(withMembership, InferMemberEntry(live, voter));
@@ -110,6 +108,13 @@ public sealed partial record EtcdModel
 
         return Advance(withMembership);
     }
+
+    private static AuthLive CreateEnabledAuth(EtcdAuth usersAndRoles) =>
+        AuthLive.Untouched with
+        {
+            IsEnabled = true,
+            UsersAndRoles = usersAndRoles,
+        };
 
     private MemberEntry InferMemberEntry(EtcdLive live, MemberLive voter) =>
         new(

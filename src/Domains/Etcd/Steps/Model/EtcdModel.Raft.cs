@@ -10,6 +10,8 @@ public sealed partial record EtcdModel
     /// </summary>
     internal const ulong InitialLogIndex = 1000;
 
+    private const ulong NoLeaderId = 0;
+
     internal static EtcdLive ElectLeader(EtcdLive live)
     {
         (ulong Id, EndpointStatus? Status)[] voters =
@@ -19,19 +21,14 @@ public sealed partial record EtcdModel
         ];
         var responsiveVoters = voters.Where(member => member.Status is not null).ToArray();
         var hasQuorum = voters.Length > 0 && responsiveVoters.Length >= Quorum.GetMajority(voters.Length);
-        var leaderId = hasQuorum ? ChooseLeader(responsiveVoters) : 0;
+        var leaderId = hasQuorum ? ChooseLeader(responsiveVoters) : NoLeaderId;
         var isNewLeader = responsiveVoters.Any(member => member.Id == leaderId && member.Status!.LeaderId != leaderId);
         var withLeader = isNewLeader ? AppointLeader(live, leaderId) : WithLeaderId(live, leaderId);
-        EndpointStatus UpdateQuorumReads(EndpointStatus status, ulong? voterId) =>
-            voterId is not null && status.ServesLinearizableReads != hasQuorum
-                ? status with
-                {
-                    ServesLinearizableReads = hasQuorum,
-                }
-                : status;
-
-        return ChangeStatuses(withLeader, UpdateQuorumReads);
+        return ChangeStatuses(withLeader, (status, voterId) => voterId is null ? status : WithLinearizableReads(status, hasQuorum));
     }
+
+    private static EndpointStatus WithLinearizableReads(EndpointStatus status, bool areServed) =>
+        status.ServesLinearizableReads == areServed ? status : status with { ServesLinearizableReads = areServed };
 
     internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { IsSettled = false };
 
@@ -60,9 +57,9 @@ public sealed partial record EtcdModel
 
     private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
     {
-        var reportedLeaders = responsiveVoters.Select(member => member.Status!.LeaderId);
-        var currentLeader = responsiveVoters.Select(member => member.Id).FirstOrDefault(id => reportedLeaders.Contains(id));
-        return currentLeader == 0 ? responsiveVoters[0].Id : currentLeader;
+        var reportedLeaderIds = responsiveVoters.Select(voter => voter.Status!.LeaderId);
+        var currentLeaderId = responsiveVoters.Select(voter => voter.Id).FirstOrDefault(id => reportedLeaderIds.Contains(id), NoLeaderId);
+        return currentLeaderId == NoLeaderId ? responsiveVoters[0].Id : currentLeaderId;
     }
 
     /// <summary>
@@ -78,9 +75,8 @@ public sealed partial record EtcdModel
     {
         var statuses = ListStatuses(live).ToArray();
         var maxIndex = statuses.Select(status => status.RaftIndex).DefaultIfEmpty().Max();
-        return statuses.Any(status => status.LeaderId == status.MemberId)
-            ? maxIndex
-            : Math.Max(maxIndex, live.Record?.LastLogPosition?.Index ?? InitialLogIndex);
+        var doesLeaderRespond = statuses.Any(status => status.LeaderId == status.MemberId);
+        return doesLeaderRespond ? maxIndex : Math.Max(maxIndex, live.Record?.LastLogPosition?.Index ?? InitialLogIndex);
     }
 
     private static ulong GetRaftTerm(EtcdLive live) =>
@@ -98,20 +94,12 @@ public sealed partial record EtcdModel
 
     /// <summary>Changes the status of every responsive member, including the original members of an imported cluster.</summary>
     /// <param name="change">Receives the status and the member's ID. The ID is null if the member is not a voter.</param>
-    private static EtcdLive ChangeStatuses(EtcdLive live, Func<EndpointStatus, ulong?, EndpointStatus> change)
-    {
-        var import = live.Import;
-        if (import is not null)
+    private static EtcdLive ChangeStatuses(EtcdLive live, Func<EndpointStatus, ulong?, EndpointStatus> change) =>
+        live with
         {
-            import = import with { Members = [.. import.Members.Select(member => ChangeForeignMemberStatus(member, change))] };
-        }
-
-        return live with
-        {
-            Import = import,
+            Import = ChangeForeignMembers(live.Import, member => ChangeForeignMemberStatus(member, change)),
             Members = [.. live.Members.Select(member => ChangeMemberStatus(member, change))],
         };
-    }
 
     /// <summary>An unchanged member keeps its identity, because the fault check caches the digest of each instance.</summary>
     private static MemberLive ChangeMemberStatus(MemberLive member, Func<EndpointStatus, ulong?, EndpointStatus> change)

@@ -35,7 +35,12 @@ public sealed partial record EtcdModel
         var members = live.Members.Where(member => member.Entry is not null).ToArray();
         var versions = members.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray();
         var areAllKnown = versions.Length > 0 && versions.Length == members.Length;
-        return areAllKnown ? FindDowngradeTarget(live) ?? versions.Min().FirstOfMinor : null;
+        if (!areAllKnown)
+        {
+            return null;
+        }
+
+        return FindDowngradeTarget(live) ?? versions.Min().FirstOfMinor;
     }
 
     private static EtcdVersion? FindDowngradeTarget(EtcdLive live) =>
@@ -74,7 +79,12 @@ public sealed partial record EtcdModel
         }
 
         var isNewCluster = live.Record is { ClusterId: null };
-        var assumedVersion = version.FirstOfMinor with { Minor = isNewCluster ? version.Minor : version.Minor - 1 };
-        return status with { StorageVersion = FindMaxStorageVersion(live) ?? assumedVersion, DowngradeTarget = FindDowngradeTarget(live) };
+        var previousMinorVersion = version.FirstOfMinor with { Minor = version.Minor - 1 };
+        var fallbackStorageVersion = isNewCluster ? version.FirstOfMinor : previousMinorVersion;
+        return status with
+        {
+            StorageVersion = FindMaxStorageVersion(live) ?? fallbackStorageVersion,
+            DowngradeTarget = FindDowngradeTarget(live),
+        };
     }
 }

@@ -121,10 +121,15 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// input instance if there is no such pod.
     /// </summary>
     internal static EtcdLive MarkStuckPods(EtcdLive live) =>
-        live
-            .Members.Where(member => member.Pod is { OutageId: not null, Node: not null, StuckOnNode: null })
-            .Where(member => member is { Pod.Terminating: true } or { StatefulSet.Terminating: true })
-            .Aggregate(live, (liveBefore, member) => ChangeMember(liveBefore, member.Index, MarkPodStuck));
+        live.Members.Where(IsPodNewlyStuck).Aggregate(live, (liveBefore, member) => ChangeMember(liveBefore, member.Index, MarkPodStuck));
+
+    private static bool IsPodNewlyStuck(MemberLive member)
+    {
+        var isOnFailedNode = member.Pod is { OutageId: not null, Node: not null };
+        var isBeingDeleted = member is { Pod.Terminating: true } or { StatefulSet.Terminating: true };
+        var isAlreadyMarked = member.Pod is { StuckOnNode: not null };
+        return isOnFailedNode && isBeingDeleted && !isAlreadyMarked;
+    }
 
     private static MemberLive MarkPodStuck(MemberLive member) =>
         member with

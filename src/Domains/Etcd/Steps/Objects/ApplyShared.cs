@@ -65,8 +65,9 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var shared = model.Hashes.Shared(model.GetAccepted(live), MinAvailable);
-            return live with { Shared = SkipsClientService ? shared with { ClientServiceHash = live.Shared.ClientServiceHash } : shared };
+            var desiredHashes = model.Hashes.Shared(model.GetAccepted(live), MinAvailable);
+            var clientServiceHash = SkipsClientService ? live.Shared.ClientServiceHash : desiredHashes.ClientServiceHash;
+            return live with { Shared = desiredHashes with { ClientServiceHash = clientServiceHash } };
         }
     }
 }

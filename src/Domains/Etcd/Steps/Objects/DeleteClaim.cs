@@ -28,19 +28,37 @@ public abstract partial record EtcdStep
         /// Returns whether the PVC belongs to a new cluster's first member and that member never started. Such a PVC is empty or holds only
         /// data that can be restored again.
         /// </summary>
-        private bool IsClaimUnused(EtcdLive liveBefore) =>
-            liveBefore.Record switch
+        private bool IsClaimUnused(EtcdLive liveBefore)
+        {
+            if (liveBefore.Record?.Successor is { } successor)
             {
-                { Successor: { Seed: var seed } } => seed == Index,
-                { ClusterId: null, Intent: EtcdIntent.Bootstrap { From: not null, IsRestored: false, Index: var seed } } => seed == Index,
-                { ClusterId: null, Intent: EtcdIntent.Bootstrap { EmptyClaim: { } emptyUid } } => emptyUid == ClaimUid,
-                _ => false,
-            };
+                return successor.Seed == Index;
+            }
+
+            if (liveBefore.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap })
+            {
+                return false;
+            }
+
+            var isRestoreUnfinished = bootstrap is { From: not null, IsRestored: false };
+            if (isRestoreUnfinished)
+            {
+                return bootstrap.Index == Index;
+            }
+
+            return bootstrap.EmptyClaim is { } emptyClaimUid && emptyClaimUid == ClaimUid;
+        }
 
         /// <summary>Returns whether a healthy quorum keeps the data. A diverged member or an earlier cluster can have other data.</summary>
         private bool IsReplicated(EtcdLive liveBefore)
         {
-            if (liveBefore is not { Membership: not null, Record: { Deleted: null } record })
+            if (liveBefore.Membership is null || liveBefore.Record is not { } record)
+            {
+                return false;
+            }
+
+            var isClusterDeleted = record.Deleted is not null;
+            if (isClusterDeleted)
             {
                 return false;
             }

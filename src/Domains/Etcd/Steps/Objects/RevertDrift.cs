@@ -29,7 +29,7 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var withoutDrift = live with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
+            var withoutDrift = live with { Drifts = live.Drifts.RemoveAll(drift => drift.Target == Target) };
             if (Index is { } index && Target == $"StatefulSet/{GetNames(live).GetMemberName(index)}")
             {
                 return EtcdModel.ChangeMember(withoutDrift, index, member => MarkEditedPodForRestart(ScaleUp(member), live));

@@ -96,14 +96,26 @@ public abstract partial record EtcdStep
         /// </summary>
         private EtcdLive ClearStaleObservation(EtcdLive live)
         {
-            var hasSameMembers = live.Record?.Incarnation == Record.Incarnation && live.ForeignVoters.IsEmpty;
-            if (live.Record is null || Record.Import is not null || hasSameMembers)
+            if (!AbandonsObservedMembers(live))
             {
                 return live;
             }
 
             var stoppedMembers = live.Members.Select(member => new MemberLive(member.Index) { Claim = member.Claim });
             return live with { Membership = null, Members = [.. stoppedMembers] };
+        }
+
+        private bool AbandonsObservedMembers(EtcdLive live)
+        {
+            var isImporting = Record.Import is not null;
+            if (live.Record is null || isImporting)
+            {
+                return false;
+            }
+
+            var replacesCluster = live.Record.Incarnation != Record.Incarnation;
+            var revertsImport = !live.ForeignVoters.IsEmpty;
+            return replacesCluster || revertsImport;
         }
 
         /// <summary>
@@ -113,38 +125,49 @@ public abstract partial record EtcdStep
         /// </summary>
         private string? GetPendingSnapshot(EtcdLive live)
         {
-            var requestedFile = live.RequestedSnapshot;
-            var isScheduled = requestedFile is not null && BackupSchedule.ParseStartTime(requestedFile) is not null;
-            var isPending = isScheduled ? Record.Accepted?.Spec.Backup is not null : Record.LastRequestResult?.File != requestedFile;
-            if (requestedFile is not null && isPending)
+            if (live.RequestedSnapshot is { } requestedFile && IsSnapshotStillPending(requestedFile))
             {
                 return requestedFile;
             }
 
-            return Record.Scheduled is null ? BackupSchedule.FindDueSnapshot(Record, activeFile: null, DateTimeOffset.MinValue) : null;
+            var hasAttemptedScheduledSnapshot = Record.Scheduled is not null;
+            return hasAttemptedScheduledSnapshot ? null : BackupSchedule.FindDueSnapshot(Record, activeFile: null, DateTimeOffset.MinValue);
+        }
+
+        private bool IsSnapshotStillPending(string file)
+        {
+            var isScheduled = BackupSchedule.ParseStartTime(file) is not null;
+            var areBackupsEnabled = Record.Accepted?.Spec.Backup is not null;
+            var isResultRecorded = Record.LastRequestResult?.File == file;
+            return isScheduled ? areBackupsEnabled : !isResultRecorded;
         }
 
         private bool IsMaintained(DateTimeOffset? dueAt) => Record.Accepted?.Spec.Maintenance is null || Record.LastMaintenance >= dueAt;
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            RetainedClaims.SeparateVolumesFromMembers(
-                ClearStaleObservation(live) with
-                {
-                    Record = Record,
-                    Import = Record.Import is null ? null : live.Import,
-                    RecordVersion = "written",
-                    Certificates = EtcdModel.SimulateTlsChange(
-                        live.Certificates,
-                        live.Record?.Accepted?.Spec.Tls,
-                        Record.Accepted?.Spec.Tls
-                    ),
-                    OtherWriter = live.OtherWriter is { } writer ? writer with { IsReported = Contender is not null } : null,
-                    MissingConnections = Record.Intent == live.Record?.Intent ? live.MissingConnections : null,
-                    JoinIsDue = live.JoinIsDue && live.Record?.FailedJoins == Record.FailedJoins,
-                    RequestedSnapshot = GetPendingSnapshot(live),
-                    IsSnapshotOld = live.IsSnapshotOld && Record.Snapshot == live.Record?.Snapshot,
-                    MaintenanceDueAt = IsMaintained(live.MaintenanceDueAt) ? null : live.MaintenanceDueAt,
-                }
-            );
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var previousRecord = live.Record;
+            var hasSameIntent = Record.Intent == previousRecord?.Intent;
+            var hasSameFailedJoinCount = Record.FailedJoins == previousRecord?.FailedJoins;
+            var hasSameSnapshot = Record.Snapshot == previousRecord?.Snapshot;
+            var afterWrite = ClearStaleObservation(live) with
+            {
+                Record = Record,
+                Import = Record.Import is null ? null : live.Import,
+                RecordVersion = "written",
+                Certificates = EtcdModel.SimulateTlsChange(
+                    live.Certificates,
+                    previousRecord?.Accepted?.Spec.Tls,
+                    Record.Accepted?.Spec.Tls
+                ),
+                OtherWriter = live.OtherWriter is { } writer ? writer with { IsReported = Contender is not null } : null,
+                MissingConnections = hasSameIntent ? live.MissingConnections : null,
+                JoinIsDue = live.JoinIsDue && hasSameFailedJoinCount,
+                RequestedSnapshot = GetPendingSnapshot(live),
+                IsSnapshotOld = live.IsSnapshotOld && hasSameSnapshot,
+                MaintenanceDueAt = IsMaintained(live.MaintenanceDueAt) ? null : live.MaintenanceDueAt,
+            };
+            return RetainedClaims.SeparateVolumesFromMembers(afterWrite);
+        }
     }
 }

@@ -35,8 +35,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var desired = execution.Live.Record?.Successor is { Accepted: var accepted }
-                ? execution.Accepted.WithManifest(accepted, execution.Live)
+            var desired = execution.Live.Record?.Successor is { } successor
+                ? execution.Accepted.WithManifest(successor.Accepted, execution.Live)
                 : execution.Accepted;
             var objects = execution.Objects;
 
@@ -47,12 +47,12 @@ public abstract partial record EtcdStep
             }
 
             // The snapshot's size is unknown before the download. A usable snapshot fits the quota that a restored cluster gets.
-            long? estimatedBytes = EtcdVolumeSizing.GetQuota(desired.Spec, isFitted: false);
+            var requestsScratchSpace = UnscheduledPodUid is null;
+            long? estimatedBytes = requestsScratchSpace ? EtcdVolumeSizing.GetQuota(desired.Spec, isFitted: false) : null;
             if (UnscheduledPodUid is { } podUid)
             {
                 var key = execution.GetKey(execution.Names.RestorePod);
                 await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, podUid, cancellationToken);
-                estimatedBytes = null;
             }
 
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
@@ -76,7 +76,8 @@ public abstract partial record EtcdStep
         private string CreateClaimUid(EtcdLive live)
         {
             var uid = $"claim-{Index}";
-            return live.Record?.Intent is EtcdIntent.Bootstrap { EmptyClaim: { } oldUid } && oldUid == uid ? $"{uid}-anew" : uid;
+            var replacedClaimUid = (live.Record?.Intent as EtcdIntent.Bootstrap)?.EmptyClaim;
+            return uid == replacedClaimUid ? $"{uid}-anew" : uid;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
@@ -85,10 +86,10 @@ public abstract partial record EtcdStep
             var size = (accepted.Spec.Storage as MemberStorage.Persistent)?.Size;
             var claim = new ClaimLive(CreateClaimUid(live), Terminating: false) { Size = size };
             var restoreKey = EtcdRendering.GetRestoreKey(live.Cluster, Index, From);
-            var source = live.Record?.Successor?.Accepted ?? accepted.Source;
+            var acceptedSpec = live.Record?.Successor?.Accepted ?? accepted.Source;
             return EtcdModel.ChangeMember(live, Index, member => member with { Claim = claim }) with
             {
-                Restore = new("pod-restore", restoreKey, SnapshotState.InProgress, Terminating: false) { Commit = source.Commit },
+                Restore = new("pod-restore", restoreKey, SnapshotState.InProgress, Terminating: false) { Commit = acceptedSpec.Commit },
             };
         }
     }

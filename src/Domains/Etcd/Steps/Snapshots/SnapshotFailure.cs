@@ -15,21 +15,24 @@ internal static class SnapshotFailure
     public static StepWarning? FindNewFailureWarning(EtcdRecord? oldRecord, EtcdRecord newRecord)
     {
         var hasRescueSnapshotEnded = oldRecord is { Rescue.HasSnapshotEnded: false } && newRecord.Rescue is { HasSnapshotEnded: true };
-        if (hasRescueSnapshotEnded && newRecord.Snapshot == oldRecord?.Snapshot)
+        var hasNewSnapshot = newRecord.Snapshot != oldRecord?.Snapshot;
+        if (hasRescueSnapshotEnded && !hasNewSnapshot)
         {
             return new(Reason, "cannot take a snapshot, so the members whose PVCs are not intact are replaced without one");
         }
 
-        if (
-            newRecord.LastRequestResult is { File: var file, Error: { } requestError }
-            && newRecord.LastRequestResult != oldRecord?.LastRequestResult
-        )
+        var hasNewRequestResult = newRecord.LastRequestResult != oldRecord?.LastRequestResult;
+        if (hasNewRequestResult && newRecord.LastRequestResult is { File: var file, Error: { } requestError })
         {
             return new(Reason, $"cannot take the on-demand snapshot {file}: {requestError}");
         }
 
-        return newRecord.Scheduled is { Error: { } error } && newRecord.Scheduled != oldRecord?.Scheduled
-            ? new(Reason, $"cannot take the scheduled snapshot: {error}")
-            : null;
+        var hasNewScheduledResult = newRecord.Scheduled != oldRecord?.Scheduled;
+        if (hasNewScheduledResult && newRecord.Scheduled is { Error: { } scheduledError })
+        {
+            return new(Reason, $"cannot take the scheduled snapshot: {scheduledError}");
+        }
+
+        return null;
     }
 }

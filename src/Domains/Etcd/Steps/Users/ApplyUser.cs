@@ -41,9 +41,9 @@ public abstract partial record EtcdStep
                     : $"remove the password of user {User.Name}";
             }
 
-            var password = User.Password is { } source ? $"password from Secret {source.Secret}, " : "";
-            var roles = User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]);
-            return $"grant {roles} to user {User.Name} ({password}client certificate in Secret {certificateSecretName})";
+            var passwordText = User.Password is { } source ? $"password from Secret {source.Secret}, " : "";
+            var rolesText = User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]);
+            return $"grant {rolesText} to user {User.Name} ({passwordText}client certificate in Secret {certificateSecretName})";
         }
 
         private IEnumerable<string> ListClientImpacts(EtcdUser liveUser)
@@ -59,10 +59,11 @@ public abstract partial record EtcdStep
             }
 
             // A plan does not read a new Secret, which may contain the current password.
-            var condition = User.Password is not null && liveUser.Password != EtcdPassword.Unverified ? "if the password changes, " : "";
+            var mayKeepPassword = User.Password is not null && liveUser.Password != EtcdPassword.Unverified;
+            var caveatText = mayKeepPassword ? "if the password changes, " : "";
             yield return liveUser.Password is null
                 ? $"clients of user {User.Name} must send the password, because the user's next certificate contains no user name"
-                : $"{condition}clients that use the previous password of user {User.Name} are rejected";
+                : $"{caveatText}clients that use the previous password of user {User.Name} are rejected";
         }
 
         private static string DescribeRoles(string[] roles) => $"{(roles.Length == 1 ? "role" : "roles")} {string.Join(", ", roles)}";
@@ -70,34 +71,39 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var changesPassword = execution.Live.Auth?.FindUser(User.Name)?.Password != User.Password;
-            string? password = null;
-            if (changesPassword && User.Password is { } source)
+            if (!changesPassword)
             {
-                var secret = await OwnedObjects.FindAsync(
-                    execution.Objects.Kinds.Secrets,
-                    execution.GetKey(source.Secret),
-                    cancellationToken
-                );
-                var (storedPassword, error) = PasswordSecret.ReadPassword(secret, source);
-                if (error is not null)
-                {
-                    return new StepOutcome.NotYet(error);
-                }
-
-                password = storedPassword;
+                return await CallVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));
             }
 
-            async Task WriteUserAsync(IEtcdEndpoint voter)
+            var (password, error) = await ReadDesiredPasswordAsync(execution, cancellationToken);
+            if (error is not null)
             {
-                if (changesPassword)
-                {
-                    await voter.Users.SetPasswordAsync(User.Name, password, cancellationToken);
-                }
+                return new StepOutcome.NotYet(error);
+            }
 
+            async Task WritePasswordAndRolesAsync(IEtcdEndpoint voter)
+            {
+                await voter.Users.SetPasswordAsync(User.Name, password, cancellationToken);
                 await voter.Users.ApplyAsync(User, cancellationToken);
             }
 
-            return await CallVoterAsync(execution, WriteUserAsync);
+            return await CallVoterAsync(execution, WritePasswordAndRolesAsync);
+        }
+
+        private async Task<(string? Password, string? Error)> ReadDesiredPasswordAsync(
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            if (User.Password is not { } passwordSource)
+            {
+                return (Password: null, Error: null);
+            }
+
+            var secretKey = execution.GetKey(passwordSource.Secret);
+            var secret = await OwnedObjects.FindAsync(execution.Objects.Kinds.Secrets, secretKey, cancellationToken);
+            return PasswordSecret.ReadPassword(secret, passwordSource);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
