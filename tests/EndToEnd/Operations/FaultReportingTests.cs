@@ -89,7 +89,7 @@ public sealed class FaultReportingTests
             $"currentStep: waiting for {Waits}",
             "lastIncident: member: orders-1"
         );
-        AssertContains(seen, "commits", $"2/3 healthy, orders-1 is unhealthy; {Lost}");
+        AssertContains(seen, "commits", $"{Lost}; 2/3 healthy, orders-1 is unhealthy");
         AssertContains(
             seen,
             "metrics",
@@ -259,7 +259,7 @@ public sealed class FaultReportingTests
         AssertContains(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
         AssertContains(seen, "Events", $" Warning {ConditionReason.FromRule(rule)} ");
         AssertContains(seen, "status branch", "phase: Blocked since: 20", $"summary: {summary}");
-        AssertContains(seen, "commits", $"{summary}; {rule}: ");
+        AssertContains(seen, "commits", $"status(etcd/orders): {rule}: ");
         AssertContains(seen, "metrics", $"rule=\"{rule}\"}} 1", "phase=\"blocked\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
         Assert.DoesNotMatch(@"\| (drift|domain|immutable) \|", seen["drift"]);
         Assert.DoesNotContain("[-]", seen["readyz"], StringComparison.Ordinal);

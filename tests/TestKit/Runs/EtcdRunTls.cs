@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Demo;
+using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.TestKit.Runs;
 
@@ -151,7 +152,8 @@ internal static class EtcdRunTls
         run.Watchdog.PollAsync(
             $"a member to present certificate {serial}",
             token => File.ReadAllTextAsync(run.Sandbox.Recording, token),
-            recording => recording.Contains($"\"Certificate\":\"{serial}\"", StringComparison.OrdinalIgnoreCase),
+            recording =>
+                recording.Contains($"\"{nameof(EndpointStatus.CertificateSerial)}\":\"{serial}\"", StringComparison.OrdinalIgnoreCase),
             cancellationToken
         );
 
